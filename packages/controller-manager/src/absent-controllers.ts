@@ -21,7 +21,7 @@ export const absentByReason: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** @returns undefined for any other name */
+/** @returns why the controller does not run here, or undefined if it is not an absent controller */
 export function whyAbsent(name: string): string | undefined {
   return Object.entries(absentByReason).find(([, names]) => names.includes(name))?.[0];
 }

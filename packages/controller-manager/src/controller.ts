@@ -2,7 +2,7 @@ import type { ManagerContext, Runnable } from '@flotilla/controller-kit';
 import type { ManagerSettings } from './settings.js';
 import type { ServedResources } from './shared/served-resources.js';
 
-/** What every controller is given. */
+/** The dependencies that every controller receives. */
 export interface ControllerContext extends ManagerContext {
   /** The resources in discovery. It is filled only once the controllers run. */
   readonly served: ServedResources;

@@ -34,6 +34,6 @@ test('a controller that is off by default runs when it is named', () => {
   assert.deepEqual(chosen('*', 'a'), ['a-controller', 'b-controller']);
 });
 
-test('an unknown controller is refused by name', () => {
+test('rejects an unknown controller and names it in the error', () => {
   assert.throws(() => selectControllers(['*', '-nobody']), /"nobody" is not in the list of known controllers/);
 });

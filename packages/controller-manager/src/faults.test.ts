@@ -14,21 +14,24 @@ const namespace = 'default';
 const selector = { matchLabels: { app: 'd' } };
 const template = { metadata: { labels: { app: 'd' } }, spec: { containers: [{ name: 'c', image: 'i' }] } };
 
-/** What a workload is put through while everything around it breaks. */
+/** A workload scenario that runs under fault injection. */
 interface Story {
   readonly begin: (cluster: FakeCluster) => void;
-  /** One more thing that is wanted of it. */
+  /** Applies one random change to the workload. */
   readonly change: (random: Random) => void;
-  /** Looked at whenever anything changes. @returns what must never be */
+  /**
+   * The invariant, checked after every write.
+   * @returns a description of the violation, if any
+   */
   readonly wrong: () => string | undefined;
   readonly settled: () => boolean;
-  /** Whether pods are deleted now and then. */
+  /** Whether the test also deletes pods at random. */
   readonly losesPods?: boolean;
 }
 
 type Storage = FakeCluster['storage'];
 
-/** The objects of a test, written past the API that its controllers use. */
+/** Accesses a test's objects directly in storage, bypassing the API that the controllers use. */
 function world() {
   let storage: Storage;
   const pods = () => storage.list(kinds.pods, namespace) as readonly Persisted<Pod>[];
@@ -134,7 +137,7 @@ const seeds = process.env['SEED'] === undefined ? [1, 2, 3] : [Number(process.en
 
 for (const begin of [deployment, statefulSet, daemonSet, job]) {
   for (const seed of seeds) {
-    test(`whatever breaks, a ${begin.name} never has a pod too many; replay with SEED=${seed}`, async (t) => {
+    test(`a ${begin.name} never has a surplus pod under injected faults; rerun with SEED=${seed}`, async (t) => {
       const random = seededRandom(seed);
       const cluster = await FakeCluster.start();
       const client = cluster.client();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Flags, settingsOf } from './flags.js';
 
-test('load balancers are ours where addresses are named, and no cloud sees to them', () => {
+test('uses --load-balancer-addresses only without a cloud provider', () => {
   const loadBalancerAddresses = ['10.0.0.1', '10.0.0.2'];
   const addressesWith = (cloudProvider: string) => {
     const flags: Partial<Flags> = {

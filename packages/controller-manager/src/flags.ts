@@ -45,7 +45,7 @@ export interface Flags extends ElectedDaemonFlags, NodeEvictionFlags {
 }
 
 /**
- * Named as those of kube-controller-manager.
+ * Adds the flags, which have kube-controller-manager's names.
  * @param lease `namespace/name` of the Lease that candidates share
  */
 export function addFlags(command: Command, lease: string): void {

@@ -40,7 +40,7 @@ function deployment(replicas: number, image = 'flotilla/hello'): Deployment {
   };
 }
 
-describe('all controllers, on one API server', () => {
+describe('all controllers together', () => {
   let cluster: FakeCluster;
   let client: ApiClient;
   let stop: AbortController;
@@ -57,7 +57,7 @@ describe('all controllers, on one API server', () => {
     await running;
   };
 
-  /** Makes every pod ready, as soon as it is there. */
+  /** Acts as a kubelet that makes every new pod ready. */
   const startKubelet = () => {
     let next = 1;
     return cluster.storage.listen(({ definition, type }) => {
@@ -108,7 +108,7 @@ describe('all controllers, on one API server', () => {
     await cluster.stop();
   });
 
-  test('a deployment scales up, down, to nothing and back, and replaces a deleted pod', async () => {
+  test('a Deployment scales up, to zero and back, and replaces a deleted pod', async () => {
     await client.resource(kinds.deployments).create(deployment(3));
     await eventually('3 pods', () => complete(3));
     for (const replicas of [6, 0, 2]) {
@@ -132,7 +132,7 @@ describe('all controllers, on one API server', () => {
     assert.equal(mostPods, 6);
   });
 
-  test('a rolling update stays within its limits, and going back reuses the old ReplicaSet', async () => {
+  test('a rolling update stays within its limits, and a rollback reuses the old ReplicaSet', async () => {
     await client.resource(kinds.deployments).create(deployment(4));
     await eventually('4 pods', () => complete(4));
     const [first] = replicaSets();
@@ -154,7 +154,7 @@ describe('all controllers, on one API server', () => {
     assert.equal(revived?.metadata.annotations?.['deployment.kubernetes.io/revision'], '3');
   });
 
-  test('recreate ends all old pods before it starts new ones', async () => {
+  test('Recreate terminates all old pods before it creates new ones', async () => {
     const strategy = { strategy: { type: 'Recreate' } };
     const spec = { ...deployment(3).spec, ...strategy };
     await client.resource(kinds.deployments).create({ ...deployment(3), spec });
@@ -170,7 +170,7 @@ describe('all controllers, on one API server', () => {
     assert.equal(mostPods, 3);
   });
 
-  test('deleting a deployment takes ReplicaSets and pods with it', async () => {
+  test('deleting a Deployment deletes its ReplicaSets and pods', async () => {
     await client.resource(kinds.deployments).create(deployment(3));
     await eventually('3 pods', () => complete(3));
     await client.resource(kinds.deployments).delete('hello', { namespace, propagationPolicy: 'Background' });
@@ -200,7 +200,7 @@ describe('all controllers, on one API server', () => {
     assert.equal(replicaSets().length, 1);
   });
 
-  test('lost answers and leader changes make no replica too many', async () => {
+  test('lost responses and a leader change cause no surplus replica', async () => {
     let lost = 0;
     cluster.fault = (line) => (line.startsWith('POST /api/v1/namespaces/default/pods') && lost++ % 2 === 0 ? 'lose' : undefined);
     await client.resource(kinds.deployments).create(deployment(5));
@@ -212,7 +212,7 @@ describe('all controllers, on one API server', () => {
     assert.equal(mostPods, 5);
   });
 
-  test('services list the pods behind them, and namespaces get what every namespace has', async () => {
+  test('Services get endpoints for their pods, and namespaces get their default objects', async () => {
     const service: Service = {
       apiVersion: 'v1',
       kind: 'Service',
@@ -242,7 +242,7 @@ describe('all controllers, on one API server', () => {
     assert.equal(ca.data?.['ca.crt'], 'PEM');
   });
 
-  test('nodes get ranges of their own; a silent one is tainted, its pods leave, and it recovers', async () => {
+  test('nodes get distinct pod CIDRs; an unresponsive node is tainted, has its pods evicted, and recovers', async () => {
     const nodes = client.resource(kinds.nodes);
     const leases = client.resource(kinds.leases);
     const node = (n: number): Node => ({ apiVersion: 'v1', kind: 'Node', metadata: { name: `node-${n}` }, spec: {} });
@@ -297,14 +297,14 @@ describe('all controllers, on one API server', () => {
     });
   });
 
-  test('a deleted namespace is emptied first', async () => {
+  test('a deleted namespace is emptied before it is finalized', async () => {
     const namespaces = client.resource(kinds.namespaces);
     await client.resource(kinds.deployments).create(deployment(2));
     await eventually('2 pods', () => complete(2));
     const object = await namespaces.get(namespace);
     assert.deepEqual(object.spec?.finalizers, ['kubernetes']);
     const { storage } = cluster;
-    // As an API server does it in a namespace that is being deleted.
+    // An API server rejects creates in a terminating namespace.
     cluster.fault = (line) => (line.startsWith('POST') ? { code: 403, reason: 'Forbidden' } : undefined);
     storage.update(kinds.namespaces, '', namespace, { ...object, metadata: { ...object.metadata, finalizers: ['hold'] } }, false);
     await namespaces.delete(namespace);

@@ -1,15 +1,15 @@
 import type { AutoscalingSettings } from './controllers/horizontal-pod-autoscaler/settings.js';
 import type { NodeEvictionSettings } from './controllers/node-lifecycle/settings.js';
 
-/** With what certificate requests are signed. */
+/** The CA that signs CertificateSigningRequests. */
 export interface SigningSettings {
   readonly certFile: string;
   readonly keyFile: string;
-  /** For how long a certificate is valid, at most. */
+  /** The maximum validity of a certificate. */
   readonly durationMs: number;
 }
 
-/** What the flags of the controller manager come to; times in milliseconds. */
+/** The settings derived from the controller manager's flags. Durations are in milliseconds. */
 export interface ManagerSettings {
   readonly clusterCidrs: readonly string[];
   readonly nodeCidrMaskSize: number;
@@ -18,21 +18,21 @@ export interface ManagerSettings {
   readonly disabledControllers?: ReadonlySet<string>;
   readonly nodeMonitorPeriodMs: number;
   readonly nodeMonitorGracePeriodMs: number;
-  /** Undefined: as in Kubernetes. */
+  /** Undefined means Kubernetes' default. */
   readonly nodeStartupGracePeriodMs?: number;
-  /** Undefined: as in Kubernetes. */
+  /** Undefined means Kubernetes' defaults. */
   readonly nodeEviction?: NodeEvictionSettings;
   readonly terminatedPodsMax: number;
-  /** PEM text that `kube-root-ca.crt` shows in every namespace. */
+  /** The PEM bundle that is published as `kube-root-ca.crt` in every namespace. */
   readonly rootCa: string | undefined;
-  /** PEM text of the key that signs tokens for Secrets; undefined: they get none. */
+  /** The PEM key that signs tokens for Secrets. If undefined, no tokens are generated. */
   readonly serviceAccountKey?: string | undefined;
-  /** Where Services of type LoadBalancer can be served; none: somebody else sees to them. */
+  /** The address pool for LoadBalancer Services. If empty, they are left to another controller. */
   readonly loadBalancerAddresses?: readonly string[];
-  /** Undefined: as in Kubernetes. */
+  /** Undefined means Kubernetes' defaults. */
   readonly autoscaling?: AutoscalingSettings;
   /** Hosts for which no kubelet serving certificate is approved automatically. */
   readonly reservedServingHosts?: readonly string[];
-  /** Undefined: nothing is signed. */
+  /** If undefined, no certificates are signed. */
   readonly signing: SigningSettings | undefined;
 }

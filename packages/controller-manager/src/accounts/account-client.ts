@@ -9,7 +9,7 @@ const tokenSeconds = 3_600;
 const tokenAgeMsMax = (tokenSeconds * 1_000) / 2;
 
 export interface AccountConnections {
-  /** What `manager` was created with. */
+  /** The options that `manager` was created with. */
   readonly options: ApiClientOptions;
   readonly manager: ApiClient;
   /** Without credentials: a client certificate would take precedence over the token. */
@@ -52,7 +52,10 @@ export class AccountClient extends ApiClient {
     return this.#connections.anonymous.requestText({ ...request, headers });
   }
 
-  /** @throws ConnectionError or StatusError InternalError: controllers would take a NotFound or Conflict as one of their own object */
+  /**
+   * @throws ConnectionError or StatusError InternalError, because a controller would mistake a
+   * NotFound or Conflict for an error about its own object
+   */
   async #requestToken(): Promise<string> {
     const { manager } = this.#connections;
     const name = this.#account;

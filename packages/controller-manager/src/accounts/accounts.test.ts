@@ -9,7 +9,7 @@ import { testContext } from '../testing/context.js';
 import { accountNames } from './account-names.js';
 import { withAccounts } from './accounts.js';
 
-test('every account belongs to a name that --controllers knows', () => {
+test('every service account maps to a name that --controllers accepts', () => {
   const names = [...accountNames.keys()].filter((name) => name !== 'service-lb-controller'); // a cloud controller
   assert.doesNotThrow(() => selectControllers(names));
 });

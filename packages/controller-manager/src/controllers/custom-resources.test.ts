@@ -28,7 +28,7 @@ const boats = customDefinition(crd, version, {
   conversionOf: () => ({ toStorage: unchanged, fromStorage: unchanged }),
 });
 
-describe('controllers know resources that are defined while they run', () => {
+describe('CRDs that are created while the controllers run', () => {
   let cluster: FakeCluster;
   let client: ApiClient;
   let running: RunningControllers;
@@ -71,7 +71,7 @@ describe('controllers know resources that are defined while they run', () => {
   const names = (definition: Parameters<typeof cluster.storage.list>[0]) =>
     cluster.storage.list(definition, namespace).map(({ metadata }) => metadata.name);
 
-  test('a quota counts them, those that there are none of too', async () => {
+  test('a ResourceQuota counts custom resources, and reports zero when there are none', async () => {
     const quotas = client.resource(kinds.resourceQuotas);
     const hard = { 'count/boats.example.com': '3' };
     await quotas.create({ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'q', namespace }, spec: { hard } });
@@ -87,7 +87,7 @@ describe('controllers know resources that are defined while they run', () => {
     await eventually('one', async () => (await used())?.['count/boats.example.com'] === '1');
   });
 
-  test('garbage collection: as owners and as what is owned', async () => {
+  test('garbage collection handles custom resources as owners and as dependents', async () => {
     await define();
     const owner = await fleet().create(boat('owner'));
     await maps().create(map('cargo', owners('Boat', 'example.com/v1', owner.metadata)));
@@ -100,7 +100,7 @@ describe('controllers know resources that are defined while they run', () => {
     await eventually('the cargo goes with its boat', () => names(kinds.configMaps).length === 0 && names(boats).length === 0);
   });
 
-  test('garbage collection: what names an owner of an unknown kind stays until the kind is known', async () => {
+  test("garbage collection keeps a dependent until its owner's kind is served", async () => {
     await maps().create(map('lost', owners('Boat', 'example.com/v1', { name: 'sunk', uid: 'no-such-uid' })));
     const gone = await maps().create(map('gone'));
     await maps().create(map('witness', owners('ConfigMap', 'v1', gone.metadata)));
@@ -111,7 +111,7 @@ describe('controllers know resources that are defined while they run', () => {
     await eventually('it is collected', () => names(kinds.configMaps).length === 0);
   });
 
-  test('garbage collection: a server that does not serve the owner yet does not say that it is gone', async () => {
+  test('garbage collection does not treat a 404 for an unserved resource as a deleted owner', async () => {
     await define();
     const owner = await fleet().create(boat('owner'));
     let asked = 0;
@@ -120,7 +120,7 @@ describe('controllers know resources that are defined while they run', () => {
       asked++;
       return { code: 404, reason: 'NotFound' };
     };
-    // A uid that no cache has makes it ask.
+    // An uncached UID forces a live read of the owner.
     await maps().create(map('cargo', owners('Boat', 'example.com/v1', { ...owner.metadata, uid: 'another' })));
     await eventually('asked repeatedly', () => asked > 2);
     assert.deepEqual(names(kinds.configMaps), ['cargo']);
@@ -128,7 +128,7 @@ describe('controllers know resources that are defined while they run', () => {
     await eventually('collected', () => names(kinds.configMaps).length === 0);
   });
 
-  test('a deleted namespace is emptied of them, and says what it waits for', async () => {
+  test('namespace deletion removes custom resources, and reports remaining content and finalizers', async () => {
     await define();
     await fleet().create(boat('free'));
     await fleet().create(boat('held', { finalizers: ['example.com/hold'] }));
@@ -150,14 +150,14 @@ describe('controllers know resources that are defined while they run', () => {
     assert.deepEqual(names(boats), []);
   });
 
-  test('a definition that goes is watched no more; when it comes again, it is known again', async () => {
+  test("stops watching a deleted CRD's resource, and resumes when the CRD is recreated", async () => {
     const watches = () => cluster.requests.filter((line) => line.startsWith('WATCH /apis/example.com/v1/boats')).length;
     await define();
     await eventually('watched', () => watches() === 1);
     const looks = () => cluster.requests.filter((line) => line === 'GET /apis').length;
     const before = looks();
     await undefine();
-    // The second look begins when the first has told that it is gone.
+    // The start of a second refresh shows that the first has applied the removal.
     await eventually('it is noticed', () => looks() >= before + 2);
     cluster.breakConnections();
     await eventually(

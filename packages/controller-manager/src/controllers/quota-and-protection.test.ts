@@ -12,7 +12,7 @@ import { vacProtectionController } from './vac-protection/index.js';
 
 const namespace = 'default';
 
-describe('quotas and protected storage, on one API server', () => {
+describe('resource quota and storage protection controllers', () => {
   let cluster: FakeCluster;
   let client: ApiClient;
   let running: RunningControllers;
@@ -32,7 +32,7 @@ describe('quotas and protected storage, on one API server', () => {
   });
   const pods = () => client.resource(kinds.pods);
 
-  test('a quota tells what is used, and what is freed', async () => {
+  test("a ResourceQuota's status tracks usage as it is consumed and released", async () => {
     await pods().create(pod('a'));
     await pods().create(pod('b'));
     const hard = { pods: '5', 'requests.cpu': '1', 'count/configmaps': '3', 'count/pods': '9' };
@@ -56,7 +56,7 @@ describe('quotas and protected storage, on one API server', () => {
     });
   });
 
-  test('a claim goes after the pods that use it, a volume after its claim', async () => {
+  test('a deleted claim is kept while a pod uses it, and a deleted volume while it is bound', async () => {
     const claims = client.resource(kinds.persistentVolumeClaims);
     const volumes = client.resource(kinds.persistentVolumes);
     const finalizersOf = ({ metadata }: KubernetesObject) => (metadata.finalizers ?? []).join();
@@ -83,7 +83,7 @@ describe('quotas and protected storage, on one API server', () => {
     await pods().create(pod('user', mount));
     await claims.delete('data', { namespace });
     await volumes.delete('disk');
-    // What comes later is handled later: when this claim is guarded, the deletion has been looked at.
+    // Events are processed in order: once this claim has its finalizer, the deletion was seen.
     await claims.create({ ...claim, metadata: { name: 'next', namespace } });
     await eventually('looked at', async () => finalizersOf(await claims.get('next', { namespace })) !== '');
     assert.ok((await claims.get('data', { namespace })).metadata.deletionTimestamp !== undefined);
@@ -95,7 +95,7 @@ describe('quotas and protected storage, on one API server', () => {
     await eventually('the volume goes', () => gone(cluster.storage.list(kinds.persistentVolumes, ''), 'disk'));
   });
 
-  test('a class of attributes goes after the claims that name it', async () => {
+  test('a deleted VolumeAttributesClass is kept while a claim refers to it', async () => {
     const classes = client.resource(kinds.volumeAttributesClasses);
     const claims = client.resource(kinds.persistentVolumeClaims);
     const made = (name: string) => ({ apiVersion: 'storage.k8s.io/v1', kind: 'VolumeAttributesClass', metadata: { name } });

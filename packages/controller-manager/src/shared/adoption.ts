@@ -6,19 +6,19 @@ import { unlessGone } from './not-found.js';
 
 type OwnerLists = Pick<KubernetesObject['metadata'], 'ownerReferences' | 'finalizers'>;
 
-/** Who belongs to whom, by controller reference and selector. */
+/** An owner's objects, classified by controller reference and selector. */
 export interface Claims<T> {
-  /** Ours, and selected. */
+  /** Controlled by the owner, and matching its selector. */
   readonly owned: readonly T[];
-  /** Selected, and nobody's. */
+  /** Orphans that match the selector. */
   readonly adopt: readonly T[];
-  /** Ours, but not selected any more: its labels or our selector changed. */
+  /** Controlled by the owner, but no longer matching: their labels or the selector changed. */
   readonly release: readonly T[];
 }
 
 /**
- * Pure; whether `owner` still exists under its uid is checked when claims are applied.
- * @param accepts whether an object that the labels select can be the owner's
+ * Decides which objects to adopt and release. `applyClaims` verifies that the owner still exists.
+ * @param accepts an additional filter for objects that match the selector
  */
 export function planClaims<T extends KubernetesObject>(
   owner: Persisted,
@@ -43,11 +43,12 @@ export function planClaims<T extends KubernetesObject>(
 }
 
 /**
- * Writes adoptions and releases. Each write carries the object's resourceVersion: of two owners that adopt, one wins.
- * An object that was deleted is skipped, and a failed write does not stop the others.
- * @param finalizer what owned objects carry
- * @returns what is owned now
- * @throws StatusError Conflict when an object, or the owner, is not what the cache said
+ * Writes adoptions and releases. Each write carries the object's resourceVersion, so only one of
+ * two competing owners wins. A deleted object is skipped, and a failed write does not stop the
+ * others.
+ * @param finalizer added on adoption and removed on release
+ * @returns the objects that are owned now
+ * @throws the first write error, such as a Conflict; an error if the owner was deleted or recreated
  */
 export async function applyClaims<T extends KubernetesObject>(
   owner: Persisted,
@@ -87,14 +88,14 @@ export async function applyClaims<T extends KubernetesObject>(
   return owned;
 }
 
-/** The cache may show an owner that is gone: an object adopted for it would be garbage at once. */
+/** A live read of the owner. Objects adopted for a deleted owner would be garbage collected. */
 async function ownerLives(owner: Persisted, owners: ResourceClient<KubernetesObject>, signal: AbortSignal): Promise<boolean> {
   const { name, namespace, uid } = owner.metadata;
   const live = await owners.get(name, { namespace, signal });
   return live.metadata.uid === uid && live.metadata.deletionTimestamp === undefined;
 }
 
-/** Replaces lists of the metadata; the resourceVersion makes it a compare-and-swap. */
+/** Replaces owner references or finalizers. The resourceVersion makes it a compare-and-swap. */
 function patchMeta<T extends KubernetesObject>(
   objects: ResourceClient<T>,
   object: Persisted,

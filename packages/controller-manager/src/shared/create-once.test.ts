@@ -34,7 +34,7 @@ test('a create that timed out but was committed returns the stored object', asyn
   assert.equal((await create(timeout))?.metadata.uid, stored.metadata.uid);
 });
 
-test('after an unknown outcome, an unavailable server is asked again', async () => {
+test('after an unknown outcome, a create is retried on ServiceUnavailable', async () => {
   const created = await create('lose', unavailable, undefined, unavailable);
   assert.equal(created?.metadata.uid, (await configMaps().get('once', { namespace: 'default' })).metadata.uid);
 });

@@ -4,18 +4,19 @@ import { ConnectionError, type ResourceClient } from '@flotilla/client';
 import { controllerOf, DeadlineError, withDeadline } from '@flotilla/controller-kit';
 
 const retry = { baseMs: 100, maxMs: 2_000 };
-/** A create that hangs is asked again over another connection. */
+/** A create that hangs for this long is retried on another connection. */
 const attemptMs = 10_000;
 
 /**
- * Creates an object that has a name and a controller. While the outcome is unknown, retries under the same name: AlreadyExists with
- * our controller's UID then means that an earlier attempt succeeded.
+ * Creates an object that has a name and a controller. While the outcome is unknown, retries under
+ * the same name: AlreadyExists with the same controller UID then means that an earlier attempt
+ * succeeded.
  *
- * The signal ends the attempts, but none that is under way: a leader that stops must know what it has made before the next one
- * looks, or there would be one too many.
- * @param seen whether the object is known to have been there, so that asking again could only make it anew
- * @returns undefined when there was no answer but it was seen
- * @throws StatusError of the server; the signal's reason
+ * The signal stops retries, but does not abort a request in flight: a leader that steps down must
+ * finish its creates before the next leader lists, or there would be a surplus object.
+ * @param seen whether the object has been observed, so that a retry could only recreate it
+ * @returns undefined if no response arrived but the object was observed
+ * @throws StatusError from the server; the signal's reason
  */
 export async function createOnce<T extends KubernetesObject>(
   resource: ResourceClient<T>,
@@ -35,7 +36,7 @@ export async function createOnce<T extends KubernetesObject>(
         }),
       );
     } catch (error) {
-      // A server that turns a retry away says nothing about the earlier attempt.
+      // A retry that is rejected with 503 or 429 says nothing about the earlier attempt.
       if (!isOutcomeUnknown(error) && !(isRetry && hasReason(error, 'ServiceUnavailable', 'TooManyRequests'))) throw error;
       failures++;
       await sleep(clock, backoffMs(failures, retry, random), signal);

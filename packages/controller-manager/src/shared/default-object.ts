@@ -6,9 +6,9 @@ import type { ManagerSettings } from '../settings.js';
 
 export interface DefaultObject<T extends KubernetesObject> extends Pick<Controller, 'name' | 'alias'> {
   readonly type: ResourceType<T>;
-  /** What the namespace must have; undefined: nothing. */
+  /** The object that the namespace must have, if any. */
   object(namespace: string, settings: ManagerSettings): T | undefined;
-  /** Whether what is there will do; by default, anything of that name does. */
+  /** Whether the existing object is up to date. By default, any object with the name is. */
   isRight?(existing: T, wanted: T): boolean;
 }
 

@@ -1,6 +1,6 @@
 import type { Job, JobCondition } from '@flotilla/api';
 
-/** The condition by which a job has ended, `Complete` or `Failed`; undefined: it has not. */
+/** The Job's true `Complete` or `Failed` condition, or undefined if it has not finished. */
 export function endOfJob({ status }: Job): JobCondition | undefined {
   return status?.conditions?.find(({ type, status: value }) => ['Complete', 'Failed'].includes(type) && value === 'True');
 }

@@ -1,14 +1,17 @@
 import { hasReason, StatusError } from '@flotilla/api';
 
 /**
- * The object is not there. Not: an API server does not serve its resource (yet, or any more), which is told by the same
- * code and says nothing of the object.
+ * Whether a 404 is about the named object. An API server that does not serve the resource also
+ * responds with 404, which says nothing about the object.
  */
 export function isAbsence(error: unknown, name: string): boolean {
   return error instanceof StatusError && error.reason === 'NotFound' && error.details?.name === name;
 }
 
-/** For a write to what may have gone meanwhile. @returns undefined when it has */
+/**
+ * Ignores NotFound from a request for an object that may have been deleted.
+ * @returns undefined on NotFound
+ */
 export async function unlessGone<T>(write: Promise<T>): Promise<T | undefined> {
   try {
     return await write;

@@ -1,7 +1,7 @@
 import type { KubernetesObject, Persisted } from '@flotilla/api';
 import { controllerOf } from '@flotilla/controller-kit';
 
-/** Finds, by namespace, the objects that no controller has. */
+/** Indexes the objects without a controller by namespace. */
 export const orphanIndex = 'orphan';
 
 export function byOrphanNamespace(object: Persisted<KubernetesObject>): readonly string[] {

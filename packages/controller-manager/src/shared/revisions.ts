@@ -24,18 +24,18 @@ import { sortedJson, templateHash } from './template-hash.js';
 
 type Revision = Persisted<ControllerRevision>;
 
-/** What StatefulSets and DaemonSets have: a template that changes, and a past that one can go back to. */
+/** A StatefulSet or DaemonSet: an object whose template history is kept in ControllerRevisions. */
 export interface Revised extends KubernetesObject {
   readonly spec: { readonly selector: LabelSelector; readonly template: PodTemplateSpec; readonly revisionHistoryLimit?: number };
   readonly status?: { readonly collisionCount?: number };
 }
 
 export interface Revisions {
-  /** Whose template is the object's. */
+  /** The revision of the object's current template. */
   readonly update: Revision;
-  /** All of them, the oldest first. */
+  /** All revisions, oldest first. */
   readonly all: readonly Revision[];
-  /** How many names were taken by other templates, for the object's status; mixed into the next name. */
+  /** The number of hash collisions, for the object's status. It is mixed into the next hash. */
   readonly collisionCount: number;
 }
 
@@ -47,13 +47,16 @@ export interface RevisionDeps<O extends Revised> {
   readonly hashLabel: string;
 }
 
-/** What a revision keeps: the patch that puts its template back, as `kubectl rollout undo` applies it. Sorted, since clients compare its bytes. */
+/**
+ * A revision's data: the patch that restores its template, as `kubectl rollout undo` applies it.
+ * Keys are sorted, because clients compare the bytes.
+ */
 function dataOf(template: PodTemplateSpec): unknown {
   return parseJson(sortedJson({ spec: { template: { ...template, $patch: 'replace' } } }));
 }
 
 export function templateOf({ data }: ControllerRevision): PodTemplateSpec {
-  const { spec } = data as { readonly spec: { readonly template: PodTemplateSpec & { readonly $patch: string } } }; // as `dataOf` made it
+  const { spec } = data as { readonly spec: { readonly template: PodTemplateSpec & { readonly $patch: string } } }; // `dataOf`
   const { $patch: _directive, ...template } = spec.template;
   return template;
 }
@@ -85,7 +88,7 @@ function withoutNulls(value: unknown): unknown {
   return Object.fromEntries(members.map(([name, member]) => [name, withoutNulls(member)]));
 }
 
-/** The revision of a template, if it has one, and the number that makes it the newest. */
+/** Finds the template's existing revision, if any, and the number that makes it the newest. */
 function planRevision(
   template: PodTemplateSpec,
   all: readonly Revision[],
@@ -97,7 +100,10 @@ function planRevision(
   return { known, number: known !== undefined && known === last ? known.revision : increment(last?.revision ?? 0) };
 }
 
-/** Sees to it that the object's template has a revision and that it is the newest: one that it had before comes back under a new number. */
+/**
+ * Ensures that the current template has the newest revision. On a rollback, the existing revision
+ * is reused with a new number.
+ */
 export async function reviseHistory<O extends Revised>(
   owner: Persisted<O>,
   deps: RevisionDeps<O>,
@@ -120,7 +126,7 @@ export async function reviseHistory<O extends Revised>(
   return { update, all: [...all.filter((one) => one !== known), update], collisionCount };
 }
 
-/** Deletes the oldest of those that nothing is made of, beyond the history that is kept. */
+/** Deletes the oldest revisions that are not in use, beyond the history limit. */
 export async function trimHistory(
   all: readonly Revision[],
   isLive: (revision: Revision) => boolean,
@@ -136,7 +142,10 @@ export async function trimHistory(
   }
 }
 
-/** Named after its template. A name that another template has already is left to it, and the next one tried. */
+/**
+ * Creates a revision that is named after its template's hash. On a collision, increments
+ * `collisionCount` and retries.
+ */
 async function create<O extends Revised>(
   owner: Persisted<O>,
   revision: number | bigint,

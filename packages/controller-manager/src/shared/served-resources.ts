@@ -2,7 +2,10 @@ import { type KubernetesObject, resourceTypes } from '@flotilla/api';
 import { AssertionError, backoffMs, sleep } from '@flotilla/base';
 import { type ApiClient, type Discovery, discover, type InformerFactory, type ServedResource } from '@flotilla/client';
 
-/** Told of a resource when it begins to be served. `gone` aborts when it is served no more, or the controllers stop. */
+/**
+ * Called when a resource starts being served. `gone` aborts when it is no longer served, or the
+ * controllers stop.
+ */
 export type ServedListener = (resource: ServedResource, gone: AbortSignal) => void;
 
 interface Served {
@@ -10,15 +13,20 @@ interface Served {
   readonly gone: AbortController;
 }
 
-/** For what changes without an object that tells of it, such as a restarted extension server. Kubernetes' garbage collector looks as often. */
+/**
+ * The discovery resync period, as in Kubernetes' garbage collector. It catches changes that cause
+ * no watch event, such as a restarted extension API server.
+ */
 const lookAgainMs = 30_000;
-/** After a definition has changed: of several API servers, some learn of it later than the one that told us. */
+/**
+ * The delays between refreshes after a CRD or APIService change, which some API servers see later.
+ */
 const afterChangeMs = [0, 500, 2_000, 10_000];
 const retry = { baseMs: 200, maxMs: 5_000 };
 
 /**
- * The resources that the API servers serve, the custom ones and those of extension servers among them: for the controllers that
- * work on whatever there is. They come and go while those run.
+ * Tracks the resources in discovery, including custom and aggregated ones, for controllers that act
+ * on every resource. The set changes while they run.
  */
 export class ServedResources {
   readonly #client: ApiClient;
@@ -27,7 +35,7 @@ export class ServedResources {
   #wake: () => void = () => undefined;
   /** How many of `afterChangeMs` have been waited for since the last change. */
   #looks = 0;
-  /** Numbers of refreshes. */
+  /** The sequence numbers of the last refresh that was started and the last that was applied. */
   #asked = 0;
   #compared = 0;
 
@@ -45,23 +53,26 @@ export class ServedResources {
     informers.informer(resourceTypes.apiServices).addHandler(handler);
   }
 
-  /** Tells of each resource that is served now, and of those that come. */
+  /** Calls the listener for each resource that is served now or later. */
   follow(listener: ServedListener): void {
     this.#listeners.push(listener);
     for (const { resource, gone } of this.#served.values()) listener(resource, gone.signal);
   }
 
-  /** What is known by now to be served as this kind, of whatever version. */
+  /** The known resource of this group and kind, in any version. */
   ofKind(group: string, kind: string): ServedResource | undefined {
     for (const { resource } of this.#served.values()) if (resource.group === group && resource.kind === kind) return resource;
     return undefined;
   }
 
-  /** Looks now. @throws as `discover` */
+  /**
+   * Refreshes discovery now.
+   * @throws the errors of `discover`
+   */
   async refresh(signal: AbortSignal): Promise<Discovery> {
     const number = ++this.#asked;
     const discovery = await discover(this.#client, signal);
-    // Of two that overtake each other, the one that was asked for later is true.
+    // If refreshes overlap, the one that started later wins.
     if (!signal.aborted && number > this.#compared) {
       this.#compared = number;
       this.#compare(discovery);
@@ -69,7 +80,7 @@ export class ServedResources {
     return discovery;
   }
 
-  /** Keeps looking until the signal aborts. */
+  /** Refreshes periodically until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { random, log } = this.#client;
     let failures = 0;
@@ -91,7 +102,7 @@ export class ServedResources {
     this.#served.clear();
   }
 
-  /** @returns early when something changes */
+  /** Sleeps, but returns early when a CRD or APIService changes. */
   async #sleep(delayMs: number, signal: AbortSignal): Promise<void> {
     const woken = new AbortController();
     this.#wake = () => woken.abort();
@@ -105,7 +116,7 @@ export class ServedResources {
   #compare({ resources, failed }: Discovery): void {
     const now = new Map(resources.map((resource) => [identity(resource), resource]));
     for (const [key, { resource, gone }] of this.#served) {
-      // Nobody answered for its group: it is likely to be there still.
+      // If discovery failed for its group version, assume that the resource is still served.
       if (now.has(key) || failed.has(groupVersionOf(resource))) continue;
       this.#served.delete(key);
       gone.abort();
@@ -119,7 +130,7 @@ export class ServedResources {
   }
 }
 
-/** Whatever of it changes makes it another resource. */
+/** A change in any of these fields counts as a different resource. */
 function identity({ group, version, plural, kind, namespaced, verbs }: ServedResource): string {
   return [group, version, plural, kind, namespaced, ...verbs].join('/');
 }
@@ -131,6 +142,6 @@ function groupVersionOf({ group, version }: ServedResource): string {
 function conditionsText(object: KubernetesObject): string {
   const { status } = object as {
     readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
-  }; // as both kinds have it
+  }; // CRDs and APIServices both have this shape
   return (status?.conditions ?? []).map(({ type, status: value }) => `${type}=${value}`).join();
 }

@@ -1,6 +1,6 @@
 /**
- * Calls `work` `count` times, in batches of 1, 2, 4, … that run at once; after a batch with a failure no other one starts,
- * so that a quota or a broken webhook is asked once and not a thousand times.
+ * Calls `work` `count` times, in concurrent batches of 1, 2, 4, … and stops after a batch with a
+ * failure, so that an exceeded quota or a broken webhook rejects one request and not a thousand.
  */
 export async function slowStart(
   count: number,

@@ -2,7 +2,10 @@ import { jsonText, type PodTemplateSpec, sortedMembers } from '@flotilla/api';
 
 const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
 
-/** FNV-1a over the template's JSON with sorted members; `collisions` yields another hash when a name is taken. */
+/**
+ * FNV-1a over the template's JSON with sorted keys. `collisions` changes the hash if a name is
+ * taken.
+ */
 export function templateHash(template: PodTemplateSpec, collisions: number): string {
   let hash = 0x811c9dc5;
   const text = `${sortedJson(template)}${collisions === 0 ? '' : collisions}`;
@@ -10,7 +13,7 @@ export function templateHash(template: PodTemplateSpec, collisions: number): str
   return [...String(hash)].map((digit) => alphabet.charAt(digit.charCodeAt(0) % alphabet.length)).join('');
 }
 
-/** As Go writes maps. */
+/** Serializes JSON with sorted keys, as Go does for maps. */
 export function sortedJson(value: unknown): string {
   return jsonText(sortedMembers(value));
 }

@@ -2,7 +2,7 @@ import { AssertionError } from '@flotilla/base';
 
 /**
  * Runs `work` for each item in order, so that an item that fails does not block the rest.
- * @throws the first error, after all items were tried; an AssertionError or an abort at once
+ * @throws the first error after all items were tried; an AssertionError or an abort immediately
  */
 export async function tryEach<T>(items: Iterable<T>, signal: AbortSignal, work: (item: T) => Promise<unknown>): Promise<void> {
   const errors: unknown[] = [];

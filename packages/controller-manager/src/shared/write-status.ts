@@ -3,9 +3,9 @@ import type { ResourceClient } from '@flotilla/client';
 import { withoutZeroes } from '@flotilla/controller-kit';
 
 /**
- * Writes a status that says something else than the object's. The server leaves out counts that are zero, so zero and absent are the
- * same. The object's resourceVersion makes it a compare-and-swap.
- * @returns the object as it is now
+ * Writes the status if it differs from the object's. The server omits zero counts, so zero equals
+ * absent. The object's resourceVersion makes the write a compare-and-swap.
+ * @returns the current object
  */
 export async function writeStatus<T extends KubernetesObject & { readonly status?: object }>(
   client: ResourceClient<T>,

@@ -17,7 +17,7 @@ const defaultSettings: ManagerSettings = {
   signing: undefined,
 };
 
-/** What a leader gives its controllers, with caches of its own. */
+/** A controller context with its own informers, as a newly elected leader has. */
 export function testContext(
   client: ApiClient,
   settings: Partial<ManagerSettings> = {},

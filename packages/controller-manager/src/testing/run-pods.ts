@@ -3,13 +3,13 @@ import type { FakeCluster } from '@flotilla/client/testing';
 
 const since = '2026-01-01T00:00:00Z';
 
-/** A pod that runs, and answers. */
+/** The status of a running, ready pod. */
 export const ready: PodStatus = {
   phase: 'Running',
   conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: since }],
 };
 
-/** A pod whose only container has ended. */
+/** The status of a pod whose only container has exited. */
 export function ended(exitCode: number): PodStatus {
   return {
     phase: exitCode === 0 ? 'Succeeded' : 'Failed',
@@ -23,8 +23,9 @@ export function ended(exitCode: number): PodStatus {
 }
 
 /**
- * What kubelets and scheduler are to a cluster without either: gives every pod the status that `statusOf` wants for it, as soon as it is
- * there. @returns ends it
+ * Stands in for the scheduler and kubelets: gives every pod the status from `statusOf` as soon as
+ * it exists.
+ * @returns a function that stops it
  */
 export function runPods(
   cluster: FakeCluster,

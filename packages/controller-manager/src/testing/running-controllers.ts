@@ -5,7 +5,7 @@ import { runControllers } from '../manager.js';
 import type { ManagerSettings } from '../settings.js';
 import { testContext } from './context.js';
 
-/** Controllers that lead, on an API server of their own. */
+/** Controllers that run against their own fake API server. */
 export interface RunningControllers {
   readonly cluster: FakeCluster;
   readonly client: ApiClient;
@@ -14,7 +14,7 @@ export interface RunningControllers {
 
 interface Options {
   readonly settings?: Partial<ManagerSettings>;
-  /** Makes what is there before they start. */
+  /** Creates objects before the controllers start. */
   prepare?(cluster: FakeCluster): void;
 }
 

@@ -12,7 +12,7 @@ const capacity = { storage: '1Gi' };
 const annotations = { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' };
 const inUse = ['kubernetes.io/csi/d^handle'];
 
-test('a volume moves with its pod from one node to another, never on both', async (t) => {
+test('a volume follows its pod to another node and is never attached to both', async (t) => {
   const running = await startControllers([attachDetachController, persistentVolumeBinderController]);
   t.after(() => running.stop());
   const { client, cluster } = running;

@@ -54,7 +54,7 @@ function putPod(name: string, nodeName: string, ...sources: readonly (string | V
   return storage().put(kinds.pods, { apiVersion: 'v1', kind: 'Pod', metadata: { name, namespace }, spec });
 }
 
-/** Plays the external attacher. */
+/** Acts as the external attacher. */
 async function attach(handle: string, node: string): Promise<void> {
   await eventually('the attachment is created', () => attachment(handle, node) !== undefined);
   storage().put(kinds.volumeAttachments, { ...(attachment(handle, node) as VolumeAttachment), status: { attached: true } });
@@ -186,7 +186,7 @@ test('attaches a volume when the CSIDriver that waived attachment is deleted', a
   await attach('data', 'a');
 });
 
-test('tells a pod that its attachment is being deleted', async () => {
+test('records an event on a pod whose VolumeAttachment is being deleted', async () => {
   await mountData();
   const attached = attachment('data', 'a') as VolumeAttachment;
   const metadata = { ...attached.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' };

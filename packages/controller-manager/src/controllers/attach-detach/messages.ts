@@ -1,6 +1,9 @@
 import type { Persisted, Pod } from '@flotilla/api';
 
-/** Why a pod waits for a volume that other nodes have, in Kubernetes' words. @param users pods there that use it */
+/**
+ * Kubernetes' Multi-Attach error message, for a pod whose volume is attached to other nodes.
+ * @param users the pods that use the volume on those nodes
+ */
 export function multiAttachMessage(volume: string, pod: Persisted<Pod>, users: readonly Persisted<Pod>[]): string {
   const near = users.filter(({ metadata }) => metadata.namespace === pod.metadata.namespace).map(({ metadata }) => metadata.name);
   const far = users.length - near.length;

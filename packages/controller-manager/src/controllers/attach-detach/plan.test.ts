@@ -136,7 +136,7 @@ for (const [title, { state, expected }] of Object.entries(cases)) {
   });
 }
 
-test('who waits for a volume is told who has it', () => {
+test('the Multi-Attach message names the pods that use the volume', () => {
   const pod = (name: string, namespace: string): Persisted<Pod> => ({
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: metadata(name, { namespace }), spec: { containers: [] } },
   });

@@ -20,7 +20,7 @@ const token = (id: string, expiration: string, members: object = {}): Secret => 
 });
 const later = '2099-01-01T00:00:00Z';
 
-test('a signature is what kubeadm computes', () => {
+test("the detached JWS signature matches kubeadm's", () => {
   assert.equal(
     detachedSignature('', { id: 'joshua', secret: 'my voice is my passcode' }),
     'eyJhbGciOiJIUzI1NiIsImtpZCI6Impvc2h1YSJ9..7Ui1ALizW4jXphVUB7xUqC9vLYLL9RZeOFfVLoB7Tgk',
@@ -34,10 +34,10 @@ for (const [what, secret, expected] of [
   ['one of another name', token('abcdef', later, { 'token-id': 'fedcba' }), undefined],
   ['one that may not', token('abcdef', later, { 'usage-bootstrap-signing': 'false' }), undefined],
 ] as const) {
-  test(`tokens that sign: ${what}`, () => assert.equal(signingToken(secret, Date.now())?.id, expected));
+  test(`selects signing tokens: ${what}`, () => assert.equal(signingToken(secret, Date.now())?.id, expected));
 }
 
-test('cluster-info is signed with each token; expired ones go, and their signatures', async () => {
+test('signs cluster-info with each token, and removes expired tokens and their signatures', async () => {
   const { client, stop } = await startControllers([bootstrapSignerController, tokenCleanerController]);
   const secrets = client.resource(kinds.secrets);
   const maps = client.resource(kinds.configMaps);

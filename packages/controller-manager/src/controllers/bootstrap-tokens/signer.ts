@@ -8,7 +8,7 @@ const name = 'bootstrap-signer-controller';
 const clusterInfo = 'cluster-info';
 const signaturePrefix = 'jws-kubeconfig-';
 
-/** What `cluster-info` should hold: its kubeconfig, with a signature by each token. */
+/** The desired data of `cluster-info`: its kubeconfig, with one signature per token. */
 function signedData({ data = {} }: ConfigMap, secrets: readonly Secret[], nowMs: number): Readonly<Record<string, string>> {
   const { kubeconfig } = data;
   if (kubeconfig === undefined) return data;

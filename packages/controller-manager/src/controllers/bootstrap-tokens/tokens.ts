@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import type { Secret } from '@flotilla/api';
 
-/** Where tokens lie that new nodes join with, and how to choose them. */
+/** The namespace and field selector of bootstrap token Secrets. */
 export const tokenSecrets = { namespace: 'kube-system', fieldSelector: 'type=bootstrap.kubernetes.io/token' } as const;
 
 export interface BootstrapToken {
@@ -13,7 +13,7 @@ function textOf({ data = {} }: Secret, name: string): string {
   return Buffer.from(data[name] ?? '', 'base64').toString();
 }
 
-/** @returns Infinity when it does not expire, undefined when it says so in a way that cannot be read */
+/** @returns Infinity if the token does not expire, undefined if its expiration is malformed */
 export function expiryMs(secret: Secret): number | undefined {
   const text = textOf(secret, 'expiration');
   const ms = Date.parse(text);
@@ -21,7 +21,7 @@ export function expiryMs(secret: Secret): number | undefined {
   return Number.isNaN(ms) ? undefined : ms;
 }
 
-/** @returns undefined when the Secret is not what its name says, is too old, or may not sign */
+/** @returns undefined if the Secret is malformed, misnamed, expired or not enabled for signing */
 export function signingToken(secret: Secret, nowMs: number): BootstrapToken | undefined {
   const id = textOf(secret, 'token-id');
   const token = textOf(secret, 'token-secret');
@@ -33,7 +33,7 @@ export function signingToken(secret: Secret, nowMs: number): BootstrapToken | un
   return valid && textOf(secret, 'usage-bootstrap-signing') === 'true' ? { id, secret: token } : undefined;
 }
 
-/** A JSON Web Signature without its content, which whoever checks it has already. */
+/** A JWS with detached content; the verifier already has the payload. */
 export function detachedSignature(content: string, { id, secret }: BootstrapToken): string {
   const encode = (text: string) => Buffer.from(text).toString('base64url');
   const header = encode(JSON.stringify({ alg: 'HS256', kid: id }));

@@ -44,7 +44,8 @@ const recognizers: readonly Recognizer[] = [
       spec.username === commonName ? undefined : takeoverOf(nodes.get(commonName.slice(nodeUserPrefix.length))),
   },
   {
-    // Kubernetes leaves these to others. Here they are approved where a role allows it, which `flotilla init` binds to nodes.
+    // Kubernetes does not auto-approve serving certificates. Flotilla does if a role allows it, and
+    // `flotilla init` binds that role to nodes.
     signer: kubeletServing,
     subresource: 'selfnodeserver',
     message: 'Auto approving kubelet serving certificate after SubjectAccessReview.',
@@ -118,7 +119,7 @@ async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): P
   const request = deps.requests.get(key);
   if (request === undefined || isIssued(request) || hasCondition(request, 'Approved') || hasCondition(request, 'Denied'))
     return done;
-  const { SigningRequest } = await import('@flotilla/pki'); // large, and few clusters ask
+  const { SigningRequest } = await import('@flotilla/pki'); // lazy: large and rarely needed
   const asked = await SigningRequest.parse(pemOf(request));
   const { signerName, usages = [] } = request.spec;
   if (signerRules[signerName]?.(asked, usages) !== undefined) return done;
@@ -140,7 +141,7 @@ async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): P
     );
     return done;
   }
-  if (signerName === kubeletServing) return done; // where no role allows it, people or others approve them
+  if (signerName === kubeletServing) return done; // left to an administrator or another approver
   const tried = fitting.map(({ subresource }) => subresource).join(' ');
   if (tried !== '') throw new Error(`recognized csr "${key}" as [${tried}] but subject access review was not approved`);
   return done;

@@ -25,7 +25,7 @@ function requestFor(subject: string): string {
   return execFileSync('openssl', ['req', '-new', ...newKey, '-subj', subject], { encoding: 'utf8', stdio: 'pipe' });
 }
 
-describe('requests to the signers of Kubernetes', () => {
+describe('validation by the built-in signers', () => {
   const node: Asked = {
     ...{ commonName: 'system:node:n', organizations: ['system:nodes'] },
     ...{ dnsNames: [], addresses: [], emails: [], urls: [] },
@@ -58,7 +58,7 @@ describe('requests to the signers of Kubernetes', () => {
   }
 });
 
-test('certificates are valid for as long as was asked for, within limits', () => {
+test('a certificate has the requested duration, within the minimum and maximum', () => {
   const minutes = (ms: number) => ms / 60_000;
   const of = (seconds: number | undefined, usualMs = 86_400_000) => {
     const { notBeforeMs, notAfterMs } = validity(seconds, usualMs, 0);
@@ -70,7 +70,7 @@ test('certificates are valid for as long as was asked for, within limits', () =>
   assert.deepEqual(of(864_000), [-5, 24 * 60 - 5]);
 });
 
-test('requests go when nobody looks at them any more', () => {
+test('deletes decided CSRs after 1 h and pending ones after 24 h', () => {
   const nowMs = Date.parse('2026-01-02T00:00:00Z');
   const request = (status?: CertificateSigningRequest['status'], creationTimestamp = '2026-01-01T12:00:00Z') =>
     ({ metadata: { name: 'r', uid: 'r', resourceVersion: '1', creationTimestamp }, status }) as Request;
@@ -86,7 +86,7 @@ test('requests go when nobody looks at them any more', () => {
   assert.equal(isOutdated(request(garbage), nowMs), false);
 });
 
-describe('certificate requests, on one API server', () => {
+describe('CertificateSigningRequests', () => {
   let client: ApiClient;
   let running: RunningControllers;
   const signing = { certFile: join(folder, 'ca.crt'), keyFile: join(folder, 'ca.key'), durationMs: 86_400_000 };
@@ -117,7 +117,7 @@ describe('certificate requests, on one API server', () => {
   };
   const certificateOf = async (name: string) => (await requests().get(name)).status?.certificate;
 
-  test('are signed when they are approved', async () => {
+  test('are signed only once they are approved', async () => {
     await ask('jane', '/O=sailors/CN=jane', apiServerClient, ['client auth']);
     await ask('waiting', '/CN=waiting', apiServerClient, ['client auth']);
     await decide('jane', 'Approved');
@@ -129,7 +129,7 @@ describe('certificate requests, on one API server', () => {
     assert.equal(await certificateOf('waiting'), undefined);
   });
 
-  test('are refused when their signer would not have signed them so', async () => {
+  test("are marked Failed if they violate the signer's rules, and ignored for other signers", async () => {
     await ask('server', '/CN=server', apiServerClient, ['server auth']);
     await ask('others', '/CN=others', 'example.com/signer', ['client auth']);
     for (const name of ['server', 'others']) await decide(name, 'Approved');

@@ -4,7 +4,7 @@ import { AssertionError, sleep } from '@flotilla/base';
 import type { Controller } from '../../controller.js';
 import { type ConditionType, hasCondition, isIssued, type Request } from './requests.js';
 
-/** As often, and as old, as in Kubernetes. */
+/** The cleanup interval and the maximum ages match Kubernetes. */
 const periodMs = 3_600_000;
 const decidedMaxMs = 3_600_000;
 const pendingMaxMs = 24 * 3_600_000;
@@ -57,6 +57,6 @@ function hasExpired({ status }: Request, nowMs: number): boolean {
   try {
     return Date.parse(new X509Certificate(Buffer.from(status?.certificate ?? '', 'base64')).validTo) < nowMs;
   } catch {
-    return false; // of a signer that issues something else
+    return false; // the signer issued something other than an X.509 certificate
   }
 }

@@ -13,7 +13,7 @@ const legacyBindings = [servicesBinding, podsBinding];
 
 type Subjects = NonNullable<ClusterRoleBinding['subjects']>;
 
-/** Takes the proxy's permissions away from nodes as they are upgraded. */
+/** Revokes the proxy's permissions from node identities as the nodes are upgraded. */
 export const proxyMigrationController: Controller = {
   name,
   start({ client, informers, newController }) {

@@ -12,12 +12,12 @@ export function isIssued({ status }: CertificateSigningRequest): boolean {
   return (status?.certificate ?? '') !== '';
 }
 
-/** The PEM text of what is asked for. */
+/** The PEM-encoded PKCS #10 request. */
 export function pemOf({ spec }: CertificateSigningRequest): string {
   return Buffer.from(spec.request, 'base64').toString('latin1');
 }
 
-/** The request with one condition more. */
+/** Returns the CSR with the condition appended. */
 export function withRequestCondition(
   request: Request,
   { type, reason, message }: { readonly type: ConditionType; readonly reason: string; readonly message: string },

@@ -1,6 +1,6 @@
 import { proxyIdentity } from '@flotilla/api';
 
-/** What a signer looks at: a parsed request of PKCS #10. */
+/** The fields of a parsed PKCS #10 request that signers validate. */
 export interface Asked {
   readonly commonName: string;
   readonly organizations: readonly string[];
@@ -17,7 +17,10 @@ export const kubeletServing = 'kubernetes.io/kubelet-serving';
 
 type Rule = (asked: Asked, usages: readonly string[]) => string | undefined;
 
-/** The signers of Kubernetes, each with what is wrong with a request to it; undefined when nothing is. In Kubernetes' order and words. */
+/**
+ * The validation of each built-in signer. A rule returns an error message, or undefined for a valid
+ * request. The order of the checks and the messages match Kubernetes.
+ */
 export const signerRules: Readonly<Record<string, Rule>> = {
   [apiServerClient]: (_asked, usages) => {
     const allowed = ['client auth', 'digital signature', 'key encipherment'];
@@ -73,7 +76,7 @@ function refused(names: readonly string[], problem: string): string | undefined 
   return names.length === 0 ? undefined : problem;
 }
 
-/** RSA keys encipher others' keys; newer ones do not. */
+/** Checks the usages. `key encipherment` is optional, because only RSA keys have it. */
 function otherUsages(usages: readonly string[], purpose: string): string | undefined {
   const required = [purpose, 'digital signature'].sort();
   const withRsa = [...required, 'key encipherment'].sort();

@@ -11,9 +11,12 @@ import { signerRules } from './signer-rules.js';
 
 const name = 'certificatesigningrequest-signing-controller';
 const workers = 5;
-/** Two clocks of one cluster may differ by this much. */
+/** Certificates are backdated by this much to tolerate clock skew. */
 const backdateMs = 5 * 60_000;
-/** Shorter certificates are valid for all of the time that was asked for, longer ones for that less the backdating. */
+/**
+ * A shorter certificate gets its full duration from now. For longer ones, the backdating counts
+ * toward the duration.
+ */
 const shortMs = 8 * 3_600_000;
 const durationMinMs = 10 * 60_000;
 
@@ -44,8 +47,8 @@ async function sign(key: string, deps: SigningDeps, signal: AbortSignal): Promis
     return done;
   const { signerName, usages = [], expirationSeconds } = request.spec;
   const rule = signerRules[signerName];
-  if (rule === undefined) return done; // somebody else's
-  const { Authority, SigningRequest } = await import('@flotilla/pki'); // large, and few clusters ask
+  if (rule === undefined) return done; // not a built-in signer
+  const { Authority, SigningRequest } = await import('@flotilla/pki'); // lazy: large and rarely needed
   const asked = await SigningRequest.parse(pemOf(request)).catch((error: unknown) => {
     throw new Error(`unable to parse csr "${key}": ${errorMessage(error)}`);
   });
@@ -56,7 +59,7 @@ async function sign(key: string, deps: SigningDeps, signal: AbortSignal): Promis
     await updateStatus(client, withRequestCondition(request, failed, nowMs), signal);
     return done;
   }
-  // Read each time: whoever replaces them means it.
+  // Read for every request, so that a replaced CA takes effect without a restart.
   const [cert, signingKey] = await Promise.all([readFile(signing.certFile, 'utf8'), readFile(signing.keyFile, 'utf8')]);
   const authority = await Authority.load({ cert, key: signingKey });
   const issued = await authority.sign(asked, { usages, ...validity(expirationSeconds, signing.durationMs, nowMs) });
@@ -65,7 +68,7 @@ async function sign(key: string, deps: SigningDeps, signal: AbortSignal): Promis
   return done;
 }
 
-/** @param expirationSeconds what was asked for; it counts where it is less than usual */
+/** @param expirationSeconds the requested duration, which can only shorten `usualMs` */
 export function validity(
   expirationSeconds: number | undefined,
   usualMs: number,

@@ -19,7 +19,8 @@ export const clusterRoleAggregationController: Controller = {
       if (role === undefined || !aggregates(role)) return done;
       const rules = aggregatedRules(role, roles.list());
       if (equalJson(rules, role.rules ?? [])) return done;
-      // By server-side apply, as in Kubernetes: it is told whose the rules are, and nothing else of the role is touched.
+      // Server-side apply, as in Kubernetes: it records the rules' field manager and touches no
+      // other field.
       const { apiVersion, kind, metadata } = role;
       const applied = { apiVersion, kind, metadata: { name: metadata.name }, ...(rules.length > 0 && { rules }) };
       await unlessGone(resource.patch(metadata.name, applied, { type: 'apply', force: true, fieldManager: name, signal }));

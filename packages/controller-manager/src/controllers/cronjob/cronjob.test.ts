@@ -12,13 +12,13 @@ const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', ima
 const hourAgo = new Date(Date.now() - 3_600_000).toISOString().replace(/\.\d+/, '');
 const soon = 30 * 60_000;
 
-/** A CronJob whose last run was an hour ago; `earlier` jobs of it run still, `ended` ones are over. */
+/** Starts with a CronJob last scheduled an hour ago, with running (`earlier`) and `ended` Jobs. */
 async function run(spec: Partial<CronJobSpec>, earlier: readonly string[] = [], ended: readonly string[] = []) {
   const controllers = await startControllers([cronJobController], {
     prepare({ storage }) {
       const made = storage.create(kinds.cronJobs, namespace, {
         metadata: { name: 'tick', namespace },
-        // Due since a while, and not again while the test runs.
+        // Already due, and not due again during the test.
         spec: {
           schedule: `@every ${soon / 1_000}s`,
           jobTemplate: { metadata: { labels: { a: 'b' } }, spec: { template } },
@@ -49,7 +49,7 @@ function finish(storage: Storage, job: Persisted): void {
   storage.update(kinds.jobs, namespace, job.metadata.name, { ...job, status }, true);
 }
 
-test('a job that is due is made once, though the answer is lost, and told of until it ends', async () => {
+test('creates a due Job once despite a lost response, and lists it as active until it finishes', async () => {
   const { cluster, storage, jobs, status, reasons, stop } = await run({});
   let lost = 0;
   cluster.fault = (line) => (line.startsWith('POST') && line.includes('/jobs') && lost++ === 0 ? 'lose' : undefined);
@@ -69,7 +69,7 @@ for (const [policy, running, event] of [
   ['Forbid', 1, 'JobAlreadyActive'],
   ['Replace', 1, 'SuccessfulDelete'],
 ] as const) {
-  test(`${policy}: what becomes of a job that still runs`, async () => {
+  test(`concurrencyPolicy ${policy} is applied while an earlier Job is running`, async () => {
     const { jobs, status, reasons, stop } = await run({ concurrencyPolicy: policy }, ['tick-1']);
     await eventually(event, () => reasons().includes(event));
     await eventually('all are told of', () => status()?.active?.length === running && jobs().length === running);
@@ -81,7 +81,7 @@ for (const [policy, running, event] of [
   });
 }
 
-test('finished jobs stay as long as the history allows; a suspended schedule makes none', async () => {
+test('trims finished Jobs to the history limit, and creates none while suspended', async () => {
   const ended = ['tick-1', 'tick-2', 'tick-3'];
   const { jobs, status, reasons, stop } = await run({ suspend: true, successfulJobsHistoryLimit: 1 }, [], ended);
   await eventually('one is left', () => jobs().length === 1 && (status()?.active ?? []).length === 0);
@@ -91,7 +91,7 @@ test('finished jobs stay as long as the history allows; a suspended schedule mak
   await stop();
 });
 
-test('finished jobs go when their time is over', async () => {
+test('deletes finished Jobs once ttlSecondsAfterFinished expires', async () => {
   const { cluster, stop } = await startControllers([ttlAfterFinishedController]);
   const { storage } = cluster;
   const names = () => storage.list(kinds.jobs, namespace).map(({ metadata }) => metadata.name);

@@ -42,7 +42,7 @@ for (const [what, schedule, zone, after, expected] of [
   test(`next time: ${what}`, () => assert.deepEqual(times(schedule, zone, after, expected.length), expected));
 }
 
-test('the next time is the first minute whose wall clock fits, and the latest one the last', () => {
+test('nextTime and latestTime match a minute-by-minute search for random schedules and time zones', () => {
   const random = seededRandom(7);
   const zones = ['Europe/Vienna', 'America/St_Johns', 'Australia/Lord_Howe', 'Africa/Cairo', 'Pacific/Apia'];
   const field = (min: number, max: number) =>
@@ -97,7 +97,7 @@ for (const [what, spec, last, expected] of [
   ['a day that never comes', { schedule: '0 0 31 2 *' }, undefined, 'InvalidSchedule'],
   ['a zone that is not', { timeZone: 'Mars/Olympus' }, undefined, 'UnknownTimeZone'],
 ] as const) {
-  test(`due: ${what}`, () => {
+  test(`finds the due start: ${what}`, () => {
     const timetable = timetableOf(cronJob(spec));
     const due = 'reason' in timetable ? timetable : findDue(cronJob(spec, last), timetable, nowMs);
     const clock = (ms: number) => new Date(ms).toISOString().slice(11, 16);

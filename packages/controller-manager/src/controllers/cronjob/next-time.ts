@@ -1,17 +1,23 @@
 import type { CronFields, CronSchedule } from '@flotilla/api';
 
 const minuteMs = 60_000;
-/** Clocks change, and zones differ, by whole quarters of an hour: within one, local time runs on evenly. */
+/**
+ * UTC offsets and their changes are multiples of 15 minutes, so the offset is constant within a
+ * quarter of an hour.
+ */
 const quarterMs = 15 * minuteMs;
 const hourMs = 60 * minuteMs;
 const dayMs = 24 * hourMs;
-/** As far as Kubernetes looks. */
+/** How far ahead to search for a schedule time: five years, as in Kubernetes. */
 const horizonMs = 5 * 366 * dayMs;
 
-/** How far a zone's clocks are ahead of UTC at a time, in milliseconds. */
+/** Returns a time zone's UTC offset at the given time, in milliseconds. */
 export type ZoneOffset = (ms: number) => number;
 
-/** @param timeZone as `Europe/Vienna`; undefined: that of this process. @throws RangeError when there is none of that name */
+/**
+ * @param timeZone such as `Europe/Vienna`; undefined means this process's time zone
+ * @throws RangeError for an unknown time zone
+ */
 export function zoneOffset(timeZone: string | undefined): ZoneOffset {
   const format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
   return (ms) => {
@@ -22,9 +28,9 @@ export function zoneOffset(timeZone: string | undefined): ZoneOffset {
 }
 
 /**
- * The first time after `afterMs` when the zone's clocks show what the schedule names. What they skip in spring does not come; what they
- * show twice in autumn comes twice.
- * @returns undefined when it never comes
+ * The first time after `afterMs` that matches the schedule in the time zone. Local times that
+ * daylight saving time skips never match; those that it repeats match twice.
+ * @returns undefined if no time matches
  */
 export function nextTime(schedule: CronSchedule, offsetAt: ZoneOffset, afterMs: number): number | undefined {
   if ('everyMs' in schedule) return Math.floor(afterMs / 1_000) * 1_000 + schedule.everyMs;
@@ -32,7 +38,7 @@ export function nextTime(schedule: CronSchedule, offsetAt: ZoneOffset, afterMs: 
   let at = Math.floor(afterMs / quarterMs) * quarterMs;
   while (at < endMs) {
     const offset = offsetAt(at);
-    const local = new Date(at + offset); // its UTC members are what the clocks show
+    const local = new Date(at + offset); // its UTC fields hold the local time
     if (!schedule.months.has(local.getUTCMonth() + 1)) {
       at = shortly(at, Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1) - offset);
     } else if (!fitsDay(schedule, local)) {
@@ -46,10 +52,13 @@ export function nextTime(schedule: CronSchedule, offsetAt: ZoneOffset, afterMs: 
   return undefined;
 }
 
-/** The last time up to `nowMs`. @param firstMs one of the schedule's own, not after it */
+/**
+ * The latest schedule time at or before `nowMs`.
+ * @param firstMs a schedule time at or before `nowMs`
+ */
 export function latestTime(schedule: CronSchedule, offsetAt: ZoneOffset, firstMs: number, nowMs: number): number {
   if ('everyMs' in schedule) return nowMs - ((nowMs - firstMs) % schedule.everyMs);
-  // Looked for backwards, in steps that double: there may be years of missed minutes.
+  // Search backwards in doubling steps, because there may be years of missed minutes.
   for (let backMs = minuteMs; ; backMs *= 2) {
     const fromMs = Math.max(firstMs, nowMs - backMs);
     let latestMs: number | undefined;
@@ -60,7 +69,7 @@ export function latestTime(schedule: CronSchedule, offsetAt: ZoneOffset, firstMs
   }
 }
 
-/** When the clocks change on the way, `goal` is up to two hours off: it is approached from before. */
+/** Advances to two hours before `goal`, which a daylight saving change can shift by that much. */
 function shortly(at: number, goal: number): number {
   return Math.max(at + quarterMs, goal - 2 * hourMs);
 }

@@ -5,9 +5,9 @@ import type { ZoneOffset } from './next-time.js';
 
 const scheduledAnnotation = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
 
-/** Finished jobs beyond the history that is kept, the oldest first. */
+/** The finished Jobs beyond the history limits, oldest first. */
 export function planCleanup({ spec }: CronJob, jobs: readonly Persisted<Job>[]): readonly Persisted<Job>[] {
-  const startOf = ({ metadata, status }: Persisted<Job>) => `${status?.startTime ?? '~'} ${metadata.name}`; // `~`: after all times
+  const startOf = ({ metadata, status }: Persisted<Job>) => `${status?.startTime ?? '~'} ${metadata.name}`; // `~` sorts last
   const limits = { Complete: spec.successfulJobsHistoryLimit, Failed: spec.failedJobsHistoryLimit };
   return (['Complete', 'Failed'] as const).flatMap((end) => {
     const finished = jobs.filter((job) => endOfJob(job)?.type === end).sort((a, b) => (startOf(a) < startOf(b) ? -1 : 1));
@@ -15,7 +15,7 @@ export function planCleanup({ spec }: CronJob, jobs: readonly Persisted<Job>[]):
   });
 }
 
-/** The job of one point in time. Its name is its lock: it can be made once only. */
+/** Builds the Job for a schedule time. Its deterministic name prevents duplicates. */
 export function jobAt(cronJob: Persisted<CronJob>, atMs: number, offsetAt: ZoneOffset): Job {
   const { namespace } = cronJob.metadata;
   const { metadata, spec } = cronJob.spec.jobTemplate;
@@ -37,13 +37,13 @@ export function jobNameAt({ metadata }: CronJob, atMs: number): string {
   return `${metadata.name}-${Math.floor(atMs / 60_000)}`;
 }
 
-/** As a CronJob's status names a job. */
+/** The reference to a Job in a CronJob's `status.active`. */
 export function referenceTo({ metadata }: Persisted<Job>): ObjectReference {
   const { name, namespace = '', uid, resourceVersion } = metadata;
   return { apiVersion: 'batch/v1', kind: 'Job', name, namespace, uid, resourceVersion };
 }
 
-/** `2026-07-01T05:00:00+02:00` */
+/** Formats a local time in RFC 3339: `2026-07-01T05:00:00+02:00`. */
 function localTimeText(ms: number, offsetMs: number): string {
   const local = new Date(ms + offsetMs).toISOString().slice(0, 19);
   if (offsetMs === 0) return `${local}Z`;

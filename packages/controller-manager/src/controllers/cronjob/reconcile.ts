@@ -20,7 +20,9 @@ import { findDue, type Timetable, timetableOf } from './schedule.js';
 export interface CronJobDeps {
   readonly cronJobs: Informer<CronJob>;
   readonly jobs: Informer<Job>;
-  /** Versions of the last status written, by key: an older one does not name all jobs that run. */
+  /**
+   * The resourceVersion of the last status write, by key. An older CronJob may lack active Jobs.
+   */
   readonly written: Map<string, string>;
   readonly recorder: EventRecorder;
   readonly clock: Clock;
@@ -28,10 +30,10 @@ export interface CronJobDeps {
 
 type Active = NonNullable<CronJobStatus['active']>;
 
-/** So much later than its time a job is made, in case clocks differ a little. */
+/** A Job is created this long after its schedule time, to tolerate clock skew. */
 export const marginMs = 100;
 
-/** Makes a CronJob's job when its time has come, and tells which of its jobs run. */
+/** Creates a CronJob's Job when it is due, and records the active Jobs in the status. */
 export async function reconcile(key: string, deps: CronJobDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { cronJobs, jobs, written, recorder, clock } = deps;
   const cronJob = cronJobs.get(key);
@@ -39,7 +41,7 @@ export async function reconcile(key: string, deps: CronJobDeps, signal: AbortSig
     written.delete(key);
     return done;
   }
-  if (!hasReached(written.get(key) ?? '', cronJob.metadata.resourceVersion)) return done; // the newer one wakes it
+  if (!hasReached(written.get(key) ?? '', cronJob.metadata.resourceVersion)) return done; // the watch event requeues it
   const owned = jobs.byIndex(ownerUidIndex, cronJob.metadata.uid).filter((job) => isControlledBy(job, cronJob));
   const gone = await cleanUp(cronJob, owned, deps, signal);
   const named = (cronJob.status?.active ?? []).filter(({ uid = '' }) => !gone.has(uid));
@@ -88,7 +90,7 @@ async function write(
   signal: AbortSignal,
 ): Promise<void> {
   const { active, ...others } = status;
-  const said = active.length === 0 ? others : status; // the server leaves out an empty list
+  const said = active.length === 0 ? others : status; // the server omits an empty list
   const { metadata } = await writeStatus(cronJobs.resource, cronJob, said, signal);
   written.set(key, metadata.resourceVersion);
 }
@@ -99,7 +101,7 @@ interface Started {
   readonly error?: unknown;
 }
 
-/** Makes the job that is due, if any, as the concurrency policy allows. */
+/** Creates the Job that is due, if any, as the concurrency policy allows. */
 async function start(
   cronJob: Persisted<CronJob>,
   status: Started['status'],
@@ -146,7 +148,7 @@ async function start(
   }
 }
 
-/** @returns undefined when there is one of that name which somebody else has made */
+/** @returns undefined if a Job with that name exists but has finished or has another owner */
 async function make(
   cronJob: Persisted<CronJob>,
   job: Job,
@@ -165,13 +167,16 @@ async function make(
       }
       throw error;
     }
-    // Made before, and then the status was not written.
+    // An earlier reconcile may have created the Job and then failed to write the status.
     const existing = await jobs.resource.get(name, { namespace, signal });
     return isControlledBy(existing, cronJob) && endOfJob(existing) === undefined ? existing : undefined;
   }
 }
 
-/** The jobs that run, of those that the status names, and are not gone, and those that it does not. */
+/**
+ * The new `status.active`: the listed Jobs that are still running. Records events for listed Jobs
+ * that are missing or finished, and for running Jobs that are not listed.
+ */
 async function stillActive(
   cronJob: Persisted<CronJob>,
   named: Active,

@@ -2,22 +2,22 @@ import { type CronJob, type CronSchedule, durationMs, type Persisted, parseCronS
 import { errorMessage } from '@flotilla/base';
 import { latestTime, nextTime, type ZoneOffset, zoneOffset } from './next-time.js';
 
-/** When a CronJob runs. */
+/** A CronJob's parsed schedule and time zone. */
 export interface Timetable {
   readonly schedule: CronSchedule;
   readonly offsetAt: ZoneOffset;
 }
 
-/** More starts than these were likely never meant to be made up for. */
+/** This many missed starts trigger a warning. */
 const manyMissed = 100;
 
-/** What is wrong with a CronJob, as its event tells it. */
+/** The reason and message of the warning event for an invalid schedule or time zone. */
 export interface TimetableProblem {
   readonly reason: 'UnknownTimeZone' | 'UnparseableSchedule' | 'InvalidSchedule';
   readonly message: string;
 }
 
-/** Old schedules may name their zone themselves: `TZ=Europe/Vienna 0 5 * * *`. */
+/** Parses the schedule. A legacy one may include its time zone: `TZ=Europe/Vienna 0 5 * * *`. */
 export function timetableOf({ spec }: CronJob): Timetable | TimetableProblem {
   const [, zone = spec.timeZone, schedule = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/s.exec(spec.schedule) ?? [];
   const problem = scheduleProblem(schedule);
@@ -32,17 +32,18 @@ export function timetableOf({ spec }: CronJob): Timetable | TimetableProblem {
 }
 
 export interface Due {
-  /** The latest time at which the job should have run and has not; undefined: none. */
+  /** The most recent missed schedule time, if any. */
   readonly atMs?: number;
-  /** Whether so many starts were missed that something is wrong with the deadline or a clock. */
+  /** Whether so many starts were missed that the starting deadline or a clock is suspect. */
   readonly tooMany: boolean;
-  /** When it runs next. */
+  /** The next schedule time. */
   readonly nextMs: number;
 }
 
 /**
- * What has become due since the last run, or since the CronJob was made. Of several missed starts only the latest is made up for.
- * @returns a problem when the schedule never comes
+ * Finds the start that is due since the last schedule time, or since the CronJob's creation. Of
+ * several missed starts, only the latest runs.
+ * @returns a problem if the schedule never matches
  */
 export function findDue(cronJob: Persisted<CronJob>, { schedule, offsetAt }: Timetable, nowMs: number): Due | TimetableProblem {
   const { startingDeadlineSeconds = Infinity } = cronJob.spec;

@@ -21,7 +21,7 @@ for (const [what, rollingUpdate, fewest, most] of [
   ['one after the other', { maxUnavailable: 1 }, 2, 3],
   ['with a surge', { maxSurge: 1, maxUnavailable: 0 }, 3, 4],
 ] as const) {
-  test(`every node has its pod, and gets the new one ${what}`, async () => {
+  test(`runs a pod on every node, and rolls out a new template ${what}`, async () => {
     const { cluster, client, stop } = await startControllers([daemonSetController]);
     const addNode = (name: string) =>
       client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {} });

@@ -2,7 +2,7 @@ import type { Clock } from '@flotilla/base';
 
 const firstMs = 1_000;
 const lastMs = 15 * 60_000;
-/** A node that has gone so long without a failure begins anew. */
+/** A node's backoff is reset after this long without a failure. */
 const forgottenMs = 2 * lastMs;
 
 interface Failure {
@@ -10,7 +10,7 @@ interface Failure {
   readonly delayMs: number;
 }
 
-/** How long failed pods of a node are left there before the next one may fail: twice as long each time. */
+/** Exponential backoff per node for replacing failed daemon pods. */
 export class FailureBackoff {
   readonly #clock: Clock;
   readonly #failures = new Map<string, Failure>();
@@ -19,7 +19,9 @@ export class FailureBackoff {
     this.#clock = clock;
   }
 
-  /** @returns 0: go on, which counts as another failure; else how long to wait */
+  /**
+   * @returns the remaining delay in milliseconds, or 0 to proceed, which records another failure
+   */
   next(key: string): number {
     const nowMs = this.#clock.monotonicMs();
     for (const [known, { atMs }] of this.#failures) {
@@ -28,7 +30,7 @@ export class FailureBackoff {
     }
     const last = this.#failures.get(key);
     if (last !== undefined && nowMs - last.atMs < last.delayMs) return last.atMs + last.delayMs - nowMs;
-    this.#failures.delete(key); // the order is that of the failures
+    this.#failures.delete(key); // keeps the map ordered by failure time
     this.#failures.set(key, { atMs: nowMs, delayMs: last === undefined ? firstMs : Math.min(lastMs, 2 * last.delayMs) });
     return 0;
   }

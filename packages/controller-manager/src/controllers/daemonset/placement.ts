@@ -8,14 +8,16 @@ const generationLabel = 'pod-template-generation';
 const generationAnnotation = 'deprecated.daemonset.template.generation';
 const nameField = 'metadata.name';
 
-/** Whether a set's pod belongs on a node. */
+/** Whether a DaemonSet's pod should run on a node. */
 export interface Placement {
   readonly shouldRun: boolean;
-  /** One that is there already may stay, though none would be made. */
+  /** Whether an existing pod may keep running, even if no new one would be created. */
   readonly mayStay: boolean;
 }
 
-/** A daemon stays on its node whatever becomes of that. */
+/**
+ * The tolerations added to every daemon pod, so that node conditions do not keep it off its node.
+ */
 const tolerations: readonly Toleration[] = [
   ...['not-ready', 'unreachable'].map((name) => tolerationOf(name, 'NoExecute')),
   ...['disk-pressure', 'memory-pressure', 'pid-pressure', 'unschedulable'].map((name) => tolerationOf(name, 'NoSchedule')),
@@ -35,7 +37,7 @@ function daemonSpec({ spec }: DaemonSet): PodSpec {
   return { ...podSpec, tolerations: [...own, ...added] };
 }
 
-/** @returns judges nodes */
+/** @returns a function that decides the placement for a node */
 export function placementOf(set: DaemonSet): (node: Node) => Placement {
   const pod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: {}, spec: daemonSpec(set) };
   const { nodeName = '' } = pod.spec;
@@ -47,7 +49,7 @@ export function placementOf(set: DaemonSet): (node: Node) => Placement {
   };
 }
 
-/** A pod that the scheduler can bring to this node only. */
+/** Builds a daemon pod whose node affinity pins it to this node. */
 export function podFor(set: Persisted<DaemonSet>, node: string, hash: string, random: Random): Pod {
   const spec = daemonSpec(set);
   const pod = podOf(set, resourceTypes.daemonSets, { ...set.spec.template, spec }, randomPodName(set.metadata.name, random));
@@ -65,7 +67,7 @@ export function podFor(set: Persisted<DaemonSet>, node: string, hash: string, ra
   };
 }
 
-/** The node that a pod is on, or is meant for. */
+/** The node that a pod is bound to, or that its node affinity targets. */
 export function nodeOf({ spec }: Pod): string {
   if ((spec.nodeName ?? '') !== '') return spec.nodeName ?? '';
   const terms = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];

@@ -30,7 +30,10 @@ const nodeOf = (name: string, taints: Node['spec'] = {}, labels = {}): Persisted
   metadata: { ...meta(name), labels },
 });
 
-/** `a:old!`: a pod of the older template on node `a`, not ready; `x` being deleted, `f` failed, `~` bound to nothing yet. */
+/**
+ * `a:old!` is a pod of the old template on node `a`, not ready. Other flags: `x` terminating, `f`
+ * failed, `~` unscheduled.
+ */
 function podsOf(text: string): readonly Persisted<Pod>[] {
   return text.split(' ').flatMap((word, index) => {
     const [, node, hash = '', flag] = /^(\w+):(old|new)(.?)$/.exec(word) ?? [];
@@ -69,7 +72,7 @@ for (const [what, strategy, pods, expected] of [
   ['one that has ended makes room', {}, 'a:newf b:new c:new', '-a:newf'],
   ['a pod of a node that is gone', {}, 'a:new b:new c:new d:new~', '-d:new~'],
 ] as const) {
-  test(`nodes: ${what}`, () => {
+  test(`plans pods per node: ${what}`, () => {
     const surveyed = surveyNodes(setOf(strategy), nodes, podsOf(pods));
     const plan = planNodes(setOf(strategy), surveyed.nodes, 'new', nowMs);
     assert.equal(told(plan.create, [...plan.ended, ...plan.delete, ...surveyed.lost]), expected);
@@ -87,7 +90,7 @@ for (const [what, strategy, pods, expected] of [
   ['what is broken is replaced at once', surge, 'a:old a:new! b:old! c:old', '+b'],
   ['nothing is left to do', {}, 'a:new b:new c:new', ''],
 ] as const) {
-  test(`update: ${what}`, () => {
+  test(`rolling update: ${what}`, () => {
     const plan = planUpdate(setOf(strategy), surveyNodes(setOf(strategy), nodes, podsOf(pods)).nodes, 'new', nowMs);
     assert.equal(told(plan.create, plan.delete), expected);
   });
@@ -115,7 +118,7 @@ for (const [what, node, spec, shouldRun, mayStay] of [
   test(`placement: ${what}`, () => assert.deepEqual(placementOf(setOf({}, spec))(node), { shouldRun, mayStay }));
 }
 
-test('status counts nodes', () => {
+test('the status counts desired, scheduled, misscheduled, ready and updated nodes', () => {
   const tainted = nodeOf('d', taint('gpu', 'NoSchedule'));
   const { nodes: surveyed } = surveyNodes(setOf(), [...nodes, tainted], podsOf('a:new b:old! d:old'));
   const { status } = observeDaemons(setOf(), surveyed, 'new', {}, nowMs);
@@ -125,7 +128,7 @@ test('status counts nodes', () => {
   });
 });
 
-test('a pod that an update started beside the old one is waited for until it is available', () => {
+test('requeues for the time when a surge pod becomes available', () => {
   const set = { ...setOf({ maxSurge: 1, maxUnavailable: 0 }) };
   const slow = { ...set, spec: { ...set.spec, minReadySeconds: 10 } };
   const readySince = (pod: Persisted<Pod>, agoMs: number): Persisted<Pod> => {
@@ -137,7 +140,7 @@ test('a pod that an update started beside the old one is waited for until it is 
   assert.equal(observeDaemons(slow, surveyed, 'new', {}, nowMs).nextAvailableMs, 6_000);
 });
 
-test('a pod that fails again and again stays longer each time', () => {
+test('the backoff for failed pods doubles per node, and resets after 30 minutes', () => {
   const clock = new ManualClock();
   const backoff = new FailureBackoff(clock);
   const waits = [0, 400, 600, 1_999, 1].map((passedMs) => {

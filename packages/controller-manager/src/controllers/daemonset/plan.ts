@@ -3,26 +3,32 @@ import { podIsAvailable, podIsReady, podIsTerminal } from '@flotilla/controller-
 import { hashLabel, nodeOf, type Placement, placementOf } from './placement.js';
 import { updateLimits } from './rolling-update.js';
 
-/** One node as a DaemonSet sees it. */
+/** A node with a DaemonSet's placement and pods. */
 export interface DaemonNode extends Placement {
   readonly name: string;
-  /** Those of the set that are there or on their way, the oldest first, but none that has ended and is being deleted. */
+  /**
+   * The pods that are bound to or target the node, scheduled ones first and then oldest first.
+   * Excludes terminal pods that are being deleted.
+   */
   readonly pods: readonly Persisted<Pod>[];
 }
 
-/** What is to be done next. */
+/** The pods to create and delete next. */
 export interface DaemonPlan {
-  /** Names of nodes. */
+  /** The names of the nodes that need a pod. */
   readonly create: readonly string[];
   readonly delete: readonly Persisted<Pod>[];
 }
 
 interface NodesPlan extends DaemonPlan {
-  /** Pods that have ended and have to make room. */
+  /** Terminal pods that must be deleted before they are replaced. */
   readonly ended: readonly Persisted<Pod>[];
 }
 
-/** The set's nodes; and pods meant for a node that is gone, which nobody else would ever delete. */
+/**
+ * Groups the pods by node. `lost` holds unscheduled pods that target a deleted node, which no other
+ * controller would delete.
+ */
 export function surveyNodes(
   set: DaemonSet,
   nodes: readonly Persisted<Node>[],
@@ -46,7 +52,7 @@ export function surveyNodes(
   return { nodes: surveyed, lost };
 }
 
-/** One pod a node; two for as long as an update with `maxSurge` waits for the new one. */
+/** Plans one pod per node, or two while an update with `maxSurge` waits for the new one. */
 export function planNodes(set: DaemonSet, nodes: readonly DaemonNode[], hash: string, nowMs: number): NodesPlan {
   const plan = { create: [] as string[], delete: [] as Persisted<Pod>[], ended: [] as Persisted<Pod>[] };
   const surges = updateLimits(set, 1).maxSurge > 0;
@@ -65,7 +71,10 @@ export function planNodes(set: DaemonSet, nodes: readonly DaemonNode[], hash: st
   return plan;
 }
 
-/** Of several pods on a node, the oldest one of each kind may stay, and both only while the new one is not yet what the old one is. */
+/**
+ * The excess pods on a node. The oldest old pod and the oldest updated pod may stay. The old one is
+ * also deleted if it is not ready, or once the updated one is available.
+ */
 function superfluous(
   { spec }: DaemonSet,
   running: readonly Persisted<Pod>[],

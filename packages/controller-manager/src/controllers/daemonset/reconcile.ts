@@ -24,7 +24,7 @@ export interface DaemonSetDeps {
 /** The maximum number of pods to create or delete in one reconcile. */
 const burstReplicas = 250;
 
-/** Gives each node that a DaemonSet wants its pod, and brings new templates to them, a few nodes at a time. */
+/** Runs a DaemonSet's pod on each eligible node, and rolls out template changes. */
 export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { pods, history, clock } = deps;
   const set = pods.owners.get(key);
@@ -54,8 +54,8 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
 }
 
 /**
- * Updates wait until every node has what it should have.
- * @returns the first error, when not everything could be done, and how long a failed pod stays before it is replaced
+ * Creates and deletes pods. A rolling update proceeds only when no node needs another change.
+ * @returns the first error, if any, and the backoff until a failed pod is replaced
  */
 async function carryOut(
   set: Persisted<DaemonSet>,
@@ -78,7 +78,7 @@ async function carryOut(
   return { error: created ?? deleted, waitMs };
 }
 
-/** Tells of pods that have ended, and lets those that failed lie a while when it happens again and again. */
+/** Selects the terminal pods to replace and records events. Repeated failures back off. */
 function judgeEnded(set: Persisted<DaemonSet>, ended: readonly Persisted<Pod>[], { backoff, recorder }: DaemonSetDeps) {
   const replaced: Persisted<Pod>[] = [];
   let waitMs: number | undefined;

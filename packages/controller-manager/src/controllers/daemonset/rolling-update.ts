@@ -3,13 +3,13 @@ import { podIsAvailable } from '@flotilla/controller-kit';
 import { hashLabel } from './placement.js';
 import type { DaemonNode, DaemonPlan } from './plan.js';
 
-/** How far an update may go at once, in nodes. */
+/** The limits of a rolling update, in nodes. */
 export interface UpdateLimits {
   readonly maxSurge: number;
   readonly maxUnavailable: number;
 }
 
-/** Percentages round up. When both come to 0, one node may be without. */
+/** Percentages round up. If both limits are 0, `maxUnavailable` becomes 1. */
 export function updateLimits({ spec }: DaemonSet, desired: number): UpdateLimits {
   const { type, rollingUpdate } = spec.updateStrategy ?? {};
   if (type === 'OnDelete') return { maxSurge: 0, maxUnavailable: 0 };
@@ -18,14 +18,14 @@ export function updateLimits({ spec }: DaemonSet, desired: number): UpdateLimits
   return { maxSurge, maxUnavailable: maxSurge + maxUnavailable === 0 ? 1 : maxUnavailable };
 }
 
-/** What there is on one node, as far as an update is concerned. */
+/** The old and the updated pod on one node. */
 interface Change {
   readonly node: DaemonNode;
   readonly old: Persisted<Pod> | undefined;
   readonly updated: Persisted<Pod> | undefined;
 }
 
-/** Which pods of an older template go now, and, with `maxSurge`, which nodes get a new one beside the old. */
+/** Plans which old pods to delete and, with `maxSurge`, which nodes get a surge pod. */
 export function planUpdate(set: DaemonSet, nodes: readonly DaemonNode[], hash: string, nowMs: number): DaemonPlan {
   const concerned = nodes.filter(({ shouldRun, pods }) => shouldRun || pods.length > 0);
   const desired = nodes.filter(({ shouldRun }) => shouldRun).length;
@@ -44,7 +44,10 @@ function changeOf(node: DaemonNode, hash: string): Change {
 
 type Judge = (pod: Persisted<Pod> | undefined) => boolean;
 
-/** Old pods that do not work go at once; of the others, as many as may be unavailable. The new ones come when they are gone. */
+/**
+ * Deletes unavailable old pods immediately, and available ones within `maxUnavailable`.
+ * Replacements are created once they are gone.
+ */
 function replace(changes: readonly Change[], maxUnavailable: number, isAvailable: Judge): DaemonPlan {
   const outdated = changes.flatMap(({ old, updated }) => (old === undefined || updated !== undefined ? [] : [old]));
   const working = outdated.filter(isAvailable);
@@ -56,7 +59,7 @@ function replace(changes: readonly Change[], maxUnavailable: number, isAvailable
   };
 }
 
-/** New pods come beside old ones, which go when the new ones are available. */
+/** Creates new pods beside old ones, and deletes an old pod once its replacement is available. */
 function surge(changes: readonly Change[], maxSurge: number, desired: number, isAvailable: Judge): DaemonPlan {
   const alone = changes.filter(({ old, updated }) => old !== undefined && updated === undefined);
   const surging = changes.filter(({ old, updated }) => old !== undefined && updated !== undefined);
@@ -64,7 +67,7 @@ function surge(changes: readonly Change[], maxSurge: number, desired: number, is
   const replaced = surging.filter(({ updated }) => isAvailable(updated));
   const candidates = alone.filter(({ node, old }) => node.shouldRun && isAvailable(old));
   const broken = alone.filter(({ old }) => !isAvailable(old));
-  // Where the set should run no more, a pod that works stays until there are enough others.
+  // On a node that is no longer eligible, an available pod stays until enough others are available.
   const leaving = alone.filter(({ node, old }) => !node.shouldRun && isAvailable(old));
   const available = changes.filter(({ old, updated }) => isAvailable(old ?? updated)).length;
   const gone = [

@@ -5,11 +5,11 @@ import type { DaemonNode } from './plan.js';
 
 export interface ObservedDaemons {
   readonly status: DaemonSetStatus;
-  /** When the next ready pod becomes available, if one has to wait for its minReadySeconds. */
+  /** The time until the next ready pod becomes available, if one is waiting for minReadySeconds. */
   readonly nextAvailableMs: number | undefined;
 }
 
-/** Of each node, the oldest pod counts. */
+/** Computes the status. Only the oldest pod of each node is counted. */
 export function observeDaemons(
   { spec, status: before }: DaemonSet,
   nodes: readonly DaemonNode[],
@@ -22,7 +22,7 @@ export function observeDaemons(
   const ready = pods.filter(podIsReady);
   const waits = ready.map((pod) => msUntilAvailable(pod, spec.minReadySeconds ?? 0, nowMs) ?? 0);
   const numberAvailable = waits.filter((wait) => wait === 0).length;
-  // Those that an update starts beside the old ones count, too: the old ones go once they are available.
+  // Surge pods count here too, because old pods are deleted once those become available.
   const pending = desired
     .flatMap((node) => node.pods.map((pod) => msUntilAvailable(pod, spec.minReadySeconds ?? 0, nowMs) ?? 0))
     .filter((wait) => wait > 0);

@@ -10,7 +10,7 @@ const maxHistoryLength = 2_000;
 
 type Annotations = Readonly<Record<string, string>>;
 
-/** Annotations of a Deployment that say something about itself only; all others are its ReplicaSets' too. */
+/** The annotations that are not copied from a Deployment to its ReplicaSets. */
 const notCopied: ReadonlySet<string> = new Set([
   'kubectl.kubernetes.io/last-applied-configuration',
   revisionAnnotation,
@@ -20,13 +20,13 @@ const notCopied: ReadonlySet<string> = new Set([
   'deprecated.deployment.rollback.to',
 ]);
 
-/** A 64-bit number, as in Go: clients do use more of it than a JavaScript number holds. */
+/** The revision as an int64. Clients do use values beyond the precision of a JavaScript number. */
 export function revisionOf(object: Pick<ReplicaSet, 'metadata'>): bigint {
   const text = object.metadata.annotations?.[revisionAnnotation] ?? '';
   return /^[+-]?\d{1,19}$/.test(text) ? BigInt.asIntN(64, BigInt(text.replace('+', ''))) : 0n;
 }
 
-/** The size that the Deployment had when it last sized this ReplicaSet. */
+/** The Deployment's `spec.replicas` when it last scaled this ReplicaSet. */
 export function desiredReplicasOf(replicaSet: ReplicaSet): number | undefined {
   return numberIn(replicaSet, desiredReplicasAnnotation);
 }
@@ -40,12 +40,12 @@ function numberIn(object: Pick<ReplicaSet, 'metadata'>, name: string): number | 
   return /^\d+$/.test(text) && Number(text) < 2 ** 31 ? Number(text) : undefined;
 }
 
-/** What a ReplicaSet is told of the size that it is a part of. */
+/** The annotations that record the Deployment's desired and maximum replicas on a ReplicaSet. */
 export function sizeAnnotations(desired: number, maxSurge: number): Annotations {
   return { [desiredReplicasAnnotation]: String(desired), [maxReplicasAnnotation]: String(desired + maxSurge) };
 }
 
-/** The annotations of the ReplicaSet of the current template. A template that was current before gets a new revision. */
+/** The annotations of the new ReplicaSet. On a rollback, the reused one gets a new revision. */
 export function newestAnnotations(deployment: Deployment, current: ReplicaSet | undefined, revision: bigint): Annotations {
   const copied = Object.entries(deployment.metadata.annotations ?? {}).filter(([name]) => !notCopied.has(name));
   const old = current?.metadata.annotations ?? {};

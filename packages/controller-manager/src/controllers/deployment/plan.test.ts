@@ -37,7 +37,10 @@ function deployment(
   };
 }
 
-/** `set('old-1', 'old', 3, 2)`: wants 3 pods, of which 2 are available. `of`: the size that it was told of. */
+/**
+ * `set('old-1', 'old', 3, 2)` has 3 replicas, of which 2 are available. `of` is its
+ * desired-replicas annotation.
+ */
 function set(name: string, image: string, replicas: number, available = replicas, of = 4, revision = 1): Persisted<ReplicaSet> {
   const annotations = { [revisionAnnotation]: String(revision), ...sizeAnnotations(of, Math.ceil(of / 4)) };
   return {
@@ -63,7 +66,7 @@ const limits = (maxSurge: string | number, maxUnavailable: string | number) => (
   strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge, maxUnavailable } },
 });
 
-describe('steps of a rollout', () => {
+describe('rollout steps', () => {
   for (const [what, d, sets, expected] of [
     ['the first ReplicaSet gets all', deployment(4), [], 'create 4'],
     ['a new template starts with the surge', deployment(4), [set('old', 'old', 4)], 'create 1'],
@@ -97,19 +100,19 @@ describe('steps of a rollout', () => {
     test(what, () => assert.equal(steps(d, sets), expected));
   }
 
-  test('recreate waits for pods that are still ending', () => {
+  test('Recreate waits for old pods that have not terminated', () => {
     const d = deployment(4, recreate);
     const ending = { apiVersion: 'v1', kind: 'Pod', metadata: meta('p'), spec: { containers: [] } };
     assert.equal(planStep(d, familyOf(d, [set('old', 'old', 0, 0)]), [ending]).do, 'nothing');
   });
 
-  test('a deleted deployment does nothing', () => {
+  test('a Deployment that is being deleted takes no step', () => {
     const d = deployment(4);
     assert.equal(steps({ ...d, metadata: { ...d.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } }, []), 'nothing');
   });
 });
 
-test('limits: the surge rounds up, the unavailable down, and never are both nothing', () => {
+test('maxSurge rounds up, maxUnavailable rounds down, and they are never both 0', () => {
   for (const [replicas, surge, unavailable, expected] of [
     [10, '25%', '25%', [3, 2]],
     [1, '25%', '25%', [1, 0]],
@@ -122,7 +125,7 @@ test('limits: the surge rounds up, the unavailable down, and never are both noth
   }
 });
 
-test('revisions go up when an old template comes back, and the history is trimmed from its oldest end', () => {
+test('a rollback gets a new revision, and cleanup deletes the oldest revisions first', () => {
   const sets = [set('a', 'a', 0, 0, 4, 1), set('b', 'new', 0, 0, 4, 2), set('c', 'c', 0, 0, 4, 3), set('d', 'd', 1, 1, 4, 4)];
   const d = deployment(4, { revisionHistoryLimit: 1 });
   const family = familyOf(d, sets);
@@ -134,7 +137,7 @@ test('revisions go up when an old template comes back, and the history is trimme
   );
 });
 
-test('revisions have 64 bits', () => {
+test('revision numbers keep 64-bit precision', () => {
   const adopted = set('old', 'old', 1);
   const large = { ...adopted, metadata: { ...adopted.metadata, annotations: { [revisionAnnotation]: '3546343826724305832' } } };
   const d = deployment(1);
@@ -143,7 +146,7 @@ test('revisions have 64 bits', () => {
   assert.equal(step.do === 'create' && step.annotations[revisionAnnotation], '3546343826724305833');
 });
 
-test('the hash depends on the template and on collisions, not on the order of members', () => {
+test('the template hash depends on the collision count, but not on key order', () => {
   const a = { metadata: { labels: { x: '1', y: '2' } } };
   const b = { metadata: { labels: { y: '2', x: '1' } } };
   assert.equal(templateHash(a, 0), templateHash(b, 0));
@@ -155,7 +158,7 @@ describe('status', () => {
   const progressing = (d: Persisted<Deployment>, sets: readonly Persisted<ReplicaSet>[], outcome = {}, atMs = nowMs) =>
     statusOf(d, familyOf(d, sets), outcome, atMs).conditions?.find(({ type }) => type === 'Progressing');
 
-  test('counts', () => {
+  test('sums the replica counts of all ReplicaSets', () => {
     const d = deployment(4);
     const status = statusOf(d, familyOf(d, [set('old', 'old', 3), set('new', 'new', 2, 1, 4, 2)]), {}, nowMs);
     const { replicas, updatedReplicas, readyReplicas, availableReplicas, unavailableReplicas } = status;
@@ -165,7 +168,7 @@ describe('status', () => {
     assert.equal(available?.status, 'True');
   });
 
-  test('a rollout that makes no progress runs into its deadline, once', () => {
+  test('a stalled rollout reports ProgressDeadlineExceeded, and is then not requeued', () => {
     const stuck = [set('new', 'new', 4, 0)];
     const created = progressing(deployment(4), [], { created: 'new' });
     assert.equal(created?.reason, 'NewReplicaSetCreated');
@@ -178,7 +181,7 @@ describe('status', () => {
     assert.equal(msUntilDeadline(d, { conditions: [late!] }, nowMs), undefined);
   });
 
-  test('progress starts the clock again; the end of the rollout says so', () => {
+  test('progress restarts the deadline, and completion reports NewReplicaSetAvailable', () => {
     const old = {
       type: 'Progressing',
       status: 'True',
@@ -192,7 +195,7 @@ describe('status', () => {
     assert.equal(progressing(d, [set('new', 'new', 4, 4)])?.reason, 'NewReplicaSetAvailable');
   });
 
-  test('a paused one says so', () => {
+  test('a paused Deployment reports DeploymentPaused', () => {
     assert.equal(progressing(deployment(4, { paused: true }), [set('old', 'old', 4)])?.reason, 'DeploymentPaused');
   });
 });

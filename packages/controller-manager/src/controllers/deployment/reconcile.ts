@@ -33,7 +33,9 @@ export interface DeploymentDeps {
   readonly clock: Clock;
 }
 
-/** Brings a Deployment one step closer to what it wants: a ReplicaSet made, sizes changed, history trimmed, status told. */
+/**
+ * Performs one rollout step: creates or scales ReplicaSets, trims history and writes the status.
+ */
 export async function reconcile(key: string, deps: DeploymentDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const deployment = deps.deployments.get(key);
   if (deployment === undefined) return done;
@@ -75,7 +77,10 @@ async function claimReplicaSets(
   return applyClaims(deployment, resourceTypes.deployments, claims, clients, signal);
 }
 
-/** Writes what the Deployment itself says: its status, and with it its revision, since a write of the annotation alone would make a generation. */
+/**
+ * Writes the Deployment's status together with its revision annotation, because a separate write of
+ * the annotation would increment the generation.
+ */
 async function tell(
   deployment: Persisted<Deployment>,
   family: Family,
@@ -129,7 +134,7 @@ async function create(
   return { created: name };
 }
 
-/** Another template hashes alike: the next attempt mixes in this number and gets another name. */
+/** Increments `collisionCount` after a hash collision, so that the retry gets another name. */
 async function countCollision(deployment: Persisted<Deployment>, deps: DeploymentDeps, signal: AbortSignal): Promise<void> {
   const collisionCount = (deployment.status?.collisionCount ?? 0) + 1;
   await deps.deploymentClient.updateStatus({ ...deployment, status: { ...deployment.status, collisionCount } }, { signal });
@@ -143,7 +148,7 @@ async function resize(
 ): Promise<void> {
   const { name } = replicaSet.metadata;
   const before = replicasOf(replicaSet);
-  // A full update with the resourceVersion that the plan was made from: never two steps on one state.
+  // An update with the planned resourceVersion, so that a stale state never causes a second step.
   await deps.replicaSetClient.update(
     {
       ...replicaSet,
@@ -169,7 +174,7 @@ async function cleanUp(
   }
 }
 
-/** @returns what the annotation is to say, unless it says so already */
+/** @returns the new value of the revision annotation, or undefined if it needs no change */
 function newRevision(deployment: Persisted<Deployment>, family: Family, outcome: Outcome): string | undefined {
   if (deployment.metadata.deletionTimestamp !== undefined) return undefined;
   if (family.newest === undefined && outcome.created === undefined) return undefined;
@@ -177,7 +182,7 @@ function newRevision(deployment: Persisted<Deployment>, family: Family, outcome:
   return deployment.metadata.annotations?.[revisionAnnotation] === revision ? undefined : revision;
 }
 
-/** Named after its template, so that making it twice makes it once. */
+/** The name contains the template hash, which makes the create idempotent. */
 function newReplicaSet(
   deployment: Persisted<Deployment>,
   replicas: number,

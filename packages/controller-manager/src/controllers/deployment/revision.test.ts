@@ -5,7 +5,7 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { deploymentController } from './index.js';
 
-test('a Deployment learns its revision with its status: its annotations alone would make a new generation', async (t) => {
+test('writes the revision annotation with the status, so that the generation does not change', async (t) => {
   const { cluster, client, stop } = await startControllers([deploymentController]);
   t.after(stop);
   const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name: 'c', image: 'i' }] } };

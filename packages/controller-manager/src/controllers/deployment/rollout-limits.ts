@@ -1,6 +1,6 @@
 import { type Deployment, scaledValue } from '@flotilla/api';
 
-/** How far a rolling update may go above and below the wanted size, in pods. */
+/** How far a rolling update may go above and below the desired replicas, in pods. */
 export interface RolloutLimits {
   readonly maxSurge: number;
   readonly maxUnavailable: number;
@@ -10,7 +10,10 @@ export function isRolling(deployment: Deployment): boolean {
   return deployment.spec.strategy?.type !== 'Recreate';
 }
 
-/** Percentages round up for the surge and down for the unavailable; when both come to 0, one pod may be unavailable. */
+/**
+ * Percentages round up for `maxSurge` and down for `maxUnavailable`. If both are 0,
+ * `maxUnavailable` becomes 1.
+ */
 export function rolloutLimits(deployment: Deployment): RolloutLimits {
   if (!isRolling(deployment)) return { maxSurge: 0, maxUnavailable: 0 };
   const desired = desiredReplicas(deployment);

@@ -10,7 +10,7 @@ import { deploymentController } from './index.js';
 const namespace = 'default';
 const selected = { a: 'b' };
 
-test('a Deployment tells of its rollouts as kube-controller-manager does', async (t) => {
+test('a Deployment reports its rollouts as kube-controller-manager does', async (t) => {
   const { cluster, client, stop } = await startControllers([deploymentController, replicaSetController]);
   const endPods = runPods(cluster);
   t.after(async () => {

@@ -8,7 +8,7 @@ export interface Family {
   readonly old: readonly Persisted<ReplicaSet>[];
 }
 
-/** New sizes, by ReplicaSet; those that are not in it keep theirs. */
+/** New replica counts by ReplicaSet. ReplicaSets that are absent keep theirs. */
 export type Sizes = ReadonlyMap<Persisted<ReplicaSet>, number>;
 
 export const noSizes: Sizes = new Map();
@@ -34,7 +34,10 @@ export function totalReplicas(replicaSets: readonly ReplicaSet[]): number {
   return replicaSets.reduce((sum, replicaSet) => sum + replicasOf(replicaSet), 0);
 }
 
-/** Whether the Deployment's size changed since it last sized its ReplicaSets: then they scale before anything rolls on. */
+/**
+ * Whether `spec.replicas` changed since the ReplicaSets were last scaled. If so, scaling comes
+ * before the next rollout step.
+ */
 export function isScaling(deployment: Deployment, family: Family): boolean {
   const desired = desiredReplicas(deployment);
   return allOf(family)
@@ -42,7 +45,7 @@ export function isScaling(deployment: Deployment, family: Family): boolean {
     .some((replicaSet) => (desiredReplicasOf(replicaSet) ?? desired) !== desired);
 }
 
-/** How big the ReplicaSet of the current template starts or grows, while the old ones still have pods. */
+/** The next size of the new ReplicaSet, within `maxSurge` during a rolling update. */
 export function newestSize(deployment: Deployment, family: Family): number {
   const desired = desiredReplicas(deployment);
   const current = family.newest === undefined ? 0 : replicasOf(family.newest);
@@ -51,7 +54,10 @@ export function newestSize(deployment: Deployment, family: Family): number {
   return current + Math.max(0, Math.min(room, desired - current));
 }
 
-/** How far the old ReplicaSets may shrink now. Their pods that are not available go first: nobody misses them. */
+/**
+ * Scales down the old ReplicaSets within `maxUnavailable`. Unavailable replicas go first, because
+ * removing them costs no availability.
+ */
 export function shrinkOld(deployment: Deployment, family: Family): Sizes {
   const { newest, old } = family;
   const all = allOf(family);
@@ -76,8 +82,8 @@ export function shrinkOld(deployment: Deployment, family: Family): Sizes {
 }
 
 /**
- * Sizes after the Deployment itself was scaled (or while it is paused): one active ReplicaSet gets all, several share in
- * proportion to what they have, so that a rollout under way keeps its mixture and its risk.
+ * The sizes after the Deployment was scaled, or while it is paused. A single active ReplicaSet gets
+ * all replicas. Several are scaled proportionally, so that scaling does not advance a rollout.
  */
 export function rescale(deployment: Deployment, family: Family): Sizes {
   const desired = desiredReplicas(deployment);
@@ -102,7 +108,7 @@ function shareOut(deployment: Deployment, active: readonly Persisted<ReplicaSet>
   const desired = desiredReplicas(deployment);
   const allowed = desired > 0 ? desired + rolloutLimits(deployment).maxSurge : 0;
   const change = allowed - totalReplicas(active);
-  // The biggest first; of equals, the newest grows and the oldest shrinks.
+  // Largest first. Among equals, the newest scales up first and the oldest scales down first.
   const ages = (a: Persisted, b: Persisted) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp);
   const ordered = [...active].sort((a, b) => replicasOf(b) - replicasOf(a) || (change > 0 ? ages(b, a) : ages(a, b)));
   const sizes = new Map<Persisted<ReplicaSet>, number>();
@@ -120,7 +126,7 @@ function shareOut(deployment: Deployment, active: readonly Persisted<ReplicaSet>
   return sizes;
 }
 
-/** By how much one ReplicaSet would change if it kept its part of the whole. */
+/** The change in replicas that keeps this ReplicaSet's proportion of the total. */
 function shareOf(deployment: Deployment, replicaSet: ReplicaSet, allowed: number): number {
   const size = replicasOf(replicaSet);
   if (desiredReplicas(deployment) === 0) return -size;

@@ -3,7 +3,7 @@ import { timestamp } from '@flotilla/controller-kit';
 import { desiredReplicas, rolloutLimits } from './rollout-limits.js';
 import { allOf, availableOf, type Family, totalReplicas } from './sizes.js';
 
-/** What the reconcile did or met that a condition tells of. */
+/** The results of a reconcile that conditions report. */
 export interface Outcome {
   readonly created?: string;
   readonly createError?: string;
@@ -11,10 +11,10 @@ export interface Outcome {
 
 type Progress = Pick<DeploymentCondition, 'status' | 'reason' | 'message'>;
 
-/** Go's largest int32: as a progress deadline, it means none. */
+/** The largest int32, which as `progressDeadlineSeconds` means no deadline. */
 const noDeadline = 2_147_483_647;
 
-/** What the Deployment's status should say now. */
+/** Computes the Deployment's status. */
 export function statusOf(deployment: Persisted<Deployment>, family: Family, outcome: Outcome, nowMs: number): DeploymentStatus {
   const all = allOf(family);
   const sum = (count: 'replicas' | 'readyReplicas') => all.reduce((total, { status }) => total + (status?.[count] ?? 0), 0);
@@ -47,14 +47,17 @@ export function isComplete(deployment: Deployment, status: DeploymentStatus): bo
   );
 }
 
-/** When an unfinished rollout runs into its deadline. @returns undefined when it has none, or is over */
+/**
+ * The time until a rollout exceeds its progress deadline.
+ * @returns undefined if there is no deadline, or the rollout is paused, complete or timed out
+ */
 export function msUntilDeadline(deployment: Deployment, status: DeploymentStatus, nowMs: number): number | undefined {
   const deadlineSeconds = deadlineOf(deployment);
   const progressing = status.conditions?.find(({ type }) => type === 'Progressing');
   if (deadlineSeconds === undefined || progressing === undefined || deployment.spec.paused === true) return undefined;
   if (['NewReplicaSetAvailable', 'ProgressDeadlineExceeded'].includes(progressing.reason ?? '')) return undefined;
   const sinceMs = Date.parse(progressing.lastUpdateTime ?? '');
-  // A second more: timestamps are cut off to the second.
+  // Add a second, because timestamps are truncated to seconds.
   return Number.isNaN(sinceMs) ? undefined : Math.max(1_000, sinceMs + (deadlineSeconds + 1) * 1_000 - nowMs);
 }
 
@@ -105,7 +108,7 @@ function withProgress(
   return conditions;
 }
 
-/** More pods of the current template, fewer of the old ones, or more that work. */
+/** Whether the rollout progressed: more updated, ready or available pods, or fewer old ones. */
 function movedOn(old: DeploymentStatus, now: DeploymentStatus): boolean {
   const outdated = (status: DeploymentStatus) => (status.replicas ?? 0) - (status.updatedReplicas ?? 0);
   return (
@@ -132,7 +135,9 @@ function withReplicaFailure(family: Family, conditions: readonly DeploymentCondi
   return [...others, { ...failing, ...(lastTransitionTime !== undefined && { lastUpdateTime: lastTransitionTime }) }];
 }
 
-/** The rollout moved: its clock starts again, even when status and reason stay as they are. */
+/**
+ * Records progress. This restarts the progress deadline even if status and reason are unchanged.
+ */
 function touch(conditions: readonly DeploymentCondition[], message: string, nowMs: number): readonly DeploymentCondition[] {
   const old = conditions.find(({ type }) => type === 'Progressing');
   const now = timestamp(nowMs);
@@ -145,7 +150,7 @@ function condition(type: string, status: string, reason: string, message: string
   return { type, status, reason, message };
 }
 
-/** A condition of the same status and reason is left alone, with its times. */
+/** Sets a condition. One with the same status and reason is kept, including its timestamps. */
 function setCondition(
   conditions: readonly DeploymentCondition[],
   next: DeploymentCondition,
@@ -173,7 +178,7 @@ const countNames = [
   'collisionCount',
 ] as const;
 
-/** The server leaves out counts that are zero, so zero and absent are the same. */
+/** Compares statuses. The server omits zero counts, so zero equals absent. */
 export function sameStatus(a: DeploymentStatus | undefined, b: DeploymentStatus): boolean {
   if (a === undefined) return false;
   const sameCounts = countNames.every((name) => (a[name] ?? 0) === (b[name] ?? 0));

@@ -2,10 +2,10 @@ import { equalJson, type PodTemplateSpec } from '@flotilla/api';
 
 export { templateHash } from '../../shared/template-hash.js';
 
-/** Marks pods and ReplicaSet of one template, so that two ReplicaSets of a Deployment never select the same pods. */
+/** Labels a template's ReplicaSet and pods, so that a Deployment's ReplicaSets never overlap. */
 export const templateHashLabel = 'pod-template-hash';
 
-/** Whether both make the same pods. The hash label, which only the ReplicaSet's has, does not count. */
+/** Compares pod templates, ignoring the hash label, which only the ReplicaSet's has. */
 export function sameTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
   return equalJson(withoutHash(a), withoutHash(b));
 }

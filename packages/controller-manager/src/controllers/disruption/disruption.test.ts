@@ -11,7 +11,7 @@ import { disruptionController } from './index.js';
 const namespace = 'default';
 const labels = { app: 'web' };
 
-describe('disruption budgets, on one API server', () => {
+describe('the disruption controller', () => {
   let cluster: FakeCluster;
   let client: ApiClient;
   let running: RunningControllers;
@@ -47,7 +47,7 @@ describe('disruption budgets, on one API server', () => {
   const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'i' }] } };
   const scaled = { selector: { matchLabels: labels }, template };
 
-  test('pods come, go, and are disrupted', async () => {
+  test('updates disruptionsAllowed as pods are created, deleted and evicted', async () => {
     await budget({ minAvailable: 1 });
     await pod('a');
     await pod('b');
@@ -65,7 +65,7 @@ describe('disruption budgets, on one API server', () => {
     assert.deepEqual([await allowed(), (await status())?.currentHealthy], [0, 1]);
   });
 
-  test('a pod of several budgets, and one that nobody manages, are told of', async () => {
+  test('records events for an unmanaged pod that matches several budgets', async () => {
     await budget({ maxUnavailable: 1 });
     await budgets().create({
       ...{ apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name: 'c', namespace } },
@@ -81,7 +81,7 @@ describe('disruption budgets, on one API server', () => {
     );
   });
 
-  test('a Deployment counts once, however many ReplicaSets it has', async () => {
+  test("counts a Deployment's replicas once across its ReplicaSets", async () => {
     const deployment = await client.resource(kinds.deployments).create({
       ...{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'd', namespace } },
       spec: { replicas: 4, ...scaled },
@@ -99,7 +99,7 @@ describe('disruption budgets, on one API server', () => {
     assert.deepEqual([(await status())?.expectedPods, (await status())?.desiredHealthy], [4, 3]);
   });
 
-  test('a StatefulSet, a ReplicationController, and whatever else has a scale', async () => {
+  test('counts StatefulSet and ReplicationController replicas, and fails safe for a kind without a scale', async () => {
     const sets = client.resource(kinds.statefulSets);
     const set = await sets.create({
       ...{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 's', namespace } },
@@ -149,7 +149,7 @@ describe('disruption budgets, on one API server', () => {
     await eventually('one eviction is allowed', async () => (await allowed()) === 1);
   });
 
-  test('pods that nobody manages are told of', async () => {
+  test('records UnmanagedPods and NoPods events, and allows no disruption', async () => {
     await budget({ maxUnavailable: 1 });
     await pod('alone');
     const told = async () => (await client.resource(kinds.events).list({ namespace })).items.map(({ reason }) => reason);

@@ -29,7 +29,7 @@ function pod(name: string, ready = true, deletionTimestamp?: string): Persisted<
   } as unknown as Persisted<Pod>;
 }
 
-describe('how many pods a budget wants', () => {
+describe('expectedPods and desiredHealthy', () => {
   const rows: readonly (readonly [PodDisruptionBudget['spec'], number, number, readonly [number, number]])[] = [
     [{ minAvailable: 2 }, 5, 99, [5, 2]],
     [{ minAvailable: '50%' }, 5, 7, [7, 4]],
@@ -44,12 +44,12 @@ describe('how many pods a budget wants', () => {
     });
   }
 
-  test('a number of available pods asks nobody', async () => {
+  test('an integer minAvailable needs no scale lookup', async () => {
     const nobody = () => Promise.reject(new Error('asked'));
     assert.deepEqual(await wantedBy(budget({ minAvailable: 1 }), 1, nobody), { expectedPods: 1, desiredHealthy: 1 });
   });
 
-  test('text that is no percentage', async () => {
+  test('rejects a string that is not a percentage', async () => {
     await assert.rejects(
       wantedBy(budget({ minAvailable: 'many' }), 1, async () => 1),
       RangeError,
@@ -57,7 +57,7 @@ describe('how many pods a budget wants', () => {
   });
 });
 
-describe('the status of a budget', () => {
+describe('the status of a PodDisruptionBudget', () => {
   const wanted = { expectedPods: 3, desiredHealthy: 1 };
   const rows: readonly (readonly [string, readonly Persisted<Pod>[], object, readonly [number, number, string]])[] = [
     ['all are well', [pod('a'), pod('b'), pod('c')], {}, [3, 2, 'SufficientPods']],
@@ -84,7 +84,7 @@ describe('the status of a budget', () => {
     });
   }
 
-  test('evictions are remembered for two minutes', () => {
+  test('entries in disruptedPods expire after two minutes', () => {
     const disruptedPods = { a: '2026-01-01T00:09:00Z', b: '2026-01-01T00:07:59Z', gone: '2026-01-01T00:09:00Z', c: now };
     const pods = [pod('a'), pod('b'), pod('c', true, now)];
     const { status, notDeleted, recheckAfterMs } = planBudget(budget({}, { disruptedPods }), pods, wanted, nowMs, now);
@@ -96,17 +96,17 @@ describe('the status of a budget', () => {
     assert.equal(recheckAfterMs, 60_000);
   });
 
-  test('a pod may be called as a member that every object has', () => {
+  test('a pod named "constructor" is not mistaken for a disrupted pod', () => {
     const { status } = planBudget(budget({}, {}), [pod('constructor'), pod('a')], wanted, nowMs, now);
     assert.deepEqual([status.currentHealthy, status.disruptedPods], [2, undefined]);
   });
 
-  test('without pods to expect nothing is allowed', () => {
+  test('allows no disruption when expectedPods is 0', () => {
     const none = { expectedPods: 0, desiredHealthy: 0 };
     assert.equal(planBudget(budget({}), [pod('a')], none, nowMs, now).status.disruptionsAllowed, 0);
   });
 
-  test('it is the same until something changes', () => {
+  test('compares equal to the stored status until the pods change', () => {
     const { status } = planBudget(budget({}), [pod('a'), pod('b')], wanted, nowMs, now);
     const { disruptedPods: _none, ...stored } = JSON.parse(JSON.stringify({ ...status, disruptedPods: {} }));
     const later = planBudget(budget({}, stored), [pod('a'), pod('b')], wanted, nowMs + 5_000, '2026-01-01T00:10:05Z');
@@ -115,7 +115,7 @@ describe('the status of a budget', () => {
     assert.ok(!sameStatus(other.status, stored));
   });
 
-  test('what cannot be computed allows nothing, and says why', () => {
+  test('a sync failure allows no disruption and reports SyncFailed', () => {
     const status = { disruptionsAllowed: 2, currentHealthy: 4, desiredHealthy: 2, expectedPods: 4, observedGeneration: 2 };
     const failed = failedStatus(budget({}, status), 'no idea', now);
     const condition = { type: 'DisruptionAllowed', status: 'False', reason: 'SyncFailed', message: 'no idea' };

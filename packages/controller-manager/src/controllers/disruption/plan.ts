@@ -4,10 +4,10 @@ import { podIsReady, withCondition } from '@flotilla/controller-kit';
 type Budget = Persisted<PodDisruptionBudget>;
 type Status = NonNullable<PodDisruptionBudget['status']>;
 
-/** A pod whose eviction was granted must be on its way out by then; Kubernetes' DeletionTimeout. */
+/** How long after a granted eviction the pod must be terminating; Kubernetes' DeletionTimeout. */
 const deletionLimitMs = 2 * 60_000;
 
-/** Of how many pods a budget speaks. */
+/** The pod counts that a PodDisruptionBudget expects and requires. */
 export interface Wanted {
   readonly expectedPods: number;
   readonly desiredHealthy: number;
@@ -15,16 +15,17 @@ export interface Wanted {
 
 export interface BudgetPlan {
   readonly status: Status;
-  /** Pods that were to be evicted long ago and are there still. */
+  /** Pods whose eviction was granted, but that were not deleted in time. */
   readonly notDeleted: readonly Persisted<Pod>[];
-  /** When the next of `disruptedPods` is given up. */
+  /** The time until the next entry of `disruptedPods` expires. */
   readonly recheckAfterMs: number | undefined;
 }
 
 /**
- * How many pods there should be, and how many of them healthy.
- * @param scaleOf how many the pods' controllers are to have, together; not asked where a number says all
- * @throws RangeError for a text that is no percentage
+ * Computes `expectedPods` and `desiredHealthy`.
+ * @param scaleOf the total replicas of the pods' controllers; not called for an integer
+ * `minAvailable`
+ * @throws RangeError for a string that is not a percentage
  */
 export async function wantedBy({ spec }: PodDisruptionBudget, podCount: number, scaleOf: () => Promise<number>): Promise<Wanted> {
   const { maxUnavailable, minAvailable } = spec;
@@ -38,7 +39,7 @@ export async function wantedBy({ spec }: PodDisruptionBudget, podCount: number, 
   return { expectedPods, desiredHealthy: scaledValue(minAvailable, expectedPods, 'up') };
 }
 
-/** What the budget's status is to say of these pods: all that it selects. */
+/** Computes a budget's status from all the pods that it selects. */
 export function planBudget(
   budget: Budget,
   pods: readonly Persisted<Pod>[],
@@ -66,7 +67,7 @@ export function planBudget(
   return { status, notDeleted, recheckAfterMs };
 }
 
-/** Nothing is allowed, as long as nobody knows what there is. */
+/** The fail-safe status after a sync error, which allows no disruptions. */
 export function failedStatus(budget: Budget, message: string, now: string): Status {
   const { currentHealthy = 0, desiredHealthy = 0, expectedPods = 0, observedGeneration = 0 } = budget.status ?? {};
   return {
@@ -83,7 +84,7 @@ export function sameStatus(a: Status, b: Status | undefined): boolean {
   return equalJson(comparable(a), comparable(b));
 }
 
-/** The API leaves out what is zero. */
+/** Fills in the zero values that the API omits. */
 function comparable(status: Status | undefined): object {
   const { currentHealthy = 0, desiredHealthy = 0, disruptionsAllowed = 0, expectedPods = 0 } = status ?? {};
   const { disruptedPods: disrupted = {}, observedGeneration = 0, conditions = [] } = status ?? {};
@@ -111,7 +112,7 @@ function withAllowed(
   return withCondition(conditions, { ...condition, lastTransitionTime: now }, now);
 }
 
-/** The evictions that were granted and of which nothing is to be seen yet. */
+/** Finds the granted evictions whose pods are not terminating yet. */
 function disruptedPods({ status }: Budget, pods: readonly Persisted<Pod>[], nowMs: number) {
   const { disruptedPods: granted = {} } = status ?? {};
   const disrupted: Record<string, string> = {};

@@ -24,19 +24,19 @@ export interface DisruptionDeps {
   expectedScale(pods: readonly Persisted<Pod>[], signal: AbortSignal): Promise<ExpectedScale>;
 }
 
-/** Without a selector a budget is of no pod; with an empty one, of all pods of its namespace. */
+/** An absent selector matches no pods; an empty one matches all pods in the namespace. */
 export function selects({ spec }: PodDisruptionBudget, pod: Pod): boolean {
   return spec.selector !== undefined && matchesLabelSelector(spec.selector, pod.metadata.labels ?? {});
 }
 
-/** @throws whatever kept the budget from being computed; then its status allows nothing */
+/** @throws any error that prevents computing the status, which then allows no disruptions */
 export async function reconcile(key: string, deps: DisruptionDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const budget = deps.budgets.get(key);
   if (budget === undefined) return done;
   try {
     return await compute(budget, deps, signal);
   } catch (error) {
-    // Somebody spent of it in between: what it allows now is looked at again.
+    // A Conflict, as after a concurrent eviction, is retried without writing the fail-safe status.
     if (signal.aborted || hasReason(error, 'Conflict') || !(error instanceof Error)) throw error;
     await write(budget, failedStatus(budget, error.message, nowText(deps)), deps, signal);
     throw error;

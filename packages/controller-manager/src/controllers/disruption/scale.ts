@@ -14,7 +14,7 @@ import { isAbsence } from '../../shared/not-found.js';
 import type { ServedResources } from '../../shared/served-resources.js';
 
 export interface ExpectedScale {
-  /** Pods that all controllers together are to have. */
+  /** The total desired replicas of the pods' controllers. */
   readonly replicas: number;
   /** Names of pods that have no controller. */
   readonly unmanaged: readonly string[];
@@ -22,13 +22,16 @@ export interface ExpectedScale {
 
 type Scaled = Persisted & { readonly spec?: { readonly replicas?: number } };
 interface OwnScale {
-  /** Of whoever says how many: a Deployment for all its ReplicaSets. */
+  /** The UID of the object that sets the replicas: the Deployment for all of its ReplicaSets. */
   readonly uid: string;
   readonly replicas: number;
 }
 type FindScale = (reference: OwnerReference, namespace: string, signal: AbortSignal) => Promise<OwnScale | undefined>;
 
-/** How many pods the controllers of some pods are to have: those of ReplicaSets and kin by caches, others by their scale. */
+/**
+ * Returns a function that sums the desired replicas of the pods' controllers. Built-in workloads
+ * are read from caches, and other kinds through their scale subresource.
+ */
 export function scaleFinder(
   informers: InformerFactory,
   client: ApiClient,

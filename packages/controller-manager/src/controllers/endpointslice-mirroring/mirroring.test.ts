@@ -8,7 +8,7 @@ import { endpointSliceMirroringController } from './index.js';
 
 const namespace = 'default';
 
-test('Endpoints written by hand are there as slices, as long as the Service has no selector', async () => {
+test('mirrors manually managed Endpoints to slices while the Service has no selector', async () => {
   const { cluster, client, stop } = await startControllers([endpointSliceMirroringController, endpointSliceController]);
   const slices = () => client.resource(kinds.endpointSlices).list({ namespace });
   const addresses = async () =>

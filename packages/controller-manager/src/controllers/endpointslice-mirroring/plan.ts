@@ -18,7 +18,9 @@ export const mirrorManager = 'endpointslicemirroring-controller.k8s.io';
 const endpointsPerSubsetMax = 1_000;
 const notCopied = ['kubectl.kubernetes.io/last-applied-configuration', 'endpoints.kubernetes.io/last-change-trigger-time'];
 
-/** Whether these Endpoints were written by hand for a Service that finds no pods by itself. */
+/**
+ * Whether to mirror these Endpoints: they are managed manually, for a Service without a selector.
+ */
 export function isMirrored(endpoints: Endpoints, service: Service | undefined): boolean {
   const { labels, annotations } = endpoints.metadata;
   const skipped = labels?.['endpointslice.kubernetes.io/skip-mirror'] === 'true';
@@ -26,7 +28,7 @@ export function isMirrored(endpoints: Endpoints, service: Service | undefined): 
   return !skipped && !isLock && service !== undefined && Object.keys(service.spec?.selector ?? {}).length === 0;
 }
 
-/** A slice for each subset and sort of address. */
+/** Plans one slice per subset and address type. */
 export function planMirror(endpoints: Persisted<Endpoints>, existing: readonly Persisted<EndpointSlice>[]): SlicePlan {
   const wanted = (endpoints.subsets ?? []).flatMap((subset, index) =>
     (['IPv4', 'IPv6'] as const).flatMap((addressType) => sliceOf(endpoints, subset, index, addressType)),

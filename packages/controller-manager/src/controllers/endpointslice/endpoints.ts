@@ -6,10 +6,10 @@ import { withTriggerTime } from './trigger-times.js';
 const managedByLabel = 'endpoints.kubernetes.io/managed-by';
 const manager = 'endpoint-controller';
 
-/** Beyond this, an Endpoints object is cut off, as in Kubernetes; EndpointSlices have them all. */
+/** An Endpoints object is truncated to this many addresses, as in Kubernetes. Slices are not. */
 const addressesMax = 1_000;
 
-/** The same endpoints in the older form: terminating pods are left out, and there is one address family. */
+/** Builds the legacy Endpoints object, which omits terminating pods and has one address family. */
 export function endpointsObject(service: Persisted<Service>, groups: readonly EndpointGroup[], triggerTime?: string): Endpoints {
   const { name, namespace, labels } = service.metadata;
   const family = groups[0]?.addressType ?? 'IPv4';

@@ -6,23 +6,23 @@ import { allocateZones, type ZoneShares } from './zone-shares.js';
 
 const annotations = ['service.kubernetes.io/topology-aware-hints', 'service.kubernetes.io/topology-mode'];
 
-/** Whether the Service leaves it to us which zone an endpoint is kept for. The older annotation counts first. */
+/** Whether the Service enables topology aware hints. The older annotation takes precedence. */
 export function wantsHints({ metadata }: Service): boolean {
   const wish = annotations.map((name) => metadata.annotations?.[name]).find((value) => value !== undefined);
   return wish === 'Auto' || wish === 'auto';
 }
 
-/** Hints by the CPU of zones, and what people are told of them. */
+/** Assigns topology aware hints in proportion to each zone's CPU, and records events about them. */
 export class ZoneHints {
   readonly #recorder: EventRecorder;
-  /** Services that have such hints. */
+  /** The keys of the Services that currently have hints. */
   readonly #hinted = new Set<string>();
 
   constructor(recorder: EventRecorder) {
     this.#recorder = recorder;
   }
 
-  /** @returns the groups with hints, if the Service wants them and it is possible */
+  /** @returns the groups, with hints if the Service enables them and they can be allocated */
   apply(
     service: Persisted<Service>,
     groups: readonly EndpointGroup[],

@@ -44,7 +44,7 @@ const plan = (s: Persisted<Service>, pods: readonly Persisted<Pod>[], zone?: str
 
 const conditionsOf = (s: Persisted<Service>, p: Persisted<Pod>) => plan(s, [p])[0]?.endpoints[0]?.conditions;
 
-test('conditions: ready, serving, terminating', () => {
+test('derives the ready, serving and terminating conditions from the pod', () => {
   const all = (ready: boolean, serving: boolean, terminating: boolean) => ({ ready, serving, terminating });
   assert.deepEqual(conditionsOf(service(), pod('p')), all(true, true, false));
   assert.deepEqual(conditionsOf(service(), pod('p', { ready: false })), all(false, false, false));
@@ -55,13 +55,13 @@ test('conditions: ready, serving, terminating', () => {
   );
 });
 
-test('pods that are not selected, have ended, or have no address, are left out', () => {
+test('omits pods that are unselected, terminal or without an IP address', () => {
   const pods = [pod('a', { labels: { app: 'b' } }), pod('b', { phase: 'Succeeded' }), pod('c', { ip: '' })];
   assert.deepEqual(plan(service(), pods), []);
   assert.deepEqual(plan(service({ selector: {} }), [pod('p')]), []);
 });
 
-test('a named port may be another number in every pod', () => {
+test('groups pods by the number that a named target port resolves to', () => {
   const groups = plan(service(), [pod('a'), pod('b', { port: 9090 }), pod('c')]);
   assert.deepEqual(
     groups.map(({ ports, endpoints }) => [ports[0]?.port, endpoints.length]),
@@ -78,7 +78,7 @@ function persisted(slice: EndpointSlice): Persisted<EndpointSlice> {
 
 const many = (count: number) => Array.from({ length: count }, (_, i) => pod(`p${i}`, { ip: `10.0.${i >> 8}.${i & 255}` }));
 
-test('slices hold 100 endpoints each; what is in one stays there, and what is not needed goes', () => {
+test('a slice holds up to 100 endpoints, endpoints stay in their slice, and empty slices are deleted', () => {
   const s = service();
   const first = planSlices(s, plan(s, many(250)), []);
   assert.deepEqual(
@@ -98,7 +98,7 @@ test('slices hold 100 endpoints each; what is in one stays there, and what is no
   assert.deepEqual([shrunk.create.length, shrunk.update.length, shrunk.delete.length], [0, 0, 2]);
 });
 
-test('a Service without endpoints has one empty slice, made once', () => {
+test('a Service without endpoints gets one placeholder slice with a stable name', () => {
   const s = service();
   const plan = planSlices(s, [], []);
   assert.deepEqual(
@@ -110,7 +110,7 @@ test('a Service without endpoints has one empty slice, made once', () => {
   assert.equal(planSlices(s, [], []).create[0]?.metadata.name, plan.create[0]?.metadata.name);
 });
 
-test('Endpoints tell ready from not ready, and leave out what terminates', () => {
+test('Endpoints separate ready from not-ready addresses, and omit terminating pods', () => {
   const s = service();
   const pods = [
     pod('a', { ip: '10.0.0.2' }),
@@ -130,7 +130,7 @@ test('Endpoints tell ready from not ready, and leave out what terminates', () =>
   assert.deepEqual(subset?.ports, [{ name: 'web', port: 8080, protocol: 'TCP' }]);
 });
 
-test('endpoints are kept for their zone or node where the Service wants it', () => {
+test('sets zone and node hints according to trafficDistribution', () => {
   const topology = (trafficDistribution: string | undefined, zone?: string, ready = true) => {
     const [group] = plan(
       service({ ...(trafficDistribution !== undefined && { trafficDistribution }) }),

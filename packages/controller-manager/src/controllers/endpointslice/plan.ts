@@ -11,7 +11,7 @@ export interface EndpointGroup {
   readonly endpoints: readonly Endpoint[];
 }
 
-/** Whether this controller keeps the Service's endpoints: without a selector, whoever made the Service does. */
+/** Whether this controller manages the Service's endpoints. Without a selector, users do. */
 export function isManaged(service: Service): boolean {
   const { selector = {}, type } = service.spec ?? {};
   return Object.keys(selector).length > 0 && type !== 'ExternalName';
@@ -22,8 +22,8 @@ export function selects(service: Service, pod: Pod): boolean {
 }
 
 /**
- * @param pods of the Service's namespace, selected or not
- * @param zoneOfNode by the node's name
+ * @param pods all pods in the Service's namespace, selected or not
+ * @param zoneOfNode looks up a zone by node name
  */
 export function planEndpoints(
   service: Service,
@@ -76,7 +76,7 @@ function endpointOf(service: Service, pod: Persisted<Pod>, address: string): End
   };
 }
 
-/** The Service's ports as this pod has them: a named target port may be another number in every pod. */
+/** Resolves the Service's ports for a pod. A named target port may differ from pod to pod. */
 function portsOf(service: Service, pod: Pod): readonly EndpointPort[] {
   return (service.spec?.ports ?? []).flatMap((servicePort): EndpointPort[] => {
     const protocol = servicePort.protocol ?? 'TCP';

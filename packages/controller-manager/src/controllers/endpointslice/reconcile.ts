@@ -32,7 +32,7 @@ export interface EndpointDeps {
   readonly hints: ZoneHints;
 }
 
-/** Finds a Service's slices: `namespace/name` of the Service. */
+/** Indexes EndpointSlices by the `namespace/name` of their Service. */
 export const serviceIndex = 'service';
 
 export function byService({ metadata }: Persisted<EndpointSlice>): readonly string[] {
@@ -40,7 +40,7 @@ export function byService({ metadata }: Persisted<EndpointSlice>): readonly stri
   return name === undefined ? [] : [`${metadata.namespace}/${name}`];
 }
 
-/** Lists the pods behind a Service, in EndpointSlices and in Endpoints. */
+/** Syncs a Service's EndpointSlices and Endpoints with its pods. */
 export async function reconcile(key: string, deps: EndpointDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const service = deps.services.get(key);
   const slices = deps.slices.byIndex(serviceIndex, key).filter(isOurs);
@@ -80,7 +80,7 @@ async function writeEndpoints(key: string, wanted: Endpoints, deps: EndpointDeps
   await deps.endpointsClient.update({ ...existing, metadata, subsets: wanted.subsets ?? [] }, { signal });
 }
 
-/** Ends with the object there; if it was there already, its event will wake the Service and show what is in it. */
+/** Ignores AlreadyExists: the existing object's watch event requeues the Service. */
 async function createIfAbsent<T extends KubernetesObject>(
   resource: ResourceClient<T>,
   object: T,

@@ -17,19 +17,22 @@ export interface SlicePlan {
   readonly delete: readonly Persisted<EndpointSlice>[];
 }
 
-/** Whether the slice is this controller's: people and other controllers may add slices to a Service. */
+/** Whether this controller manages the slice. Users and other controllers may add their own. */
 export function isOurs(slice: EndpointSlice): boolean {
   return slice.metadata.labels?.[managedByLabel] === manager;
 }
 
-/** Spreads endpoints over slices; one that is in a slice stays there, so that little is written and watchers see little. */
+/**
+ * Distributes endpoints over slices. An endpoint stays in its slice, which minimizes writes and
+ * watch traffic.
+ */
 export function planSlices(
   service: Persisted<Service>,
   groups: readonly EndpointGroup[],
   existing: readonly Persisted<EndpointSlice>[],
   triggerTime?: string,
 ): SlicePlan {
-  // A Service without endpoints has an empty slice, which tells it from one that nobody has looked at yet.
+  // A Service without endpoints gets a placeholder slice, which shows that it has been synced.
   const wanted = addressTypesOf(service).flatMap((addressType) => {
     const some = groups.filter((group) => group.addressType === addressType);
     return some.length > 0 ? some : [{ addressType, ports: [], endpoints: [] }];
@@ -66,7 +69,7 @@ function fits(slice: EndpointSlice, group: EndpointGroup): boolean {
   return slice.addressType === group.addressType && equalJson(slice.ports ?? [], group.ports);
 }
 
-/** @returns what goes into each existing slice, and then into new ones */
+/** @returns the endpoints of each existing slice, followed by those of new slices */
 function fill(endpoints: readonly Endpoint[], slices: readonly EndpointSlice[]): Endpoint[][] {
   const byUid = new Map(endpoints.map((endpoint) => [endpoint.targetRef?.uid, endpoint]));
   const fills = slices.map((slice) => {
@@ -79,7 +82,7 @@ function fill(endpoints: readonly Endpoint[], slices: readonly EndpointSlice[]):
     }
     return kept;
   });
-  // Fullest first, so that slices which are nearly empty run out and go.
+  // Fill the fullest first, so that nearly empty slices drain and are deleted.
   const bySize = [...fills].sort((a, b) => b.length - a.length);
   for (const endpoint of byUid.values()) {
     let room = bySize.find((one) => one.length < endpointsPerSliceMax);
@@ -94,7 +97,7 @@ function fill(endpoints: readonly Endpoint[], slices: readonly EndpointSlice[]):
   return fills;
 }
 
-/** Named by what it is for, so that making it twice makes it once. */
+/** The name is deterministic, which makes the create idempotent. */
 function newSlice(
   service: Persisted<Service>,
   group: EndpointGroup,

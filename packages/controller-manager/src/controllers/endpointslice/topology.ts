@@ -1,14 +1,16 @@
 import type { Endpoint, Node, Service } from '@flotilla/api';
 
 const zoneLabel = 'topology.kubernetes.io/zone';
-/** Values of `trafficDistribution` that keep traffic near (KEP-4444, KEP-3015). */
+/** Values of `trafficDistribution` that prefer nearby endpoints (KEP-4444, KEP-3015). */
 const near: ReadonlySet<string> = new Set(['PreferClose', 'PreferSameZone', 'PreferSameNode']);
 
 export function zoneOf(node: Node | undefined): string | undefined {
   return node?.metadata.labels?.[zoneLabel];
 }
 
-/** Where an endpoint is, and for whom proxies are to keep it: for its own zone or node, as the Service wants. */
+/**
+ * An endpoint's zone, and the hints for its own zone or node that `trafficDistribution` requests.
+ */
 export function topologyOf(
   service: Service,
   { conditions, nodeName }: Pick<Endpoint, 'conditions' | 'nodeName'>,

@@ -10,7 +10,7 @@ const pod = (name: string, second: number): Persisted<Pod> => ({
   status: { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: `2026-01-01T00:00:0${second}Z` }] },
 });
 
-test('endpoints are written for the oldest change since they were looked at', () => {
+test('the trigger time is that of the oldest change since the last sync', () => {
   const times = new TriggerTimes();
   const next = (...pods: readonly Persisted<Pod>[]) => times.next('ns/web', service, pods)?.slice(-3);
   assert.equal(next(pod('a', 5)), '00Z', 'the Service itself, at first');
@@ -21,7 +21,7 @@ test('endpoints are written for the oldest change since they were looked at', ()
   assert.equal(next(pod('b', 6)), '00Z');
 });
 
-test('a time that is over is taken away, other annotations are not', () => {
+test('sets or removes the trigger time annotation, and keeps other annotations', () => {
   const old = { mine: 'yes', [triggerAnnotation]: 'then' };
   assert.deepEqual(withTriggerTime(old, 'now'), { mine: 'yes', [triggerAnnotation]: 'now' });
   assert.deepEqual(withTriggerTime(old, undefined), { mine: 'yes' });

@@ -1,15 +1,17 @@
 import type { Persisted, Pod, Service } from '@flotilla/api';
 import { podCondition } from '@flotilla/controller-kit';
 
-/** On what is written of a Service's endpoints: when that happened because of which it was written, so that delays can be measured. */
+/**
+ * The time of the pod or Service change that triggered an endpoints write, for measuring latency.
+ */
 export const triggerAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
-/** The change that a Service's endpoints are written for: the oldest since they were last looked at. */
+/** Tracks each Service's trigger time: that of the oldest change since its last sync. */
 export class TriggerTimes {
-  /** By the keys of Services; of each, the times of its pods by their names. */
+  /** The pods' Ready transition times, by Service key and then by pod name. */
   readonly #seen = new Map<string, ReadonlyMap<string, string>>();
 
-  /** @returns undefined when nothing has changed that has a time */
+  /** @returns undefined if no change with a timestamp has occurred */
   next(key: string, { metadata }: Persisted<Service>, pods: readonly Persisted<Pod>[]): string | undefined {
     const before = this.#seen.get(key);
     const times = new Map(pods.map((pod) => [pod.metadata.name, podCondition(pod, 'Ready')?.lastTransitionTime ?? '']));
@@ -24,7 +26,7 @@ export class TriggerTimes {
   }
 }
 
-/** Annotations with the time, or without, if there is none. */
+/** Sets the trigger time annotation, or removes it if `time` is undefined. */
 export function withTriggerTime(
   annotations: Readonly<Record<string, string>> | undefined,
   time: string | undefined,

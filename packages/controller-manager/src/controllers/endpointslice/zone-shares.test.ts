@@ -9,7 +9,7 @@ const node = (zone: string, cpu: string, ready = 'True', labels = {}): Node => (
   status: { allocatable: { cpu }, conditions: [{ type: 'Ready', status: ready }] },
 });
 
-test('zones have a part of the CPU of nodes that are ready', () => {
+test('zone shares follow the allocatable CPU of ready worker nodes', () => {
   const controlPlane = node('c', '8', 'True', { 'node-role.kubernetes.io/control-plane': '' });
   const shares = zoneShares([node('a', '2'), node('a', '1'), node('b', '1'), node('c', '8', 'False'), controlPlane]);
   assert.deepEqual(
@@ -36,7 +36,7 @@ const even = new Map([
 
 for (const [endpoints, expected] of [
   ['aaabbb', 'aaabbb'],
-  ['aaab', 'baab'], // one is given to the zone that has too few
+  ['aaab', 'baab'], // one endpoint moves to the zone with a deficit
   ['ab!b', 'ab'],
   ['a', 'Insufficient number of endpoints (1 endpoints, 2 zones)'],
   [

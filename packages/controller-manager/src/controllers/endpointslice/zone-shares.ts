@@ -2,22 +2,29 @@ import { type Endpoint, type Node, quantityMilliValue } from '@flotilla/api';
 import { nodeIsReady } from '../../shared/node-is-ready.js';
 import { zoneOf } from './topology.js';
 
-/** Each zone's part of the CPU of all nodes, adding up to 1. */
+/** Each zone's share of the allocatable CPU. The shares add up to 1. */
 export type ZoneShares = ReadonlyMap<string, number>;
 
 type Allocation = { readonly zones: ReadonlyMap<Endpoint, string> } | { readonly refusal: string };
 
-/** How much more than its part an endpoint may get to do. */
+/**
+ * The overload threshold: the fraction of traffic that an endpoint may get above its fair share.
+ */
 const overloadMax = 0.2;
 const excludingLabels = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master'];
 
-/** What a node adds to its zone. @returns undefined for those that do not count */
+/**
+ * A node's zone and allocatable CPU in millicores.
+ * @returns undefined for control plane nodes and nodes that are not ready
+ */
 export function capacityOf(node: Node): { readonly zone: string; readonly cpu: number } | undefined {
   if (excludingLabels.some((label) => node.metadata.labels?.[label] !== undefined) || !nodeIsReady(node)) return undefined;
   return { zone: zoneOf(node) ?? '', cpu: Number(quantityMilliValue(node.status?.allocatable?.['cpu'] ?? '0')) };
 }
 
-/** @returns undefined when it cannot be told, or there is one zone only */
+/**
+ * @returns undefined if a node lacks a zone or allocatable CPU, or there are fewer than two zones
+ */
 export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
   const milliCpu = new Map<string, number>();
   for (const { zone, cpu } of nodes.flatMap((node) => capacityOf(node) ?? [])) {
@@ -30,9 +37,9 @@ export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
 }
 
 /**
- * For which zone each endpoint is to be kept, so that a zone with much CPU, and likely many clients, has many: its own, but for those that
- * zones with too many give to zones with too few (KEP-2433).
- * @param endpoints of one address family
+ * Allocates endpoints to zones in proportion to CPU, which approximates the clients (KEP-2433). An
+ * endpoint is hinted for its own zone, unless that zone has a surplus and another a deficit.
+ * @param endpoints the endpoints of one address family
  */
 export function allocateZones(endpoints: readonly Endpoint[], shares: ZoneShares | undefined): Allocation {
   const ready = endpoints.filter(({ conditions }) => conditions?.ready === true);
@@ -65,7 +72,7 @@ export function allocateZones(endpoints: readonly Endpoint[], shares: ZoneShares
   return { zones };
 }
 
-/** @returns zones, each as often as it gives an endpoint away, or gets one */
+/** @returns the giving and the receiving zones, each listed once per endpoint that moves */
 function planGifts(desired: ReadonlyMap<string, number>, given: readonly string[]): { giving: string[]; receiving: string[] } {
   const surplus = new Map([...desired].map(([zone, wanted]) => [zone, given.filter((one) => one === zone).length - wanted]));
   const plan = { giving: [] as string[], receiving: [] as string[] };
@@ -73,7 +80,8 @@ function planGifts(desired: ReadonlyMap<string, number>, given: readonly string[
     const byNeed = [...surplus].sort(([, a], [, b]) => a - b);
     const [[poorest, lack] = ['', 0]] = byNeed;
     const [richest, spare] = byNeed.at(-1) ?? ['', 0];
-    // Half an endpoint is worth a move only where the other side has a whole one to give, or to get.
+    // Move only if surplus and deficit are both at least half an endpoint, and one is a full
+    // endpoint.
     if (spare < 0.5 || -lack < 0.5 || (spare < 1 && -lack < 1)) return plan;
     plan.giving.push(richest);
     plan.receiving.push(poorest);

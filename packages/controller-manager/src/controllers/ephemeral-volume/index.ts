@@ -17,7 +17,7 @@ const name = 'ephemeral-volume-controller';
 
 class NotOwnerError extends Error {}
 
-/** The claims that a pod brings along and that go with it. */
+/** Builds the PersistentVolumeClaims of a pod's generic ephemeral volumes. The pod owns them. */
 function claimsOfPod(pod: Persisted<Pod>): readonly { readonly volume: string; readonly claim: PersistentVolumeClaim }[] {
   const { namespace } = pod.metadata;
   return (pod.spec.volumes ?? []).flatMap((volume) => {

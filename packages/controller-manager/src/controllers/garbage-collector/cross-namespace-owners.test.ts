@@ -5,7 +5,7 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { garbageCollector } from './index.js';
 
-test('who names an owner in another namespace is told so, before it goes', async (t) => {
+test('a dependent whose owner is in another namespace gets a warning event before it is deleted', async (t) => {
   const { cluster, client, stop } = await startControllers([garbageCollector]);
   t.after(stop);
   const maps = client.resource(kinds.configMaps);

@@ -7,7 +7,7 @@ import { garbageCollector } from './index.js';
 
 const namespace = 'default';
 
-describe('objects that own each other', () => {
+describe('ownership cycles and scopes', () => {
   let running: RunningControllers;
   before(async () => {
     running = await startControllers([garbageCollector]);
@@ -17,7 +17,7 @@ describe('objects that own each other', () => {
   const maps = () => running.client.resource(kinds.configMaps);
   const left = () => running.cluster.storage.list(kinds.configMaps, namespace).map(({ metadata }) => metadata.name);
 
-  /** Makes objects, each with the owners that it is listed with; all owners wait for what they own. */
+  /** Creates objects with the listed owners. Every reference sets `blockOwnerDeletion`. */
   async function make(ownersOf: Readonly<Record<string, readonly string[]>>): Promise<void> {
     const uids = new Map<string, string>();
     for (const name of Object.keys(ownersOf)) {
@@ -40,7 +40,7 @@ describe('objects that own each other', () => {
     ['two circles with one in common', { a: ['b', 'c'], b: ['a'], c: ['a'] }, ['a', 'c', 'b'], []],
     ['two, of which one has another owner', { a: ['b'], b: ['a', 'other'], other: [] }, ['a'], ['b', 'other']],
   ] as const) {
-    test(`a foreground deletion ends: ${what}`, async () => {
+    test(`a foreground deletion completes: ${what}`, async () => {
       await make(ownersOf);
       const foreground = { namespace, propagationPolicy: 'Foreground' } as const;
       await Promise.all(deleted.map((name) => maps().delete(name, foreground)));
@@ -50,7 +50,7 @@ describe('objects that own each other', () => {
     });
   }
 
-  test('an owner in a namespace cannot own what is in none', async () => {
+  test('a cluster-scoped object is kept when its namespaced owner is deleted', async () => {
     const owner = await maps().create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'owner', namespace } });
     const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'owner', uid: owner.metadata.uid }];
     const classes = running.client.resource(kinds.priorityClasses);

@@ -27,6 +27,6 @@ for (const [what, states, dependents, finalizers, expected] of [
     { do: 'delete', propagationPolicy: 'Foreground' },
   ],
 ] as const) {
-  test(`an object, when ${what}`, () =>
+  test(`decides whether to keep, disown or delete an object when ${what}`, () =>
     assert.deepEqual(judge(object([...finalizers]), owners(...states), dependents), expected));
 }

@@ -4,20 +4,20 @@ export const foregroundFinalizer = 'foregroundDeletion';
 export const orphanFinalizer = 'orphan';
 
 export type OwnerState =
-  /** It lives, or we cannot tell: its dependents stay. */
+  /** The owner exists, or its state is unknown. Its dependents are kept. */
   | 'present'
-  /** Verified on the server: there is no object of this uid. */
+  /** Verified on the server: no object has this UID. */
   | 'absent'
-  /** It is being deleted in the foreground: it goes once its dependents are gone. */
+  /** The owner is in foreground deletion and waits for its dependents to be deleted. */
   | 'waiting';
 
 export type Verdict =
   | { readonly do: 'keep' }
-  /** Somebody else owns it still: only these references go. */
+  /** Another owner remains, so only the references with these UIDs are removed. */
   | { readonly do: 'disown'; readonly uids: readonly string[] }
   | { readonly do: 'delete'; readonly propagationPolicy: 'Background' | 'Foreground' | 'Orphan' };
 
-/** What becomes of an object, by the states of its owners. */
+/** Decides from its owners' states whether to keep, disown or delete an object. */
 export function judge(
   object: Persisted,
   states: readonly { readonly owner: OwnerReference; readonly state: OwnerState }[],
@@ -31,7 +31,10 @@ export function judge(
   return { do: 'delete', propagationPolicy: policyOf(object, waitedFor && hasDependents) };
 }
 
-/** A deletion keeps the manner that was asked for before; dependents of a foreground deletion go in the foreground too. */
+/**
+ * The propagation policy. An existing finalizer decides it; otherwise foreground deletion cascades
+ * to dependents.
+ */
 function policyOf({ metadata }: Persisted, foreground: boolean): 'Background' | 'Foreground' | 'Orphan' {
   if (metadata.finalizers?.includes(orphanFinalizer) === true) return 'Orphan';
   return foreground || metadata.finalizers?.includes(foregroundFinalizer) === true ? 'Foreground' : 'Background';
@@ -46,21 +49,21 @@ export function isOrphaning({ metadata }: Persisted): boolean {
 }
 
 /**
- * Whether an object that is being deleted in the foreground waits for itself: it owns, over others that wait as well, itself.
- * @param blocking the dependents that keep the object of this uid from going
+ * Whether an object in foreground deletion waits for itself through an ownership cycle.
+ * @param blocking returns the dependents that block the deletion of the object with this UID
  */
 export function waitsForItself(uid: string, blocking: (uid: string) => readonly Persisted[]): boolean {
   const waiting = new Set([uid]);
   for (const one of waiting) {
     for (const dependent of blocking(one)) {
       if (dependent.metadata.uid === uid) return true;
-      if (isDeletingInForeground(dependent)) waiting.add(dependent.metadata.uid); // looked at in its turn
+      if (isDeletingInForeground(dependent)) waiting.add(dependent.metadata.uid); // the outer loop visits it
     }
   }
   return false;
 }
 
-/** Whether this dependent keeps its owner from going, in a foreground deletion. */
+/** Whether this dependent blocks its owner's foreground deletion. */
 export function blocks(dependent: Persisted, ownerUid: string): boolean {
   return (
     dependent.metadata.ownerReferences?.some(({ uid, blockOwnerDeletion }) => uid === ownerUid && blockOwnerDeletion === true) ===

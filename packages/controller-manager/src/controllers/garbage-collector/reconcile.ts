@@ -26,9 +26,9 @@ export interface GarbageDeps {
   readonly absent: OwnerSet;
   /** Owners whose deletion was watched. Decides only when their kind is no longer served, as after a CRD is deleted. */
   readonly deleted: OwnerSet;
-  /** The namespaces where owners are, by uid, of those that their dependents did not find. */
+  /** The actual namespace, by UID, of owners that their dependents did not find. */
   readonly places: Map<string, string | undefined>;
-  /** Uids of dependents that were told of an owner in another namespace. */
+  /** The UIDs of dependents that already have an OwnerRefInvalidNamespace event. */
   readonly strays: Set<string>;
   readonly recorder: EventRecorder;
 }
@@ -39,7 +39,7 @@ const rememberedMax = 1_000;
 /** How often to check an owner that exists but is not in the cache, which may never report its deletion. */
 const uncachedOwnerMs = 30_000;
 
-/** How soon to look whether all caches are filled. */
+/** How soon to check again whether all caches have synced. */
 const lookAgainMs = 100;
 
 /** Deletes an object whose owners are all gone, and carries out foreground and orphaning deletions. */
@@ -123,7 +123,7 @@ function stateWithoutResource(owner: OwnerReference, dependent: ObjectId, deps: 
   return deps.deleted.has(owner, dependent.namespace) ? 'absent' : 'present';
 }
 
-/** Says once of each dependent that its owner is there, but in another namespace. */
+/** Records one warning per dependent whose owner exists, but in another namespace. */
 function tellStray(owner: OwnerReference, dependent: Persisted, { places, strays, resources, recorder }: GarbageDeps): void {
   const { namespace = '', uid } = dependent.metadata;
   for (const known of [places, strays]) if (known.size >= rememberedMax) known.clear();
@@ -137,12 +137,13 @@ function tellStray(owner: OwnerReference, dependent: Persisted, { places, strays
 
 function ownerId(owner: OwnerReference, dependent: ObjectId, deps: GarbageDeps): ObjectId | undefined {
   const resource = deps.resources.resourceOf(owner);
-  // An owner is in its dependent's namespace, or in none; what is in no namespace can have no owner that is in one.
+  // An owner is in its dependent's namespace or cluster-scoped. A cluster-scoped dependent cannot
+  // have a namespaced owner.
   if (resource === undefined || (resource.namespaced && !dependent.resource.namespaced)) return undefined;
   return { resource, namespace: resource.namespaced ? dependent.namespace : '', name: owner.name, uid: owner.uid };
 }
 
-/** First its dependents go, then the object itself. */
+/** Foreground deletion: deletes the dependents, then removes the object's finalizer. */
 async function deleteDependents(
   id: ObjectId,
   object: Persisted,
@@ -167,7 +168,7 @@ async function deleteDependents(
     const owners = object.metadata.ownerReferences?.map((owner) => ({ ...owner, blockOwnerDeletion: false })) ?? [];
     await setOwners(id.resource, object, owners, deps, signal);
   }
-  return done; // each dependent that goes wakes its owner
+  return done; // each dependent's deletion requeues its owner
 }
 
 async function orphanDependents(
@@ -183,7 +184,7 @@ async function orphanDependents(
   return done;
 }
 
-/** Takes these uids from the object's owners. */
+/** Removes the owner references with these UIDs. */
 function disown(
   resource: ServedResource,
   object: Persisted,
@@ -221,7 +222,7 @@ async function removeFinalizer(
   await ignoringAbsence(deps.client.resource(resource).patch(name, patch, { namespace, type: 'merge', signal }), name);
 }
 
-/** @returns undefined when there is no object of this name and uid */
+/** @returns undefined if no object has this name and UID */
 async function getLive(id: ObjectId, deps: GarbageDeps, signal: AbortSignal): Promise<Persisted | undefined> {
   try {
     const live = await deps.client.resource(id.resource).get(id.name, { namespace: id.namespace, signal });

@@ -2,7 +2,7 @@ import { type KubernetesObject, type OwnerReference, type Persisted, parseApiVer
 import type { Clock } from '@flotilla/base';
 import { type Informer, joinKey, ownerUidIndex, type ServedResource } from '@flotilla/client';
 
-/** An object wherever it is: a work queue's key can be made of it and read back. */
+/** Identifies an object of any resource. It converts to and from a work queue key. */
 export interface ObjectId {
   readonly resource: ServedResource;
   readonly namespace: string;
@@ -17,14 +17,17 @@ export interface Located {
 
 interface Cached {
   readonly informer: Informer<KubernetesObject>;
-  /** Whether it is filled or not, nobody waits for it from then on (`clock.monotonicMs`). */
+  /** When to stop waiting for this cache to sync (`clock.monotonicMs`). */
   readonly awaitedUntilMs: number;
 }
 
-/** A cache that is not filled by then is likely never to be, such as that of a resource whose conversion is broken. As in Kubernetes. */
+/**
+ * How long to wait for a cache to sync, as in Kubernetes. Some never do, such as that of a resource
+ * whose conversion is broken.
+ */
 const awaitedMs = 30_000;
 
-/** Everything that may own or be owned, with an informer for each resource; they come and go. */
+/** The resources that the garbage collector monitors, each with an informer. The set is dynamic. */
 export class GarbageResources {
   readonly #clock: Clock;
   readonly #cached = new Map<ServedResource, Cached>();
@@ -35,7 +38,7 @@ export class GarbageResources {
     this.#clock = clock;
   }
 
-  /** @returns keys of the objects that name an owner of this kind, which was not known till now */
+  /** @returns the keys of objects that were waiting for this owner kind to be served */
   add(resource: ServedResource, informer: Informer<KubernetesObject>): Iterable<string> {
     this.#cached.set(resource, { informer, awaitedUntilMs: this.#clock.monotonicMs() + awaitedMs });
     const kind = kindText(resource.group, resource.kind);
@@ -48,7 +51,9 @@ export class GarbageResources {
     this.#cached.delete(resource);
   }
 
-  /** Whether what is in no cache is nowhere. */
+  /**
+   * Whether every cache has synced or timed out, so that an uncached object can be assumed absent.
+   */
   get complete(): boolean {
     const nowMs = this.#clock.monotonicMs();
     for (const { informer, awaitedUntilMs } of this.#cached.values()) {
@@ -57,28 +62,28 @@ export class GarbageResources {
     return this.#cached.size > 0;
   }
 
-  /** What an owner reference names. Undefined: a kind that nobody has told us of. */
+  /** The resource that an owner reference names, or undefined if its kind is not known. */
   resourceOf({ apiVersion, kind }: Pick<OwnerReference, 'apiVersion' | 'kind'>): ServedResource | undefined {
-    // Of any version: an owner is the same object in all of them.
+    // The version is ignored: an owner is the same object in all versions.
     const group = parseApiVersion(apiVersion).group;
     for (const resource of this.#cached.keys()) if (resource.group === group && resource.kind === kind) return resource;
     return undefined;
   }
 
-  /** Remembers to tell of this key when the owner's kind is served. */
+  /** Registers a key that `add` returns once the owner's kind is served. */
   awaitOwner({ apiVersion, kind }: OwnerReference, key: string): void {
     const text = kindText(parseApiVersion(apiVersion).group, kind);
     const waiting = this.#waiting.get(text) ?? new Set();
     this.#waiting.set(text, waiting.add(key));
   }
 
-  /** From the cache. */
+  /** Reads an object from the cache. */
   get({ resource, namespace, name, uid }: ObjectId): Persisted | undefined {
     const object = this.#cached.get(resource)?.informer.get(joinKey(resource.namespaced ? namespace : '', name));
     return object?.metadata.uid === uid ? object : undefined;
   }
 
-  /** The namespace that an owner is in, whatever its dependents think. Looks at every object of its kind. */
+  /** The owner's actual namespace, found by UID. Scans every cached object of its kind. */
   namespaceOf(owner: OwnerReference): string | undefined {
     const resource = this.resourceOf(owner);
     if (resource?.namespaced !== true) return undefined;
@@ -86,7 +91,7 @@ export class GarbageResources {
     return objects.find(({ metadata }) => metadata.uid === owner.uid)?.metadata.namespace;
   }
 
-  /** From the cache: all objects that name this uid among their owners. */
+  /** The cached objects that have an owner reference with this UID. */
   dependentsOf(uid: string): readonly Located[] {
     const found: Located[] = [];
     for (const [resource, { informer }] of this.#cached) {
@@ -115,7 +120,7 @@ export function idOf(resource: ServedResource, { metadata }: Persisted): ObjectI
   return { resource, namespace: metadata.namespace ?? '', name: metadata.name, uid: metadata.uid };
 }
 
-/** Events own nothing and are owned by nothing, but there are many of them. */
+/** Events are excluded: they are numerous, and neither owners nor dependents. */
 export function isCollectable({ kind, verbs }: ServedResource): boolean {
   return kind !== 'Event' && ['list', 'watch', 'delete'].every((verb) => verbs.includes(verb));
 }

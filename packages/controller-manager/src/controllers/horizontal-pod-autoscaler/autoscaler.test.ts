@@ -41,7 +41,7 @@ const autoscaler: V2HorizontalPodAutoscaler = {
   },
 };
 
-test('an autoscaler says what it lacks, and scales as soon as it has it', async () => {
+test('an autoscaler reports missing metrics, and scales once they are available', async () => {
   const settings = { autoscaling: { ...autoscalingDefaults, syncPeriodMs: 50 } };
   const controllers = [horizontalPodAutoscalerController, deploymentController, replicaSetController];
   const { cluster, client, stop } = await startControllers(controllers, { settings });
@@ -59,7 +59,7 @@ test('an autoscaler says what it lacks, and scales as soon as it has it', async 
   assert.deepEqual((await status())?.currentMetrics, [{ type: '' }]);
 
   cluster.definitions.add(podMetrics);
-  /** As a metrics server sees pods that all use as much as they can. */
+  /** Acts as a metrics server that reports high CPU usage for every pod. */
   const measure = () => {
     for (const { metadata } of cluster.storage.list(kinds.pods, namespace)) {
       const known = cluster.storage.list(podMetrics, namespace).some((one) => one.metadata.name === metadata.name);

@@ -2,11 +2,11 @@ import type { V2HorizontalPodAutoscalerSpec, V2HPAScalingRules } from '@flotilla
 
 interface Moment {
   readonly atMs: number;
-  /** Pods: how many were right, or how many came (fewer than 0: went). */
+  /** The recommended replicas, or the change in replicas (negative for a scale-down). */
   readonly pods: number;
 }
 
-/** What an autoscaler found and did of late, the latest last. */
+/** An autoscaler's recent recommendations and scale events, oldest first. */
 export interface ScalingHistory {
   readonly recommendations: readonly Moment[];
   readonly changes: readonly Moment[];
@@ -23,14 +23,14 @@ export interface LimitedChange {
   readonly limited: Said & { readonly status: 'True' | 'False' };
 }
 
-/** As far back as any window or period may reach. */
+/** The longest possible stabilization window or policy period. */
 export const historyMs = 3_600_000;
 
 const settled: Said = { reason: 'ReadyForNewScale', message: 'recommended size matches current size' };
 const lately = (which: string, other: string) =>
   `recent recommendations were ${which} than current one, applying the ${other} recent recommendation`;
 
-/** Applies what the autoscaler's behaviour says: not back and forth, not too fast, not beyond its limits. */
+/** Applies stabilization windows, scaling policies and replica limits to a recommendation. */
 export function limitChange(
   spec: V2HorizontalPodAutoscalerSpec,
   current: number,
@@ -92,7 +92,10 @@ function withinLimits(
   return { replicas: wanted, reason: 'DesiredWithinRange', message: 'the desired count is within the acceptable range' };
 }
 
-/** How far the policies let the number go, up (1) or down (-1), from what it was when their period began. */
+/**
+ * The replica count that the policies allow when scaling up (1) or down (-1), relative to the count
+ * at the start of each policy's period.
+ */
 function rateLimit(
   { policies = [], selectPolicy }: V2HPAScalingRules = {},
   way: 1 | -1,
@@ -108,6 +111,6 @@ function rateLimit(
     const share = (before * (100 + way * value)) / 100;
     return way === 1 ? Math.ceil(share) : Math.trunc(share);
   });
-  // `Min` is the smallest change, whichever way it goes.
+  // `Min` selects the smallest change in either direction.
   return (selectPolicy === 'Min') === (way === 1) ? Math.min(...limits) : Math.max(...limits);
 }

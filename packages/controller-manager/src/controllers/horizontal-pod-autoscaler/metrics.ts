@@ -29,10 +29,10 @@ const podMetrics = { group: 'metrics.k8s.io', version: 'v1beta1', kind: 'PodMetr
 const customGroup = 'custom.metrics.k8s.io';
 const custom = `/apis/${customGroup}/v1beta2`;
 const external = '/apis/external.metrics.k8s.io/v1beta1';
-/** For metrics that do not say over what time they were taken. */
+/** The default for metrics that report no window. */
 const usualWindowMs = 60_000;
 
-/** Asks the three metrics APIs, which extension servers serve. Their errors are told in Kubernetes' words. */
+/** A client for the resource, custom and external metrics APIs, with Kubernetes' error messages. */
 export class MetricsReader {
   readonly #client: ApiClient;
 
@@ -40,7 +40,7 @@ export class MetricsReader {
     this.#client = client;
   }
 
-  /** @param container only what this one uses; undefined: the whole pod */
+  /** @param container count only this container; undefined sums the whole pod */
   async ofResource(
     resource: string,
     container: string | undefined,
@@ -56,7 +56,7 @@ export class MetricsReader {
       items.flatMap(({ metadata, timestamp, window, containers }): [string, Sample][] => {
         const counted = containers.filter(({ name }) => container === undefined || name === container);
         const usages = counted.map(({ usage }) => usage[resource]).filter((usage) => usage !== undefined);
-        if (counted.length === 0 || usages.length < counted.length) return []; // half a sum would mislead
+        if (counted.length === 0 || usages.length < counted.length) return []; // a partial sum would mislead
         const milli = usages.reduce((sum, usage) => sum + quantityMilliValue(usage), 0);
         return [[metadata.name, { milli, atMs: Date.parse(timestamp), windowMs: parseGoDuration(window) }]];
       }),
@@ -82,7 +82,10 @@ export class MetricsReader {
     );
   }
 
-  /** @param resource of the object's kind: `ingresses.networking.k8s.io` @returns thousandths */
+  /**
+   * @param resource the object's resource, such as `ingresses.networking.k8s.io`
+   * @returns the value in milli-units
+   */
   async ofObject(
     { name, selector }: V2MetricIdentifier,
     object: V2CrossVersionObjectReference,
@@ -100,7 +103,7 @@ export class MetricsReader {
     return quantityMilliValue(item.value);
   }
 
-  /** Of these metrics, Kubernetes looks first whether there is such an API at all. */
+  /** Wraps a custom metrics error. Like Kubernetes, it reports an unregistered API as such. */
   async #toldByCustom<T>(answer: Promise<T>, metric: string, signal: AbortSignal): Promise<T> {
     try {
       return await told(answer, 'custom metrics API', `${metric}.${customGroup}`);
@@ -116,7 +119,7 @@ export class MetricsReader {
     }
   }
 
-  /** @returns the sum of all series, in thousandths */
+  /** @returns the sum of all series of an external metric, in milli-units */
   async ofOutside({ name, selector }: V2MetricIdentifier, namespace: string, signal: AbortSignal): Promise<number> {
     const path = `${external}/namespaces/${namespace}/${name}`;
     const query = { labelSelector: textOf(selector) };
@@ -136,7 +139,7 @@ async function told<T>(answer: Promise<T>, from: string, resource: string): Prom
   try {
     return await answer;
   } catch (error) {
-    // Without such a server, the answer is the API server's, which says less.
+    // Without a metrics server, the API server's 404 does not name the resource.
     const absent = `the server could not find the requested resource (get ${resource})`;
     const why = hasReason(error, 'NotFound') ? absent : errorMessage(error);
     throw new Error(`unable to fetch metrics from ${from}: ${why}`, { cause: error });

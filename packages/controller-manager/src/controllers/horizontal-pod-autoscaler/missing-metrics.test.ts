@@ -13,7 +13,10 @@ const noCustom = 'unable to fetch metrics from custom metrics API: no custom met
 const noExternal =
   'unable to fetch metrics from external metrics API: the server could not find the requested resource (get queue.external.metrics.k8s.io)';
 
-/** What kube-controller-manager says of metrics that nobody serves: its condition, and the beginning of its event. */
+/**
+ * kube-controller-manager's messages for a missing metrics API: the condition, and the prefix of
+ * the event.
+ */
 const table: readonly (readonly [V2MetricSpec, string, string])[] = [
   [
     { type: 'External', external: { metric, target: { type: 'Value', value: '1' } } },
@@ -39,7 +42,7 @@ const table: readonly (readonly [V2MetricSpec, string, string])[] = [
   ],
 ];
 
-test('an autoscaler tells which metrics API it lacks', async (t) => {
+test('an autoscaler reports which metrics API is missing', async (t) => {
   const settings = { autoscaling: { ...autoscalingDefaults, syncPeriodMs: 1_000 } };
   const { cluster, client, stop } = await startControllers([horizontalPodAutoscalerController], { settings });
   t.after(stop);

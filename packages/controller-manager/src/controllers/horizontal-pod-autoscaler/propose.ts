@@ -17,19 +17,19 @@ import type { MetricsReader } from './metrics.js';
 import { groupPods, type PodValues, replicasFor, replicasForRatio, replicasForShare, type Sample } from './replicas.js';
 import type { AutoscalingSettings } from './settings.js';
 
-/** What one metric asks for. */
+/** The replica count that one metric proposes. */
 export interface Proposal {
   readonly replicas: number;
-  /** As events name it. */
+  /** The metric's description in events. */
   readonly name: string;
   readonly status: V2MetricStatus;
 }
 
-/** A metric could not be had. Reason and message are those of the condition and the event. */
+/** A metric could not be computed. The reason and message go into the condition and the event. */
 export class MetricError extends Error {
   override readonly name = 'MetricError';
   readonly reason: string;
-  /** The same where several metrics are told of. */
+  /** The error's text in messages that cover several metrics. */
   readonly summary: string;
 
   constructor(reason: string, message: string, summary: string, cause?: unknown) {
@@ -39,7 +39,7 @@ export class MetricError extends Error {
   }
 }
 
-/** The pods that are scaled, and whom to ask about them. */
+/** The scale target's pods and replica counts, and the clients for its metrics. */
 export interface Scaled {
   readonly namespace: string;
   readonly selector: string;
@@ -100,7 +100,7 @@ export async function propose(spec: V2MetricSpec, scaled: Scaled, signal: AbortS
       const path = group === '' ? kind.plural : `${kind.plural}.${group}`;
       const { namespace } = scaled;
       const total = await scaled.metrics.ofObject(metric, describedObject, path, namespace, signal).catch((error: unknown) => {
-        // Word for word, though the words stand in another order than they were meant to.
+        // Matches Kubernetes' message, including the misplaced order of its arguments.
         const where = `${describedObject.kind} on ${namespace} ${describedObject.name}/${errorMessage(error)}`;
         throw new Error(`unable to get metric ${metric.name}: ${where}`, { cause: error });
       });
@@ -219,7 +219,9 @@ function requirePods(pods: readonly unknown[]): void {
   if (pods.length === 0) throw new Error('no pods returned by selector while calculating replica count');
 }
 
-/** The request of each pod in thousandths: its pod-level request, or else the sum over its containers. */
+/**
+ * Each pod's request in milli-units: its pod-level request, or else the sum over its containers.
+ */
 function requestsOf(pods: readonly Persisted<Pod>[], resource: string, container: string | undefined): PodValues {
   return new Map(
     pods.map(({ metadata, spec }) => {

@@ -24,9 +24,9 @@ import { updateScale } from './update-scale.js';
 type Autoscaler = V2HorizontalPodAutoscaler;
 type Condition = V2HorizontalPodAutoscalerCondition;
 
-/** What is known of an autoscaler and stands nowhere else. */
+/** An autoscaler's in-memory state, which is not persisted. */
 interface Memory extends ScalingHistory {
-  /** Of the pods that it scales. */
+  /** The label selector of the target's pods. */
   readonly selector: string;
 }
 
@@ -42,7 +42,7 @@ export interface AutoscalerDeps {
   readonly clock: Clock;
 }
 
-/** Conditions as they are found out, one after the other. */
+/** Accumulates the conditions during a reconcile. */
 class Conditions {
   list: readonly Condition[];
   readonly #now: string;
@@ -57,7 +57,7 @@ class Conditions {
   }
 }
 
-/** Scales the target of an autoscaler to what its metrics ask for, and tells why it does or does not. */
+/** Scales an autoscaler's target by its metrics, and reports the reasons in its conditions. */
 export async function reconcile(key: string, deps: AutoscalerDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { autoscalers, memories, clock, settings } = deps;
   const autoscaler = autoscalers.get(key);
@@ -127,7 +127,7 @@ async function rescale(
   const text = `the HPA controller was able to update the target scale to ${desired}`;
   conditions.set('AbleToScale', 'True', 'SucceededRescale', text);
   recorder.normal(autoscaler, 'SuccessfulRescale', `New size: ${desired}; reason: ${reason}`);
-  // As in Kubernetes: policies count from when there are some.
+  // As in Kubernetes, scale events are recorded only while `spec.behavior` is set.
   if (autoscaler.spec.behavior !== undefined)
     remember(key, deps, (memory) => ({ changes: [...memory.changes, { atMs: clock.wallMs(), pods: desired - current }] }));
   return { ...metrics, currentReplicas: current, desiredReplicas: desired, lastScaleTime: timestamp(clock.wallMs()) };
@@ -140,20 +140,20 @@ async function targetOf(
 ): Promise<ResourceClient<Persisted>> {
   const { apiVersion = 'v1', kind } = spec.scaleTargetRef;
   const { group } = parseApiVersion(apiVersion);
-  if (served.ofKind(group, kind) === undefined) await served.refresh(signal); // it may be new, or the controller
+  if (served.ofKind(group, kind) === undefined) await served.refresh(signal); // discovery may be stale
   const type = served.ofKind(group, kind);
   if (type === undefined) throw new Error(`no matches for kind "${kind}" in group "${group}"`);
   return client.resource<Persisted>(type);
 }
 
-/** What metrics ask for; without `replicas`, too little is known to change anything. */
+/** The combined proposal of all metrics. Without `replicas`, the data is insufficient to scale. */
 interface Asked {
   readonly statuses: readonly V2MetricStatus[];
   readonly replicas?: number;
   readonly name?: string;
 }
 
-/** Of several metrics, the one that asks for most decides. */
+/** Evaluates all metrics. The highest proposal wins. */
 async function askMetrics(
   key: string,
   autoscaler: Persisted<Autoscaler>,
@@ -210,7 +210,7 @@ async function askMetrics(
       if (signal.aborted || !(error instanceof MetricError)) throw error;
       recorder.warning(autoscaler, error.reason, error.message);
       errors.push(error);
-      statuses.push({ type: '' }); // as Kubernetes tells of a metric without a value
+      statuses.push({ type: '' }); // Kubernetes' placeholder for a failed metric
     }
   }
   const [first] = errors;
@@ -218,7 +218,7 @@ async function askMetrics(
     (a, b) => (a === undefined || b.replicas > a.replicas ? b : a),
     undefined,
   );
-  // What could not be asked may need the pods that the others could spare.
+  // Do not scale down while a metric fails: it might require more replicas than the others.
   if (highest === undefined || (first !== undefined && highest.replicas < specReplicas)) {
     if (first === undefined) return { statuses };
     conditions.set('ScalingActive', 'False', first.reason, `the HPA was unable to compute the replica count: ${first.message}`);
@@ -249,7 +249,8 @@ function settle(
   deps: AutoscalerDeps,
 ): number {
   const nowMs = deps.clock.wallMs();
-  // What was there when the controller began counts as recommended: it must not go at once.
+  // Seed the history with the current replicas, so that a controller restart does not cause an
+  // immediate scale-down.
   remember(key, deps, ({ recommendations }) =>
     recommendations.length > 0 ? {} : { recommendations: [{ atMs: nowMs, pods: current }] },
   );

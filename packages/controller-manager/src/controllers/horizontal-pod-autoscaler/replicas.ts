@@ -2,26 +2,26 @@ import type { Persisted, Pod } from '@flotilla/api';
 import { podCondition, podIsReady } from '@flotilla/controller-kit';
 import type { AutoscalingSettings } from './settings.js';
 
-/** What one pod used, in thousandths, as an average over the time before `atMs`. */
+/** A pod's usage in milli-units, averaged over the window that ends at `atMs`. */
 export interface Sample {
   readonly milli: number;
   readonly atMs: number;
   readonly windowMs: number;
 }
 
-/** Values in thousandths by the pod's name. */
+/** Values in milli-units, by pod name. */
 export type PodValues = ReadonlyMap<string, number>;
 
-/** Pods by what their metrics are good for. */
+/** Pods grouped by whether their metrics are usable. */
 export interface GroupedPods {
-  /** Of ready pods. */
+  /** The metric values of ready pods. */
   readonly values: PodValues;
   readonly unready: readonly string[];
-  /** Pods of which there are no metrics. */
+  /** Pods without metrics. */
   readonly missing: readonly string[];
 }
 
-/** Pods that have failed or are being deleted count in no way. */
+/** Groups pods into ready, unready and missing. Failed and terminating pods are ignored. */
 export function groupPods(
   pods: readonly Persisted<Pod>[],
   samples: ReadonlyMap<string, Sample>,
@@ -44,7 +44,7 @@ export function groupPods(
   return { values, unready, missing };
 }
 
-/** Starting takes a lot of CPU, which says nothing of the load. */
+/** Whether a CPU sample may include the pod's startup, which does not reflect its load. */
 function isStarting(pod: Pod, { atMs, windowMs }: Sample, settings: AutoscalingSettings, nowMs: number): boolean {
   const ready = podCondition(pod, 'Ready');
   const startedMs = Date.parse(pod.status?.startTime ?? '');
@@ -55,15 +55,15 @@ function isStarting(pod: Pod, { atMs, windowMs }: Sample, settings: AutoscalingS
 }
 
 export interface Usage {
-  /** What pods use against what they should; above 1, there are too few. */
+  /** The ratio of usage to target. Above 1, more replicas are needed. */
   ratioOf(values: PodValues): number;
-  /** What a pod without metrics is taken for when there seem to be too many. */
+  /** The value assumed for a pod without metrics during a scale-down. */
   assumed(pod: string): number;
 }
 
 /**
- * How many pods there should be. Pods of which nothing is known are taken for what speaks against a change; when that turns it around, or
- * makes it small, nothing changes.
+ * Computes the desired replicas. Pods without usable metrics get values that dampen the change. If
+ * that reverses its direction or brings it within the tolerance, the replicas stay unchanged.
  */
 export function replicasFor(
   current: number,
@@ -84,13 +84,13 @@ export function replicasFor(
   return (next < 1 && replicas > current) || (next > 1 && replicas < current) ? current : replicas;
 }
 
-/** The same for a value that is not of single pods. */
+/** The desired replicas for an object or external metric with a Value target. */
 export function replicasForRatio(current: number, ratio: number, pods: readonly Persisted<Pod>[], tolerance: number): number {
   if (current === 0) return roundUp(ratio);
   return isClose(ratio, tolerance) ? current : roundUp(ratio * pods.filter(isRunningAndReady).length);
 }
 
-/** For a value that all pods share, each its part. */
+/** The desired replicas for an object or external metric with an AverageValue target. */
 export function replicasForShare(current: number, total: number, share: number, tolerance: number): number {
   return current > 0 && isClose(total / (share * current), tolerance) ? current : roundUp(total / share);
 }
@@ -103,7 +103,7 @@ function isClose(ratio: number, tolerance: number): boolean {
   return ratio >= 1 - tolerance && ratio <= 1 + tolerance;
 }
 
-/** Products of floats may lie a trifle above the whole number that they are. */
+/** Rounds up, ignoring the floating-point error that can put a product just above an integer. */
 function roundUp(number: number): number {
   return Math.ceil(Number(number.toFixed(9)));
 }

@@ -48,7 +48,7 @@ for (const [what, text, expected] of [
   ['or busy', 'r100 m', 2],
   ['those that go do not count', 'r1000 x1000', 2],
 ] as const) {
-  test(`replicas of pods that should use 500: ${what}`, () => {
+  test(`desired replicas for a target of 500 per pod: ${what}`, () => {
     const { pods, samples } = podsOf(text);
     const grouped = groupPods(pods, samples, true, autoscalingDefaults, nowMs);
     const ratioOf = (values: PodValues) => [...values.values()].reduce((a, b) => a + b, 0) / values.size / 500;
@@ -56,7 +56,7 @@ for (const [what, text, expected] of [
   });
 }
 
-test('replicas for values that are not of single pods', () => {
+test('computes desired replicas for object and external metrics', () => {
   const { pods } = podsOf('r1 r1 u1');
   assert.deepEqual(
     [1.05, 1.5, 0.5].map((ratio) => replicasForRatio(3, ratio, pods, 0.1)),
@@ -100,7 +100,7 @@ for (const [what, scaleUp, scaleDown, current, proposed, before, changes, expect
   ['not up for a moment', rules('Max', 60, ['Pods', 100]), free, 5, 12, [6], [], '6 ScaleUpStabilized DesiredWithinRange'],
   ['not down for a moment', free, rules('Max', 60, ['Pods', 100]), 5, 2, [4], [], '4 ScaleDownStabilized DesiredWithinRange'],
 ] as const) {
-  test(`behaviour: ${what}`, () => {
+  test(`scaling behavior: ${what}`, () => {
     const spec: V2HorizontalPodAutoscalerSpec = {
       ...{ minReplicas: 2, maxReplicas: 20, scaleTargetRef: { kind: 'Deployment', name: 'd' } },
       ...(scaleUp !== undefined && { behavior: { scaleUp, scaleDown } }),

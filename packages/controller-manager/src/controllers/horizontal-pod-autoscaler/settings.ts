@@ -1,17 +1,17 @@
-/** The flags `--horizontal-pod-autoscaler-…`. */
+/** The values of the `--horizontal-pod-autoscaler-…` flags. */
 export interface AutoscalingSettings {
   readonly syncPeriodMs: number;
-  /** How long a lower number must have been enough before pods go, unless the autoscaler says otherwise itself. */
+  /** The scale-down stabilization window, unless the autoscaler's `behavior` sets one. */
   readonly downscaleStabilizationMs: number;
-  /** How far off the target the usage may be without a change: 0.1 is a tenth. */
+  /** How far usage may deviate from the target without scaling: 0.1 is 10 %. */
   readonly tolerance: number;
-  /** For so long after its start, a pod's use of CPU counts only while it is ready. */
+  /** For this long after a pod's start, its CPU usage counts only while it is ready. */
   readonly cpuInitializationMs: number;
-  /** A pod that was not ready for longer than this after its start was so at some time. */
+  /** An unready pod whose readiness last changed within this time of its start was never ready. */
   readonly initialReadinessDelayMs: number;
 }
 
-/** As in Kubernetes. */
+/** Kubernetes' defaults. */
 export const autoscalingDefaults: AutoscalingSettings = {
   syncPeriodMs: 15_000,
   downscaleStabilizationMs: 300_000,

@@ -12,7 +12,7 @@ const firstMs = 10_000;
 const longestMs = 10 * 60_000;
 const none: Failures = { count: 0, lastMs: 0 };
 
-/** What the failures of a job come to, with the pods that have ended since. */
+/** Updates a Job's failure record with the newly finished pods. A success resets it. */
 export function withNewFailures(before: Failures = none, { newlySucceeded, newlyFailed }: JobView): Failures {
   const lastSuccessMs = Math.max(-Infinity, ...newlySucceeded.map(endedMs));
   const failures = newlyFailed.map(endedMs).filter((ms) => ms > lastSuccessMs);
@@ -20,13 +20,13 @@ export function withNewFailures(before: Failures = none, { newlySucceeded, newly
   return { count: count + failures.length, lastMs: Math.max(lastMs, ...failures) };
 }
 
-/** How long to wait before the next pod is made: ten seconds after the first failure, then twice as long each time. */
+/** The remaining backoff before the next pod: 10 s after the first failure, then doubling. */
 export function msUntilRetry({ count, lastMs }: Failures, nowMs: number): number {
   if (count === 0) return 0;
   return Math.max(0, lastMs + Math.min(longestMs, firstMs * 2 ** Math.min(count - 1, 30)) - nowMs);
 }
 
-/** The same for one index, whose failures its last pod knows. */
+/** The remaining backoff of one index, from the failure counts on its last failed pod. */
 export function msUntilIndexRetry(predecessor: Persisted<Pod> | undefined, nowMs: number): number {
   if (predecessor === undefined) return 0;
   const { counted, ignored } = earlierFailures(predecessor);

@@ -1,12 +1,12 @@
 import type { ContainerStatus, Persisted, Pod, PodFailurePolicy, PodFailurePolicyRule } from '@flotilla/api';
 
-/** What a job's `podFailurePolicy` says of a failed pod. */
+/** The result of matching a failed pod against a Job's `podFailurePolicy`. */
 export interface FailureVerdict {
-  /** Whether it counts against the back-off limits. */
+  /** Whether the failure counts against the backoff limits. */
   readonly counts: boolean;
-  /** Of the rule that matched. */
+  /** The action of the rule that matched. */
   readonly action?: string;
-  /** Why the whole job fails for it. */
+  /** Why the Job fails, if a `FailJob` rule matched. */
   readonly message?: string;
 }
 

@@ -2,7 +2,7 @@ import { hasReason, type Persisted, type Pod } from '@flotilla/api';
 import type { Informer, ResourceClient } from '@flotilla/client';
 import { isTracked, trackingFinalizer } from './job-pods.js';
 
-/** Takes the tracking finalizer from pods, and knows from which it was taken before the cache shows it. */
+/** Removes the tracking finalizer from pods, and tracks the removals until the cache shows them. */
 export class TrackingFinalizers {
   readonly #client: ResourceClient<Pod>;
   readonly #released = new Set<string>();
@@ -21,7 +21,7 @@ export class TrackingFinalizers {
     return this.#released.has(uid);
   }
 
-  /** @returns the uids of those that have it no more, and the first error */
+  /** @returns the UIDs of the pods that no longer have the finalizer, and the first error */
   async release(
     pods: readonly Persisted<Pod>[],
     signal: AbortSignal,
@@ -36,7 +36,8 @@ export class TrackingFinalizers {
           await this.#client.patch(name, patch, { namespace, signal });
         } catch (error) {
           if (!hasReason(error, 'NotFound', 'Conflict')) {
-            // Gone or another pod by now, it has none; else it may have it still.
+            // A deleted or replaced pod has no finalizer. After any other error it may still have
+            // it.
             this.#released.delete(uid);
             errors.push(error);
             return;

@@ -7,7 +7,9 @@ import { trackingFinalizer } from './job-pods.js';
 import { orphanedPodsController } from './orphaned-pods.js';
 import { type JobDeps, reconcile } from './reconcile.js';
 
-/** As in Kubernetes: the cause of a rejected pod is rarely gone immediately. */
+/**
+ * As in Kubernetes. The backoff starts at 1 s, because a rejected pod is rarely accepted sooner.
+ */
 const retry = { baseMs: 1_000, maxMs: 60_000 };
 const name = 'job-controller';
 const workers = 5;

@@ -1,10 +1,12 @@
-/** From the first to the last, both included. */
+/** An inclusive range of indexes. */
 type Interval = readonly [first: number, last: number];
 
-/** Completion indexes, as intervals in order that do not touch: a job may have millions. */
+/** Completion indexes as sorted, non-adjacent intervals, because a Job may have millions. */
 export type Indexes = readonly Interval[];
 
-/** Reads `1,3-5`, as a job's status has it; leaves out what cannot be read, and what is not below `completions`. */
+/**
+ * Parses a Job status's `1,3-5` format. Drops malformed parts and indexes from `completions` up.
+ */
 export function parseIndexes(text: string | undefined, completions: number): Indexes {
   const intervals = (text ?? '').split(',').flatMap((part): Interval[] => {
     const [, from, to] = /^(\d+)(?:-(\d+))?$/.exec(part) ?? [];
@@ -14,7 +16,7 @@ export function parseIndexes(text: string | undefined, completions: number): Ind
   return union(intervals, []);
 }
 
-/** Two in a row are written as two, more as an interval: `0,1,3-5`. */
+/** Formats indexes as `0,1,3-5`: only three or more consecutive indexes become a range. */
 export function indexesText(indexes: Indexes): string {
   return indexes.map(([first, last]) => (first === last ? first : `${first}${last === first + 1 ? ',' : '-'}${last}`)).join(',');
 }
@@ -51,7 +53,7 @@ export function union(a: Indexes, b: Indexes): Indexes {
   return result;
 }
 
-/** How many indexes both have. */
+/** The size of the intersection. */
 export function countCommon(a: Indexes, b: Indexes): number {
   let [i, j, count] = [0, 0, 0];
   for (let [x, y] = [a[i], b[j]]; x !== undefined && y !== undefined; [x, y] = [a[i], b[j]]) {
@@ -62,7 +64,7 @@ export function countCommon(a: Indexes, b: Indexes): number {
   return count;
 }
 
-/** The lowest indexes that are missing, `count` at most. */
+/** The lowest indexes that are not in `indexes`, at most `count` of them. */
 export function firstMissing(indexes: Indexes, count: number, completions: number): readonly number[] {
   const missing: number[] = [];
   let next = 0;

@@ -2,7 +2,7 @@ import { durationMs, type Job, type Persisted, type Pod } from '@flotilla/api';
 import { podCondition } from '@flotilla/controller-kit';
 import { sidecarStatuses } from '../../shared/pods/sidecars.js';
 
-/** A job's pod carries it until it is counted, so that none is counted twice or not at all. */
+/** Stays on a Job's pod until the pod is counted, so that each is counted exactly once. */
 export const trackingFinalizer = 'batch.kubernetes.io/job-tracking';
 export const indexName = 'batch.kubernetes.io/job-completion-index';
 export const failureCountAnnotation = 'batch.kubernetes.io/job-index-failure-count';
@@ -16,7 +16,7 @@ export function isIndexed({ spec }: Job): boolean {
   return spec.completionMode === 'Indexed';
 }
 
-/** Whether a pod that is being deleted is replaced only once it has ended. */
+/** Whether a terminating pod is replaced only once it reaches a terminal phase. */
 export function replacesOnlyFailed({ spec }: Job): boolean {
   return spec.podReplacementPolicy === 'Failed' || spec.podFailurePolicy !== undefined;
 }
@@ -25,20 +25,23 @@ export function isTracked({ metadata }: Pod): boolean {
   return metadata.finalizers?.includes(trackingFinalizer) === true;
 }
 
-/** Which of the job's completions the pod is for; undefined when it does not say, or there is none of that number. */
+/** The pod's completion index, or undefined if it is missing, malformed or out of range. */
 export function completionIndexOf({ metadata }: Pod, { spec }: Job): number | undefined {
   const text = metadata.annotations?.[indexName];
   const index = text !== undefined && /^\d+$/.test(text) ? Number(text) : Infinity;
   return index < (spec.completions ?? 0) ? index : undefined;
 }
 
-/** A pod that is deleted before it could end counts as failed, unless the job waits for its end. */
+/** A pod that is deleted before it succeeds counts as failed, unless `replacesOnlyFailed` holds. */
 export function hasFailed(pod: Pod, job: Job): boolean {
   if (pod.status?.phase === 'Failed') return true;
   return !replacesOnlyFailed(job) && pod.metadata.deletionTimestamp !== undefined && pod.status?.phase !== 'Succeeded';
 }
 
-/** When a pod ended, as far as can be told: by its containers, by its readiness, by its deletion. */
+/**
+ * Estimates a pod's finish time from, in order of preference, its containers' termination, its
+ * Ready condition, its deletion or its creation.
+ */
 export function endedMs(pod: Persisted<Pod>): number {
   const { metadata, status } = pod;
   const containers = [...(status?.containerStatuses ?? []), ...sidecarStatuses(pod)];
@@ -51,7 +54,10 @@ export function endedMs(pod: Persisted<Pod>): number {
   return Number.isNaN(deletedMs) ? Date.parse(metadata.creationTimestamp) : deletedMs;
 }
 
-/** How often pods of its index had failed before this one; `ignored` are those that the job's policy does not count. */
+/**
+ * The failures of the pod's index before this pod. `ignored` are those that the pod failure policy
+ * does not count.
+ */
 export function earlierFailures({ metadata }: Pod): { readonly counted: number; readonly ignored: number } {
   const read = (name: string) => {
     const text = metadata.annotations?.[name] ?? '';

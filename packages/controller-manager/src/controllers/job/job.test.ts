@@ -15,7 +15,7 @@ const sums = (spec: Partial<JobSpec>): Job => ({
 
 let running: RunningControllers;
 let endPods: () => void;
-/** What becomes of a pod; by default, it succeeds. */
+/** The status that each pod gets; by default, it succeeds. */
 let statusOf: (pod: Persisted<Pod>) => PodStatus;
 let made: Pod[];
 let mostAtOnce: number;
@@ -47,7 +47,7 @@ afterEach(async () => {
   await running.stop();
 });
 
-test('a job of five completions runs two pods at a time, counts them and ends', async () => {
+test('a Job with 5 completions and parallelism 2 runs two pods at a time and completes', async () => {
   statusOf = ({ status }) => (status?.phase === 'Succeeded' || mostAtOnce === 2 ? ended(0) : ready);
   await jobs().create(sums({ completions: 5, parallelism: 2 }));
   await eventually('complete', () => holds('Complete', 'CompletionsReached'));
@@ -59,7 +59,7 @@ test('a job of five completions runs two pods at a time, counts them and ends', 
   await eventually('it is told', () => events().includes('Completed'));
 });
 
-test('each pod of an indexed job knows its index; one that failed comes back', async () => {
+test('an Indexed Job gives each pod its index, and retries a failed index', async () => {
   statusOf = (pod) =>
     ended(indexOf(pod) === '1' && pod.metadata.annotations?.['batch.kubernetes.io/job-index-failure-count'] === '0' ? 1 : 0);
   await jobs().create(sums({ completionMode: 'Indexed', completions: 3, parallelism: 3, backoffLimitPerIndex: 1 }));
@@ -74,7 +74,7 @@ test('each pod of an indexed job knows its index; one that failed comes back', a
   assert.equal(variable?.valueFrom?.fieldRef?.fieldPath, "metadata.labels['batch.kubernetes.io/job-completion-index']");
 });
 
-test('a job fails when its limit is reached, and its other pods go', async () => {
+test('a Job fails at its backoffLimit and deletes its remaining pods', async () => {
   statusOf = (pod) => (made.findIndex(({ metadata }) => metadata.name === pod.metadata.name) === 0 ? ended(1) : ready);
   await jobs().create(sums({ completions: 3, parallelism: 3, backoffLimit: 0 }));
   await eventually('failed', () => holds('Failed', 'BackoffLimitExceeded'));
@@ -83,7 +83,7 @@ test('a job fails when its limit is reached, and its other pods go', async () =>
   await eventually('it is told', () => events().includes('BackoffLimitExceeded'));
 });
 
-test('a job past its deadline waits for its pods to go, and ends then', async () => {
+test('a Job past its deadline is marked Failed only after its pods have terminated', async () => {
   statusOf = () => ready;
   const { template } = sums({}).spec;
   const held = { ...template, metadata: { finalizers: ['example.com/hold'] } };
@@ -97,7 +97,7 @@ test('a job past its deadline waits for its pods to go, and ends then', async ()
   await eventually('failed', () => holds('Failed', 'DeadlineExceeded'));
 });
 
-test('a suspended job has no pods, and goes on later without having failed', async () => {
+test('suspending a Job deletes its pods, and it resumes without counting them as failed', async () => {
   statusOf = () => ready;
   await jobs().create(sums({ parallelism: 2, completions: 2 }));
   await eventually('2 pods', async () => (await statusNow()).ready === 2);
@@ -110,7 +110,7 @@ test('a suspended job has no pods, and goes on later without having failed', asy
   await eventually('it is told', () => ['Suspended', 'Resumed', 'Completed'].every((reason) => events().includes(reason)));
 });
 
-test('a deleted job takes its pods along; one of somebody else is left alone', async () => {
+test('deleting a Job deletes its pods, and a Job with another managedBy is ignored', async () => {
   statusOf = () => ready;
   await jobs().create(sums({ parallelism: 2 }));
   const others = { ...sums({ managedBy: 'example.com/queue' }), metadata: { name: 'others', namespace } };
@@ -121,7 +121,7 @@ test('a deleted job takes its pods along; one of somebody else is left alone', a
   assert.equal(made.length, 2);
 });
 
-test('at rest, nothing is written', async () => {
+test('does not write the status of a Job whose state is unchanged', async () => {
   statusOf = () => ready;
   await jobs().create(sums({}));
   await eventually('1 pod', async () => (await statusNow()).ready === 1);
@@ -130,7 +130,7 @@ test('at rest, nothing is written', async () => {
   await jobs().patch('sums', { metadata: { annotations: { seen: 'yes' } } }, { namespace, type: 'merge' });
   await jobs().create({ ...sums({}), metadata: { name: 'later', namespace } });
   await eventually('a later job has its pod', () => pods().length === 2);
-  assert.equal(writes(), before + 1); // the test's own
+  assert.equal(writes(), before + 1); // the test's own patch
 });
 
 test('a Job is marked as resumed even if its pods are rejected', async () => {

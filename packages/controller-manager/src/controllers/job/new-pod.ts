@@ -11,8 +11,8 @@ import {
 } from './job-pods.js';
 
 /**
- * @param index which completion it is for; undefined for jobs without indexes
- * @param predecessor the last pod of that index, which has failed
+ * @param index the completion index; undefined for a NonIndexed Job
+ * @param predecessor the last failed pod of that index
  */
 export function newJobPod(
   job: Persisted<Job>,

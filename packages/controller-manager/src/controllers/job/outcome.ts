@@ -4,7 +4,10 @@ import { countCommon, countIndexes, type Indexes, parseIndexes } from './indexes
 import { hasFailed, isIndexed } from './job-pods.js';
 import type { JobView } from './view.js';
 
-/** How a job ends. It is written before its pods are let go, and becomes `Complete` or `Failed` when they are gone. */
+/**
+ * A Job's interim condition. It is written before the pods' finalizers are removed, and is followed
+ * by `Complete` or `Failed` once the pods have terminated.
+ */
 export interface Verdict {
   readonly type: 'SuccessCriteriaMet' | 'FailureTarget';
   readonly reason: string;
@@ -19,7 +22,10 @@ export const completed: Verdict = {
   message: 'Reached expected number of succeeded pods',
 };
 
-/** Whether the job is over though not all completions are there. What was decided before stays; failures come before successes. */
+/**
+ * Decides whether the Job ends before reaching its completions. An existing interim condition is
+ * final, and failure takes precedence over success.
+ */
 export function judgeJob(view: JobView, nowMs: number): Verdict | undefined {
   const { job, active, terminating, tracked, failed } = view;
   const { spec, status } = job;
@@ -43,7 +49,7 @@ export function judgeJob(view: JobView, nowMs: number): Verdict | undefined {
   return isIndexed(job) ? judgeIndexes(view) : undefined;
 }
 
-/** @returns undefined when there is no deadline, or the job does not run */
+/** @returns undefined if there is no deadline, or the Job is suspended or has not started */
 export function msUntilDeadline({ spec, status }: Job, nowMs: number): number | undefined {
   if (spec.activeDeadlineSeconds === undefined || status?.startTime === undefined || spec.suspend === true) return undefined;
   // A Job that is being resumed still has the start time of its previous run.
@@ -75,7 +81,7 @@ function matchingRule(policy: SuccessPolicy | undefined, succeeded: Indexes, com
   });
 }
 
-/** Pods that restart by themselves use up the same limit. */
+/** With `restartPolicy: OnFailure`, container restarts count against `backoffLimit`. */
 function restartsTooOften({ spec }: Job, pods: readonly Pod[]): boolean {
   if (spec.template.spec?.restartPolicy !== 'OnFailure') return false;
   const restarts = pods

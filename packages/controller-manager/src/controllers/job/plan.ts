@@ -5,12 +5,12 @@ import { firstMissing, union } from './indexes.js';
 import { completionIndexOf, isIndexed, replacesOnlyFailed } from './job-pods.js';
 import { indexesOfPods, type JobView } from './view.js';
 
-/** What is to be done to a job's pods next. At most one of both lists is not empty. */
+/** The pods to create or delete, never both. */
 export interface JobPlan {
-  /** One for each pod: its completion index, undefined for jobs without. */
+  /** The completion index of each new pod; undefined for a NonIndexed Job. */
   readonly create: readonly (number | undefined)[];
   readonly delete: readonly Persisted<Pod>[];
-  /** When there is more to make, because failed pods are not replaced at once. */
+  /** The remaining failure backoff before more pods are created. */
   readonly waitMs?: number;
 }
 
@@ -18,12 +18,12 @@ export interface JobPlan {
 const burstPods = 500;
 const nothing: JobPlan = { create: [], delete: [] };
 
-/** As many pods as are wanted at once, but never more than there are completions left. */
+/** Plans `parallelism` active pods, but no more than the remaining completions. */
 export function planJob(view: JobView, failures: Failures, nowMs: number): JobPlan {
   const { job, active, terminating, succeeded } = view;
   const { parallelism = 1, completions, suspend } = job.spec;
   if (suspend === true) return { create: [], delete: active.slice(0, burstPods) };
-  const goesOn = succeeded > 0 ? active.length : parallelism; // without completions, one success lets the others finish
+  const goesOn = succeeded > 0 ? active.length : parallelism; // without `completions`, a success stops new pods
   const wanted = completions === undefined ? goesOn : Math.max(0, Math.min(parallelism, completions - succeeded));
   const superfluous = chooseSuperfluous(job, active, active.length - wanted, nowMs).slice(0, burstPods);
   if (superfluous.length > 0) return { create: [], delete: superfluous };
@@ -37,7 +37,7 @@ export function planJob(view: JobView, failures: Failures, nowMs: number): JobPl
   return { create, delete: [] };
 }
 
-/** Each index waits for itself alone. */
+/** With `backoffLimitPerIndex`, each index has its own backoff. */
 function planIndexes(view: JobView, missing: number, nowMs: number): JobPlan {
   const waits = missingIndexes(view, missing).map((index) => ({
     index,
@@ -56,7 +56,10 @@ function missingIndexes({ job, active, terminating, succeededIndexes, failedInde
   return firstMissing(union(union(succeededIndexes, failedIndexes), busy), count, job.spec.completions ?? 0);
 }
 
-/** Pods without a valid index and doubles of others go in any case; of the rest, those whose loss hurts least. */
+/**
+ * Chooses the pods to delete: all with an invalid or duplicate index, then those with the least
+ * progress until there are `atLeast`.
+ */
 function chooseSuperfluous(
   job: Job,
   active: readonly Persisted<Pod>[],
@@ -65,7 +68,7 @@ function chooseSuperfluous(
 ): readonly Persisted<Pod>[] {
   const ranked = rankByProgress(active, nowMs);
   if (!isIndexed(job)) return ranked.slice(0, Math.max(0, atLeast));
-  const keeper = new Map(ranked.map((pod) => [completionIndexOf(pod, job), pod])); // of each index, the last
+  const keeper = new Map(ranked.map((pod) => [completionIndexOf(pod, job), pod])); // the most advanced pod per index
   const isKept = (pod: Persisted<Pod>) => {
     const index = completionIndexOf(pod, job);
     return index !== undefined && keeper.get(index) === pod;

@@ -13,12 +13,12 @@ import { planJob } from './plan.js';
 import { countPods, finish, settle, withSuspension } from './status.js';
 import { type JobView, viewJob } from './view.js';
 
-/** What is known of a job and stands nowhere else. */
+/** A Job's in-memory state, which is not persisted. */
 interface Memory {
   /** The Job's UID. A Job that is recreated under the same name starts without backoff. */
   readonly uid: string;
   readonly failures: Failures;
-  /** The version of the last status written: an older one does not say which pods are counted. */
+  /** The resourceVersion of the last status write. An older Job has stale pod counts. */
   readonly version: string;
 }
 
@@ -31,7 +31,7 @@ export interface JobDeps {
   readonly random: Random;
 }
 
-/** What was done to the pods. */
+/** The result of creating and deleting pods in one reconcile. */
 interface Step {
   readonly verdict?: Verdict | undefined;
   readonly removed: readonly Persisted<Pod>[];
@@ -41,7 +41,7 @@ interface Step {
   readonly error?: unknown;
 }
 
-/** Gives a job its pods until as many have succeeded as it wants, or too many have failed. */
+/** Runs a Job's pods until enough have succeeded or too many have failed. */
 export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { pods, finalizers, memories, clock } = deps;
   const job = pods.owners.get(key);
@@ -51,13 +51,13 @@ export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal)
   }
   if (memories.get(key)?.uid !== job.metadata.uid) memories.delete(key);
   const memory = memories.get(key);
-  if (memory !== undefined && !hasReached(memory.version, job.metadata.resourceVersion)) return done; // the newer one wakes it
+  if (memory !== undefined && !hasReached(memory.version, job.metadata.resourceVersion)) return done; // its update requeues it
 
   const caughtUp = pods.caughtUp(key);
   const claimed = await pods.claim(job, signal);
   const view = viewJob(job, claimed, (uid) => finalizers.isReleased(uid));
   const failures = withNewFailures(memory?.failures, view);
-  const deadlineMs = msUntilDeadline(job, clock.wallMs()) ?? 0; // once it has passed, the pods' ends wake the job
+  const deadlineMs = msUntilDeadline(job, clock.wallMs()) ?? 0; // after the deadline, pod events requeue the Job
   const step = await act(view, failures, caughtUp, deps, signal);
   const error = (await track(key, view, step, failures, deps, signal)) ?? step.error;
   if (error !== undefined) throw error;
@@ -93,7 +93,7 @@ async function act(
   const created = await pods.create(job, made, signal);
   const failed = error ?? deleted ?? created;
   const idle = made.length === 0 && removed.length === active.length && failed === undefined;
-  const { completions = 1 } = job.spec; // without, one success is enough
+  const { completions = 1 } = job.spec; // if unset, one success is enough
   return {
     verdict: idle && succeeded >= completions ? completed : undefined,
     removed,
@@ -103,7 +103,10 @@ async function act(
   };
 }
 
-/** Counts the pods that have ended, and ends the job when it is over. @returns an error when some must be counted later */
+/**
+ * Counts the finished pods, and marks the Job as finished when it is done.
+ * @returns an error if some pods must be counted in a retry
+ */
 async function track(
   key: string,
   view: JobView,

@@ -21,7 +21,10 @@ const jobOf = (spec: Partial<JobSpec> = {}, status: JobStatus = {}): Persisted<J
   status,
 });
 
-/** `2r`: a running pod of index 2; `s` succeeded, `f` failed with exit code 3, `x` being deleted. A number behind is how often before. */
+/**
+ * `2r` is a running pod of index 2. Other states: `s` succeeded, `f` failed with exit code 3, `x`
+ * terminating. A trailing number is the index's earlier failure count.
+ */
 function podsOf(text: string): readonly Persisted<Pod>[] {
   return text.split(' ').flatMap((word, order) => {
     const [, index, state = '', failures = '0'] = /^(\d+)([rsfx])(\d*)$/.exec(word) ?? [];
@@ -50,7 +53,7 @@ function podsOf(text: string): readonly Persisted<Pod>[] {
 const view = (spec: Partial<JobSpec>, pods: string, status?: JobStatus) =>
   viewJob(jobOf(spec, status), podsOf(pods), () => false);
 
-test('indexes are intervals', () => {
+test('parses, formats and combines completion indexes as intervals', () => {
   const some = parseIndexes('1,3-5,7,8,12-99', 20);
   assert.deepEqual(some, [
     [1, 1],
@@ -93,7 +96,7 @@ for (const [what, rules, expected] of [
   });
 }
 
-test('pod failure policy: a condition', () => {
+test('pod failure policy: a rule matches on a pod condition', () => {
   const [pod] = podsOf('0x');
   const disrupted = { ...pod!, status: { conditions: [{ type: 'DisruptionTarget', status: 'True' }] } };
   const rule = { onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] };
@@ -134,7 +137,7 @@ for (const [what, spec, pods, status, expected] of [
   ['enough of those that matter', { ...indexed, successPolicy: successPolicy('1-3', 2) }, '1s 3s', {}, 'SuccessPolicy'],
   ['enough of any', { ...indexed, successPolicy: successPolicy(undefined, 2) }, '0s', { completedIndexes: '3' }, 'SuccessPolicy'],
 ] as const) {
-  test(`verdict: ${what}`, () => assert.equal(judgeJob(view(spec, pods, status), nowMs)?.reason, expected));
+  test(`Job outcome: ${what}`, () => assert.equal(judgeJob(view(spec, pods, status), nowMs)?.reason, expected));
 }
 
 for (const [what, spec, pods, status, expected] of [
@@ -152,7 +155,7 @@ for (const [what, spec, pods, status, expected] of [
   ['one that is going is replaced', indexed, '0x 1r 2r 3r', {}, '0'],
   ['or waited for', { ...indexed, podReplacementPolicy: 'Failed' }, '0x 1r 2r 3r', {}, ''],
 ] as const) {
-  test(`plan: ${what}`, () => {
+  test(`pods to create and delete: ${what}`, () => {
     const { completions, ...others } = { completions: 1 as number | undefined, ...spec };
     const job = jobOf(others, status);
     const { completions: _one, ...endless } = job.spec;
@@ -168,7 +171,7 @@ for (const [what, spec, pods, status, expected] of [
   });
 }
 
-test('failed pods are replaced later each time, until one succeeds', () => {
+test('the failure backoff doubles up to 10 minutes, and a success resets it', () => {
   const lastMs = Date.parse('2026-01-01T00:30:00Z');
   assert.deepEqual(withNewFailures(undefined, view({}, '0f 0f')), { count: 2, lastMs });
   assert.deepEqual(withNewFailures({ count: 2, lastMs: 0 }, view({}, '0f')), { count: 3, lastMs });
@@ -221,7 +224,7 @@ test('lowering parallelism deletes the pod that started last', () => {
   );
 });
 
-test('a pod ends when its last sidecar does', () => {
+test("a pod's finish time includes its sidecars", () => {
   const finishedAt = '2026-01-01T00:31:00Z';
   const sidecar = { name: 's', image: '', imageID: '', ready: false, restartCount: 0 };
   const ends = podsOf('0f').map((pod) =>

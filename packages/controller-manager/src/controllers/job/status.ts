@@ -6,20 +6,20 @@ import { completionIndexOf, hasFailed, isIndexed } from './job-pods.js';
 import type { Verdict } from './outcome.js';
 import type { JobView } from './view.js';
 
-/** Pods that are being counted at once: their uids stand in the status. */
+/** The maximum number of UIDs in `status.uncountedTerminatedPods`. */
 const uncountedMax = 500;
 
 export interface Counted {
-  /** To be written before these pods lose their finalizers. */
+  /** Must be written before the pods in `release` lose their finalizers. */
   readonly status: JobStatus;
   readonly release: readonly Persisted<Pod>[];
-  /** Whether there are more to count. */
+  /** Whether the limit was reached, so that more pods remain to be counted. */
   readonly full: boolean;
 }
 
 /**
- * Puts the pods that have ended on the list of those to be counted. They are counted once their finalizer is gone: whenever the
- * controller stops in between, the next one can tell which are.
+ * Adds finished pods to `uncountedTerminatedPods`. They move to the counters once their finalizer
+ * is removed, so that each is counted exactly once even if the controller crashes in between.
  * @param removed active pods that were deleted just now
  */
 export function countPods(
@@ -66,7 +66,10 @@ export function countPods(
   return { status, release, full };
 }
 
-/** Pods whose finalizer is gone move from the list to the counters. @param tracked uids of those that have it still */
+/**
+ * Moves pods whose finalizer is removed from `uncountedTerminatedPods` to the counters.
+ * @param tracked the UIDs of the pods that still have the finalizer
+ */
 export function settle(status: JobStatus, tracked: ReadonlySet<string>): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   const [openSucceeded, openFailed] = [succeeded, failed].map((uids) => uids.filter((uid) => tracked.has(uid)));
@@ -78,7 +81,10 @@ export function settle(status: JobStatus, tracked: ReadonlySet<string>): JobStat
   };
 }
 
-/** The job is over once all its pods are counted and gone. @returns the same status while they are not */
+/**
+ * Adds the Complete or Failed condition once all pods are counted and none is terminating.
+ * @returns the same status until then
+ */
 export function finish(status: JobStatus, { type, reason, message }: Verdict, nowMs: number): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   if (succeeded.length + failed.length + (status.terminating ?? 0) > 0) return status;
@@ -87,7 +93,7 @@ export function finish(status: JobStatus, { type, reason, message }: Verdict, no
   return { ...status, conditions, ...(last === 'Complete' && { completionTime: timestamp(nowMs) }) };
 }
 
-/** Tells that the job is suspended, or goes on: its time begins anew then. */
+/** Sets the Suspended condition. Resuming resets `startTime`. */
 export function withSuspension(status: JobStatus, suspended: boolean, nowMs: number): JobStatus {
   const old = status.conditions?.find(({ type }) => type === 'Suspended')?.status === 'True';
   if (old === suspended) return status;
@@ -116,7 +122,7 @@ function uncounted(succeeded: readonly string[], failed: readonly string[]): Job
   return { ...(succeeded.length > 0 && { succeeded }), ...(failed.length > 0 && { failed }) };
 }
 
-/** A condition that says the same already keeps its times. */
+/** Sets a condition. An identical one keeps its timestamps. */
 function withCondition(
   conditions: readonly JobCondition[] = [],
   next: Pick<JobCondition, 'type' | 'status' | 'reason' | 'message'>,

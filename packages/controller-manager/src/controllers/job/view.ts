@@ -4,28 +4,30 @@ import { judgeFailure } from './failure-policy.js';
 import { countIndexes, hasIndex, type Indexes, indexesOf, parseIndexes, union } from './indexes.js';
 import { completionIndexOf, earlierFailures, endedMs, hasFailed, isIndexed, isTracked } from './job-pods.js';
 
-/** What a job and its pods come to. */
+/** The state derived from a Job and its pods. */
 export interface JobView {
   readonly job: Persisted<Job>;
   readonly active: readonly Persisted<Pod>[];
-  /** Being deleted, and not ended yet. */
+  /** Pods that are being deleted and are not terminal yet. */
   readonly terminating: readonly Persisted<Pod>[];
-  /** Pods that the status need not have counted: they still carry the finalizer. */
+  /** Pods that still have the tracking finalizer, and so are not in the status counters yet. */
   readonly tracked: readonly Persisted<Pod>[];
-  /** Of those, the ones that have ended and that the status says nothing of. */
+  /** Tracked pods that have finished and are not in `uncountedTerminatedPods` yet. */
   readonly newlySucceeded: readonly Persisted<Pod>[];
   readonly newlyFailed: readonly Persisted<Pod>[];
-  /** Pods in all; with indexes, how many of them have succeeded. */
+  /** The total of succeeded pods, or of succeeded indexes for an Indexed Job. */
   readonly succeeded: number;
   readonly failed: number;
   readonly succeededIndexes: Indexes;
-  /** Undefined without a limit for each index. */
+  /** Undefined without `backoffLimitPerIndex`. */
   readonly failedIndexes: Indexes | undefined;
-  /** The last failed pod of each index that waits for another one: it hands on how often it has failed. */
+  /**
+   * The last failed pod of each index that awaits a replacement, which inherits its failure count.
+   */
   readonly predecessors: ReadonlyMap<number, Persisted<Pod>>;
 }
 
-/** @param isReleased whether the pod's finalizer was taken away, though the cache does not show it yet */
+/** @param isReleased whether the pod's finalizer was removed, though the cache may still show it */
 export function viewJob(job: Persisted<Job>, pods: readonly Persisted<Pod>[], isReleased: (uid: string) => boolean): JobView {
   const { spec, status = {} } = job;
   const { succeeded: uncountedSucceeded = [], failed: uncountedFailed = [] } = status.uncountedTerminatedPods ?? {};
@@ -59,7 +61,7 @@ export function indexesOfPods(job: Job, pods: readonly Pod[]): Indexes {
   return indexesOf(pods.map((pod) => completionIndexOf(pod, job)).filter((index) => index !== undefined));
 }
 
-/** Whether this failure is the one that the pod's index does not get over. */
+/** Whether this pod's failure marks its index as failed. */
 function failsIndex(job: Job, pod: Persisted<Pod>): boolean {
   const { backoffLimitPerIndex, podFailurePolicy } = job.spec;
   if (backoffLimitPerIndex === undefined || !hasFailed(pod, job)) return false;

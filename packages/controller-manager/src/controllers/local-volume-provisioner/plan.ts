@@ -10,13 +10,13 @@ export function isToBeMade({ metadata, spec }: PersistentVolumeClaim): boolean {
   return isOurs && (spec.volumeName ?? '') === '' && metadata.deletionTimestamp === undefined;
 }
 
-/** Its claim is gone, and its class said that the data goes then. */
+/** Whether this provisioner must delete the volume: it is Released, with the Delete policy. */
 export function isToGo({ metadata, spec, status }: PersistentVolume): boolean {
   const isOurs = metadata.annotations?.[volumeAnnotations.provisionedBy] === provisioner;
   return isOurs && status?.phase === 'Released' && spec?.persistentVolumeReclaimPolicy === 'Delete';
 }
 
-/** What a folder of a node cannot be; undefined: it can be what the claim asks for. */
+/** Why a node-local directory cannot satisfy the claim, or undefined if it can. */
 export function refusalOf({ spec }: PersistentVolumeClaim): string | undefined {
   if (spec.volumeMode === 'Block') return 'volumeMode Block is not supported; use Filesystem';
   const others = (spec.accessModes ?? []).filter((mode) => !onlyHere.includes(mode));
@@ -29,7 +29,7 @@ export function volumeName({ metadata }: Persisted<PersistentVolumeClaim>): stri
   return `pvc-${metadata.uid}`;
 }
 
-/** @param path the folder on the node */
+/** @param path the directory on the node */
 export function planVolume(
   claim: Persisted<PersistentVolumeClaim>,
   { metadata: storageClass, reclaimPolicy = 'Delete' }: StorageClass,

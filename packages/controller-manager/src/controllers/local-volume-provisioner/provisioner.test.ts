@@ -42,7 +42,7 @@ function create(name: string, accessModes: string[], node?: string): Promise<unk
   });
 }
 
-test('a claim gets a folder on the node that was chosen, which goes with it', async () => {
+test('provisions a directory on the selected node, and deletes it with the claim', async () => {
   await create('data', ['ReadWriteOnce'], 'node-1');
   await eventually('it is bound', () => claims()[0]?.status?.phase === 'Bound');
   const [volume] = volumes();
@@ -54,7 +54,7 @@ test('a claim gets a folder on the node that was chosen, which goes with it', as
   assert.deepEqual([...new Set(asked)], [`PUT ${path}`, `DELETE ${path}`]);
 });
 
-test('what a folder cannot be is said, and a node that is gone is given up', async () => {
+test('reports an unsupported access mode, and clears a selected node that no longer exists', async () => {
   await create('shared', ['ReadWriteMany'], 'node-1');
   await create('lost', ['ReadWriteOnce'], 'node-9');
   await eventually('both are told', () =>

@@ -18,11 +18,17 @@ export interface ProvisionerDeps {
   readonly nodes: ObjectReader<Node>;
   readonly classes: ObjectReader<StorageClass>;
   readonly recorder: EventRecorder;
-  /** Has a node's kubelet make or delete a volume's folder. @throws StatusError, ConnectionError */
+  /**
+   * Asks a node's kubelet to create or delete a volume's directory.
+   * @throws StatusError, ConnectionError
+   */
   askKubelet(node: string, method: 'PUT' | 'DELETE', volume: string, signal: AbortSignal): Promise<{ readonly path: string }>;
 }
 
-/** Each step may be done again, so that whoever comes after a crash goes on. @throws to be tried again later */
+/**
+ * Provisions a volume for a claim. Each step is idempotent, so a crash is safe.
+ * @throws any error that needs a retry
+ */
 export async function provision(key: string, deps: ProvisionerDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { claims, volumes, nodes, classes, recorder, askKubelet } = deps;
   const claim = claims.get(key);
@@ -44,7 +50,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   if (node === undefined) {
     failed(`the selected node "${nodeName}" no longer exists`);
     const { [volumeAnnotations.selectedNode]: _gone, ...annotations } = claim.metadata.annotations ?? {};
-    await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations } }, { signal }); // the scheduler finds another
+    await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations } }, { signal }); // reschedules the pod
     return done;
   }
   const name = volumeName(claim);
@@ -61,7 +67,10 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   return done;
 }
 
-/** The folder goes first. A node that is gone for good has taken it along. @throws to be tried again later */
+/**
+ * Deletes the directory, unless its node no longer exists, and then the PersistentVolume.
+ * @throws any error that needs a retry
+ */
 export async function remove(key: string, deps: ProvisionerDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { volumes, nodes, recorder, askKubelet } = deps;
   const volume = volumes.get(key);

@@ -5,10 +5,10 @@ import { conditionsAfter, type EmptyingReport } from './conditions.js';
 const nothing: EmptyingReport = { undiscovered: new Map(), failures: [], remaining: new Map(), finalizers: new Map() };
 const now = '2026-01-02T00:00:00Z';
 
-describe('conditions of a namespace that is being deleted', () => {
+describe('conditions of a terminating namespace', () => {
   const fine = conditionsAfter([], nothing, '2026-01-01T00:00:00Z');
 
-  test('all is well', () => {
+  test('all are False when nothing remains or failed', () => {
     assert.deepEqual(
       fine.map(({ type, status, reason }) => `${type}=${status} ${reason}`),
       [
@@ -63,7 +63,7 @@ describe('conditions of a namespace that is being deleted', () => {
     assert.equal(later.find(({ type }) => type === 'NamespaceContentRemaining')?.lastTransitionTime, now);
   });
 
-  test('conditions of others stay', () => {
+  test('keeps conditions of other types', () => {
     const other = { type: 'Other', status: 'True', reason: 'R', message: 'm', lastTransitionTime: now };
     assert.deepEqual(conditionsAfter([other], nothing, now)[0], other);
     const inherited = { ...other, type: 'constructor' };

@@ -1,12 +1,12 @@
 import type { NamespaceCondition } from '@flotilla/api';
 
-/** What an attempt to empty a namespace came to. */
+/** The result of one pass of deleting a namespace's contents. */
 export interface EmptyingReport {
-  /** Group versions whose resources are not known, and why. */
+  /** The group versions whose discovery failed, with the errors. */
   readonly undiscovered: ReadonlyMap<string, Error>;
-  /** Why resources could not be emptied. */
+  /** The errors from deleting resources. */
   readonly failures: readonly Error[];
-  /** Objects that are still there, by `RESOURCE.GROUP`. */
+  /** The number of remaining objects, by `RESOURCE.GROUP`. */
   readonly remaining: ReadonlyMap<string, number>;
   /** How many objects wait for each finalizer. */
   readonly finalizers: ReadonlyMap<string, number>;
@@ -34,7 +34,10 @@ const fine = {
   },
 } as const;
 
-/** The conditions of a namespace that is being deleted, in Kubernetes' words. `lastTransitionTime` moves only with the status. */
+/**
+ * The conditions of a terminating namespace, with Kubernetes' messages. `lastTransitionTime`
+ * changes only with the status.
+ */
 export function conditionsAfter(
   before: readonly NamespaceCondition[],
   report: EmptyingReport,
@@ -43,7 +46,7 @@ export function conditionsAfter(
   const trouble = troubleOf(report);
   const others = before.filter(({ type }) => !Object.hasOwn(fine, type));
   const ours = Object.entries(fine).map(([type, good]) => {
-    const bad = trouble[type as keyof typeof fine]; // a key of it
+    const bad = trouble[type as keyof typeof fine]; // `type` is a key of `fine`
     const condition = { type, status: bad === undefined ? 'False' : 'True', ...(bad ?? good) };
     const old = before.find((one) => one.type === type);
     const same = old?.status === condition.status && old.reason === condition.reason && old.message === condition.message;

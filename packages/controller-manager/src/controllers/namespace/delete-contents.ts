@@ -6,8 +6,9 @@ import type { EmptyingReport } from './conditions.js';
 type Tally = Map<string, number>;
 
 /**
- * Deletes whatever is in a namespace: its pods, and once they are gone (KEP-5080) all the rest.
- * @throws the signal's reason; failures of the API are in the report
+ * Deletes a namespace's contents: first its pods, and everything else once they are gone
+ * (KEP-5080).
+ * @throws the signal's reason; API errors go into the report
  */
 export async function empty(
   client: ApiClient,
@@ -38,7 +39,7 @@ export async function empty(
   return { undiscovered: failed, failures, remaining, finalizers };
 }
 
-/** @returns what is left, since it takes its time */
+/** @returns the objects that remain, such as those with finalizers or a grace period */
 async function emptyOf(
   client: ResourceClient<KubernetesObject>,
   { verbs }: ServedResource,
@@ -52,7 +53,7 @@ async function emptyOf(
     if (!isDeleted) await deleteEach(client, namespace, signal);
     return (await client.list({ namespace, signal })).items;
   } catch (error) {
-    // Its definition has gone meanwhile, and all its objects with it; or it cannot be listed after all.
+    // Its CRD was deleted along with all its objects, or the resource does not support list.
     if (isUnserved(error)) return [];
     throw error;
   }

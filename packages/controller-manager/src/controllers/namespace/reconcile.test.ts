@@ -37,7 +37,7 @@ async function start(t: TestContext) {
   };
 }
 
-test('a namespace is emptied at once, but finalized only after late objects are deleted too', async (t) => {
+test('a namespace is emptied immediately, but finalized only after late objects are deleted too', async (t) => {
   const { run, settle, addConfigMap, configMaps, isFinalized } = await start(t);
   assert.notEqual((await run()).requeueAfterMs, undefined);
   assert.equal(configMaps(), 0);

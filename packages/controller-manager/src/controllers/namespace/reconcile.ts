@@ -14,7 +14,10 @@ export interface NamespaceDeps {
   readonly terminatingSince: Map<string, number>;
 }
 
-/** For what does not tell when it is gone, such as objects that wait for somebody's finalizer. */
+/**
+ * The poll interval for objects whose deletion triggers no event here, such as those with
+ * finalizers.
+ */
 const lookAgainMs = 5_000;
 /**
  * Objects can still appear after a namespace is deleted: a create may be in flight, or another API server's cache
@@ -23,8 +26,8 @@ const lookAgainMs = 5_000;
 const settleMs = 5_000;
 
 /**
- * Empties a namespace that is being deleted, and lets it go when nothing is left.
- * @throws the first thing that could not be deleted or discovered: to be tried again
+ * Deletes a terminating namespace's contents, and finalizes it once it is empty.
+ * @throws the first deletion or discovery error, which causes a retry
  */
 export async function reconcile(key: string, deps: NamespaceDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const cached = deps.namespaces.get(key);
@@ -32,7 +35,7 @@ export async function reconcile(key: string, deps: NamespaceDeps, signal: AbortS
   const nowMs = deps.client.clock.monotonicMs();
   const sinceMs = deps.terminatingSince.get(cached.metadata.uid) ?? nowMs;
   deps.terminatingSince.set(cached.metadata.uid, sinceMs);
-  // What was defined a moment ago may be in there already.
+  // Refresh discovery: the namespace may hold objects of a CRD that was just created.
   const discovery = await deps.served.refresh(signal);
   // Contents are deleted by namespace name, and the cache may show a namespace that has since been recreated.
   const namespace = await unlessGone(deps.client.resource(resourceTypes.namespaces).get(key, { signal }));
@@ -51,7 +54,10 @@ function needsEmptying({ metadata, spec }: Namespace): boolean {
   return metadata.deletionTimestamp !== undefined && (spec?.finalizers ?? []).length > 0;
 }
 
-/** @returns the namespace as it is now; undefined: gone */
+/**
+ * Writes the deletion conditions.
+ * @returns the current namespace, or undefined if it no longer exists
+ */
 async function tell(
   namespace: Persisted<Namespace>,
   report: EmptyingReport,

@@ -12,11 +12,11 @@ interface NodeIpamDeps {
   readonly clock: Clock;
   readonly cluster: Ipv4Range;
   readonly maskSize: number;
-  /** Given out, and not yet seen on the node, by node name. */
+  /** CIDRs that are allocated but not yet in the node cache, by node name. */
   readonly given: Map<string, string>;
 }
 
-/** A node that does not tell its address may be about to: for so long it is not given just any range. */
+/** How long to wait for a new node to report its address, which determines its preferred CIDR. */
 const addressWaitMs = 5_000;
 
 /** Allocates a distinct pod CIDR to each node. */

@@ -33,5 +33,5 @@ for (const [what, given, expected] of [
   ['none when all are taken', { cluster: '10.244.0.0/24', taken: ['10.244.0.0/24'] }, undefined],
   ['smaller ones', { maskSize: 26, taken: ['10.244.0.0/26'] }, '10.244.0.64/26'],
 ] as const) {
-  test(`a node gets ${what}`, () => assert.equal(plan(given as Parameters<typeof plan>[0]), expected));
+  test(`pod CIDR allocation: a node gets ${what}`, () => assert.equal(plan(given as Parameters<typeof plan>[0]), expected));
 }

@@ -5,13 +5,16 @@ export interface CidrRequest {
   readonly node: Node;
   readonly cluster: Ipv4Range;
   readonly maskSize: number;
-  /** Of all nodes, and those given out but not seen on their nodes yet. */
+  /** The pod CIDRs of all nodes, plus allocations that the cache does not show yet. */
   readonly taken: readonly string[];
-  /** Addresses of other nodes: where hosts live inside the pod network, a node gets the part that it lives in itself. */
+  /**
+   * The other nodes' addresses. If nodes are inside the cluster CIDR, each should get the subnet
+   * that contains its own address.
+   */
   readonly otherAddresses: readonly string[];
 }
 
-/** @returns the pod CIDR for a node that has none, or undefined when there are no more */
+/** @returns the pod CIDR for a node that has none, or undefined if the cluster CIDR is exhausted */
 export function planPodCidr({ node, cluster, maskSize, taken, otherAddresses }: CidrRequest): string | undefined {
   const used = taken.filter((text) => !text.includes(':')).map(ipv4Range);
   const isFree = (candidate: Ipv4Range) => overlap(candidate, cluster) && !used.some((one) => overlap(one, candidate));
@@ -30,7 +33,7 @@ export function planPodCidr({ node, cluster, maskSize, taken, otherAddresses }: 
   return fallback?.text;
 }
 
-/** The IPv4 addresses at which a node is reached inside the cluster. */
+/** The node's IPv4 InternalIP addresses. */
 export function addressesOf({ status }: Node): readonly string[] {
   return (status?.addresses ?? [])
     .filter(({ type, address }) => type === 'InternalIP' && isIpv4(address))

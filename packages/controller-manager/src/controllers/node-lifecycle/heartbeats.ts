@@ -8,8 +8,8 @@ interface Seen {
 }
 
 /**
- * When each node last gave a sign of life, by our own clock: the times that a kubelet writes are only compared with those
- * that it wrote before, since its clock need not agree with ours.
+ * Tracks each node's last heartbeat on the local clock. Timestamps from a kubelet are only compared
+ * with its earlier ones, because its clock may be skewed.
  */
 export class Heartbeats {
   readonly #clock: Clock;
@@ -19,7 +19,7 @@ export class Heartbeats {
     this.#clock = clock;
   }
 
-  /** @returns whether it is a new sign of life */
+  /** @returns whether this is a new heartbeat */
   seeLease(lease: Persisted<Lease>): boolean {
     const old = this.#seen.get(lease.metadata.name);
     return this.#see(lease.metadata.name, { renewTime: lease.spec?.renewTime, heartbeat: old?.heartbeat });
@@ -31,7 +31,10 @@ export class Heartbeats {
     return this.#see(node.metadata.name, { renewTime: old?.renewTime, heartbeat: ready?.lastHeartbeatTime });
   }
 
-  /** A node that was never seen counts as alive now: everybody gets the full grace period after a failover. */
+  /**
+   * The time since the last heartbeat. It is 0 for a node that was never seen, so that every node
+   * gets the full grace period after a failover.
+   */
   silentMs(nodeName: string): number {
     const seen = this.#seen.get(nodeName);
     return seen === undefined ? 0 : this.#clock.monotonicMs() - seen.atMs;
@@ -41,7 +44,7 @@ export class Heartbeats {
     this.#seen.delete(nodeName);
   }
 
-  /** The leader's reign begins: what the first lists showed is not older than this. */
+  /** Restarts every node's grace period. Call it when the controller starts to run as leader. */
   restart(): void {
     const atMs = this.#clock.monotonicMs();
     for (const [name, seen] of this.#seen) this.#seen.set(name, { ...seen, atMs });

@@ -38,7 +38,7 @@ for (const [what, given, evict, expected] of [
   });
 }
 
-test('a silent node is Unknown, once', () => {
+test('sets the conditions of an unresponsive node to Unknown, only once', () => {
   const conditions = silentConditions(node('True', { pressure: 'NetworkUnavailable' }), nowMs);
   assert.deepEqual(
     conditions?.map(({ type, status }) => `${type}=${status}`),
@@ -49,7 +49,7 @@ test('a silent node is Unknown, once', () => {
   assert.equal(silentConditions({ ...node('True'), status: { conditions: conditions ?? [] } }, nowMs), undefined);
 });
 
-test('silence is measured by our clock, from the last change that we saw', () => {
+test('measures the time since the last observed heartbeat on the local clock', () => {
   const clock = new ManualClock();
   const heartbeats = new Heartbeats(clock);
   const meta = { name: 'n', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
@@ -66,7 +66,7 @@ test('silence is measured by our clock, from the last change that we saw', () =>
   assert.equal(heartbeats.silentMs('n'), 0);
 });
 
-test('labels are there under their former names, too', () => {
+test('copies the os and arch labels to their beta names', () => {
   const labelled = (labels: Record<string, string>): Node => ({ ...node('True'), metadata: { name: 'n', labels } });
   const present = { 'kubernetes.io/os': 'linux', 'kubernetes.io/arch': 'amd64' };
   const former = { 'beta.kubernetes.io/os': 'linux', 'beta.kubernetes.io/arch': 'amd64' };

@@ -22,8 +22,8 @@ function conditionOf(node: Node, type: string): NodeCondition | undefined {
 }
 
 /**
- * What the conditions of a node become whose kubelet went silent: nobody knows them any more.
- * @returns undefined when they say so already
+ * The conditions of a node whose kubelet missed its heartbeats: the ones it reports become Unknown.
+ * @returns undefined if they already are
  */
 export function silentConditions(node: Node, nowMs: number): readonly NodeCondition[] | undefined {
   if (reported.every((type) => conditionOf(node, type)?.status === 'Unknown')) return undefined;
@@ -46,9 +46,9 @@ export function silentConditions(node: Node, nowMs: number): readonly NodeCondit
 }
 
 /**
- * The taints that follow from what the node says of itself; all others are kept.
- * @param evict whether a node that is not Ready gets the NoExecute taint too
- * @returns undefined when the node has just these
+ * Derives a node's taints from its conditions, and keeps all unrelated taints.
+ * @param evict whether a node that is not Ready also gets the NoExecute taint
+ * @returns undefined if the taints need no change
  */
 export function planTaints(node: Node, evict: boolean, nowMs: number): readonly Taint[] | undefined {
   const wanted = wantedTaints(node, evict);
@@ -64,7 +64,7 @@ function wantedTaints(node: Node, evict: boolean): readonly Taint[] {
   const taints: Taint[] = [];
   const ready = conditionOf(node, 'Ready')?.status;
   if (ready === undefined) {
-    // It has only just registered: nothing may come yet, and nothing is there that would have to leave.
+    // The node has just registered: block scheduling, but there are no pods to evict.
     taints.push({ key: notReadyTaint, effect: 'NoSchedule' });
   } else if (ready !== 'True') {
     const key = ready === 'Unknown' ? unreachableTaint : notReadyTaint;
@@ -78,7 +78,7 @@ function wantedTaints(node: Node, evict: boolean): readonly Taint[] {
   return taints;
 }
 
-/** Whether this controller gives and takes such a taint. */
+/** Whether this controller manages the taint. */
 function isOurs({ key, effect }: Taint): boolean {
   if (key === notReadyTaint || key === unreachableTaint) return effect === 'NoSchedule' || effect === 'NoExecute';
   return effect === 'NoSchedule' && (key === unschedulableTaint || conditionTaints.some((one) => one.key === key));
@@ -88,13 +88,13 @@ function sameTaint(a: Taint, b: Taint): boolean {
   return a.key === b.key && a.effect === b.effect;
 }
 
-/** Names that labels once had, for those who still ask for them. */
+/** The deprecated beta label for each stable label, kept for selectors that still use it. */
 const formerLabels: Readonly<Record<string, string>> = {
   'kubernetes.io/os': 'beta.kubernetes.io/os',
   'kubernetes.io/arch': 'beta.kubernetes.io/arch',
 };
 
-/** @returns labels that the node lacks, or has with another value than under their present name */
+/** @returns the beta labels that are missing or differ from their stable label */
 export function planLabels({ metadata: { labels = {} } }: Node): Readonly<Record<string, string>> | undefined {
   const missing = Object.entries(formerLabels).flatMap(([name, former]) => {
     const value = labels[name];

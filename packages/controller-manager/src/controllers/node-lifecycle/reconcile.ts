@@ -59,7 +59,7 @@ function msUntilEviction(node: Persisted<Node>, limiter: EvictionLimiter): numbe
   return isEvicting(node) ? 0 : limiter.acquire(node);
 }
 
-/** Our watches may have stalled rather than the kubelet: ask, before pods are driven off. */
+/** Checks for a heartbeat with live reads before pods are evicted, in case the watches stalled. */
 async function livesAfterAll(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<boolean> {
   const { name } = node.metadata;
   const live = await deps.nodeClient.get(name, { signal });
@@ -101,7 +101,7 @@ async function writeTaints(node: Persisted<Node>, evict: boolean, deps: NodeLife
   await deps.nodeClient.patch(name, { metadata: { uid, resourceVersion }, spec: { taints } }, { type: 'merge', signal });
 }
 
-/** Takes the pods out of their Services, which their kubelet can no longer do. */
+/** Marks the pods as not ready, which removes them from Services. Their kubelet no longer can. */
 async function markPodsNotReady(nodeName: string, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<void> {
   const now = timestamp(deps.clock.wallMs());
   await tryEach(deps.pods.byIndex(nodeNameIndex, nodeName).filter(podIsReady), signal, async (pod) => {

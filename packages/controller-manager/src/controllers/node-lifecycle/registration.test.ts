@@ -5,7 +5,7 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { nodeLifecycleController } from './index.js';
 
-test('nodes that come and go are told of, and have their labels under former names', async (t) => {
+test('records events when a node is registered and removed, and adds its beta labels', async (t) => {
   const { cluster, client, stop } = await startControllers([nodeLifecycleController]);
   t.after(stop);
   const nodes = client.resource(kinds.nodes);

@@ -3,7 +3,9 @@ import { nodeIsReady } from '../../shared/node-is-ready.js';
 import type { NodeEvictionSettings } from './settings.js';
 
 export interface ZoneRates {
-  /** No node is Ready. The fault is probably not the nodes', and evicted pods could go nowhere. */
+  /**
+   * No node is Ready. The control plane is probably at fault, and evicted pods could go nowhere.
+   */
   readonly isFullDisruption: boolean;
   /** Nodes per second that may be tainted, by zone. Lacks zones whose nodes are all excluded. */
   readonly rates: ReadonlyMap<string, number>;

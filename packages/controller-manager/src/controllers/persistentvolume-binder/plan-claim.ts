@@ -19,14 +19,14 @@ interface Told {
   readonly message: string;
 }
 
-/** What becomes of a claim. */
+/** The next action for a claim. */
 export type ClaimPlan =
   | { readonly do: 'bind'; readonly volume: Persisted<PersistentVolume> }
-  /** It has no class, and there is one for such claims. */
+  /** The claim has no storage class, and gets the default one retroactively. */
   | { readonly do: 'classify'; readonly storageClassName: string }
-  /** @param provisioner who is to make a volume for it */
+  /** The claim stays Pending. `provisioner` names the one that must create its volume. */
   | { readonly do: 'wait'; readonly told: Told; readonly provisioner?: string }
-  /** Its volume is gone, or another claim's. */
+  /** The claim becomes Lost: its volume was deleted or is bound to another claim. */
   | { readonly do: 'lose'; readonly told: Told };
 
 export interface Storage {

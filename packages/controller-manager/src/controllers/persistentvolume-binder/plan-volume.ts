@@ -13,8 +13,8 @@ export interface VolumePlan {
 }
 
 /**
- * @param claim the one that the volume names, if it still exists
- * @returns undefined while the claim has not taken the volume yet
+ * @param claim the claim in the volume's `claimRef`, if it still exists
+ * @returns undefined while the claim is not bound to the volume yet
  */
 export function planVolume(
   volume: Persisted<PersistentVolume>,

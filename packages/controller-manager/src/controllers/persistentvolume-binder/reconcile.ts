@@ -36,13 +36,13 @@ export interface BinderDeps {
 const { bindCompleted, boundByController } = volumeAnnotations;
 /** On a volume whose file system has not been expanded yet. */
 const preResizeCapacity = 'volume.alpha.kubernetes.io/pre-resize-capacity';
-/** Events expire, so a pending claim repeats what it waits for. */
+/** Events expire, so a pending claim's event is repeated at this interval. */
 const pendingResyncMs = 10 * 60_000;
 
-/** As external provisioners look for their claims; the first name is the older one. */
+/** The annotations by which external provisioners find their claims; the first is deprecated. */
 const provisionerAnnotations = ['volume.beta.kubernetes.io/storage-provisioner', volumeAnnotations.provisioner];
 
-/** Finds a claim its volume, or tells what it waits for. */
+/** Binds a claim to a volume, or records an event that explains why it is not bound. */
 export async function reconcileClaim(key: string, deps: BinderDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { claims, volumes, classes, pods, recorder } = deps;
   const claim = claims.get(key);
@@ -74,8 +74,8 @@ function annotate(claim: Claim, provisioner: string, { claims }: BinderDeps, sig
 }
 
 /**
- * The volume names the claim first, by compare-and-swap: of two claims, one gets it. Each step is left out when it was done before, so that
- * whoever comes next can go on.
+ * Writes the volume's `claimRef` first, with compare-and-swap, so that only one of two competing
+ * claims wins. Completed steps are skipped, so that an interrupted binding can be resumed.
  */
 async function bind(claim: Claim, volume: Volume, { claims, volumes }: BinderDeps, signal: AbortSignal): Promise<void> {
   const { claimRef } = volume.spec ?? {};
@@ -166,7 +166,7 @@ function reportModeMismatch(volume: Volume, claim: Claim, recorder: EventRecorde
   );
 }
 
-/** Tells a volume's phase, and frees it when the claim that it was for has got another. */
+/** Updates a volume's phase, and unbinds it if its claim is bound to another volume. */
 export async function reconcileVolume(key: string, deps: BinderDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { volumes, recorder } = deps;
   const volume = volumes.get(key);

@@ -34,7 +34,7 @@ beforeEach(async () => {
 });
 afterEach(() => running.stop());
 
-test('of two claims, one gets the volume, whatever answers are lost; when it goes, the volume is kept', async () => {
+test('binds a volume to one of two claims despite lost responses, and retains it when the claim is deleted', async () => {
   let lost = 0;
   running.cluster.fault = (line) => (/^PUT .*persistentvolume/.test(line) && lost++ % 2 === 0 ? 'lose' : undefined);
   await Promise.all(['red', 'white'].map((name) => claims().create(bottles(name))));
@@ -56,7 +56,7 @@ test('of two claims, one gets the volume, whatever answers are lost; when it goe
   assert.deepEqual(lostClaim()?.status, { phase: 'Lost' });
 });
 
-test('a folder grows when its claim asks for more', async () => {
+test('expands a node-local volume when its claim requests more storage', async () => {
   await volumes().create(cellar('cellar'));
   await claims().create(bottles('red'));
   await eventually('bound', () => claim('red')?.status?.phase === 'Bound');
@@ -67,7 +67,7 @@ test('a folder grows when its claim asks for more', async () => {
   assert.equal((await volumes().get('cellar')).spec?.capacity?.['storage'], '3Gi');
 });
 
-test('a pod brings its own claims along, and leaves those of others alone', async () => {
+test('creates the claims of ephemeral volumes, and does not take over a claim that the pod does not own', async () => {
   const pod: Pod = {
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p', namespace } },
     spec: {
@@ -88,7 +88,7 @@ test('a pod brings its own claims along, and leaves those of others alone', asyn
   await eventually('it says so', () => events().includes(text));
 });
 
-test('the claim of an ephemeral volume waits for its pod, and says so', async () => {
+test('the claim of an ephemeral volume reports that it waits for its pod to be scheduled', async () => {
   const { storage } = running.cluster;
   storage.create(kinds.storageClasses, '', {
     metadata: { name: 'later' },

@@ -5,7 +5,7 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { podGcController } from './index.js';
 
-test('a pod that cannot be deleted does not keep the others', async (t) => {
+test('a pod that cannot be deleted does not block the deletion of others', async (t) => {
   const { cluster, stop } = await startControllers([podGcController], {
     settings: { terminatedPodsMax: 1 },
     prepare(fake) {

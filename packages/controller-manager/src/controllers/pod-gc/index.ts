@@ -6,9 +6,9 @@ import type { Controller } from '../../controller.js';
 import { tryEach } from '../../shared/try-each.js';
 import { planPodGc } from './plan.js';
 
-/** As often as Kubernetes. All it costs is a walk over the cache. */
+/** The same interval as in Kubernetes. A pass only scans the cache. */
 const periodMs = 20_000;
-/** A node that was deleted may register again at once; its pods are left alone for so long. */
+/** The pods of a deleted node are kept this long, because the node may register again. */
 const quarantineMs = 40_000;
 
 /** Periodically deletes surplus terminated pods, and pods that no kubelet will terminate. */
@@ -67,7 +67,7 @@ async function exists(nodeName: string, nodes: ResourceClient<Node>, signal: Abo
   }
 }
 
-/** By force: there is no kubelet that could end the pod in an orderly way. */
+/** Force-deletes a pod, because no kubelet will terminate it gracefully. */
 async function remove(
   pod: Persisted<Pod>,
   conditions: readonly PodCondition[],

@@ -25,7 +25,7 @@ const node = (name: string, ready: string, taints: string[] = []): [string, Node
   },
 ];
 
-test('finds pods of nodes that are gone, pods that nobody will end, and the oldest of too many ended ones', () => {
+test('finds orphaned pods, stuck terminating pods, and the oldest terminated pods above the threshold', () => {
   const pods = [
     pod('kept-1', 'good'),
     pod('orphaned-2', 'gone'),

@@ -7,16 +7,19 @@ export interface PodGcView {
   readonly pods: readonly Persisted<Pod>[];
   /** By name. */
   readonly nodes: ReadonlyMap<string, Node>;
-  /** How many ended pods may stay. */
+  /** How many terminated pods to keep; 0 keeps all. */
   readonly terminatedMax: number;
 }
 
 export interface PodGcPlan {
-  /** Their node is gone; to be checked with the server first. */
+  /** Pods whose node is not in the cache. Confirm with the API server before deleting them. */
   readonly orphaned: readonly Persisted<Pod>[];
-  /** Nobody will ever end them: they have no node, or one that an administrator declared out of service. */
+  /**
+   * Terminating pods that no kubelet will finish: they are unscheduled, or on an out-of-service
+   * node.
+   */
   readonly abandoned: readonly Persisted<Pod>[];
-  /** The surplus: evicted pods first, then the oldest. */
+  /** Terminated pods above the threshold: evicted pods first, then the oldest. */
   readonly terminated: readonly Persisted<Pod>[];
 }
 

@@ -9,11 +9,11 @@ const workers = 5;
 interface ReplicaController<O extends KubernetesObject & Replicated> extends PodOwnership<O> {
   readonly name: string;
   readonly alias: string;
-  /** In whose name it writes events. */
+  /** The source component of its events. */
   readonly component: string;
 }
 
-/** A controller that keeps as many pods of one template as its objects want. */
+/** Builds a controller that maintains the desired number of pods from each object's template. */
 export function replicaController<O extends KubernetesObject & Replicated>({
   name,
   alias,

@@ -55,7 +55,7 @@ for (const [what, first, second] of [
   });
 }
 
-test('deletion ranks pods of a crowded node first', () => {
+test('deletion prefers pods on nodes with more related pods', () => {
   const pods = [pod('alone', { node: 'a', readySince: early }), pod('crowded', { node: 'b', readySince: early })];
   const related = [...pods, pod('neighbour', { node: 'b', readySince: early })];
   assert.equal(rankForDeletion(pods, related, nowMs)[0]?.metadata.name, 'crowded');
@@ -68,7 +68,7 @@ const replicaSet = (replicas: number, minReadySeconds = 0): Persisted<ReplicaSet
   spec: { replicas, minReadySeconds, selector: { matchLabels: { app: 'a' } }, template: { metadata: { labels: {} } } },
 });
 
-test('a plan creates what is missing and deletes what is too much, in bursts', () => {
+test('plans the missing or surplus replicas, at most 500 per reconcile', () => {
   const pods = [pod('a'), pod('b', { node: 'n' })];
   assert.deepEqual(planReplicas(replicaSet(5), pods, pods, nowMs), { create: 3, delete: [] });
   assert.deepEqual(planReplicas(replicaSet(1), pods, pods, nowMs), { create: 0, delete: [pods[0]] });

@@ -14,7 +14,7 @@ export interface ReplicaDeps<O extends KubernetesObject & Replicated> {
   readonly random: Random;
 }
 
-/** Gives its owner as many pods as it wants, and tells in its status how many it has. */
+/** Creates or deletes pods to match `spec.replicas`, and updates the status. */
 export async function reconcile<O extends KubernetesObject & Replicated>(
   key: string,
   deps: ReplicaDeps<O>,
@@ -40,7 +40,10 @@ export async function reconcile<O extends KubernetesObject & Replicated>(
   return nextAvailableMs === undefined ? done : { requeueAfterMs: nextAvailableMs };
 }
 
-/** @returns the first error, when not everything could be done */
+/**
+ * Creates or deletes pods.
+ * @returns the first error, if any
+ */
 async function manage<O extends KubernetesObject & Replicated>(
   owner: Persisted<O>,
   active: readonly Persisted<Pod>[],

@@ -22,7 +22,7 @@ const deployment: Deployment = {
   },
 };
 
-test('pods that are refused are tried again after growing pauses, and told of once', { timeout: 30_000 }, async (t) => {
+test('retries rejected pods with backoff, and reports the failure once', { timeout: 30_000 }, async (t) => {
   const attemptsMs: number[] = [];
   let refusing = true;
   const { cluster, stop } = await startControllers([deploymentController, replicaSetController], {

@@ -2,7 +2,7 @@ import type { Persisted, Pod, ReplicaSetCondition, ReplicaSetStatus } from '@flo
 import { msUntilAvailable, podIsReady, timestamp } from '@flotilla/controller-kit';
 import type { Replicated } from './plan.js';
 
-/** What kept the last reconcile from making or deleting pods. */
+/** Why the last reconcile failed to create or delete pods. */
 export interface ReplicaFailure {
   readonly reason: 'FailedCreate' | 'FailedDelete';
   readonly message: string;
@@ -10,7 +10,7 @@ export interface ReplicaFailure {
 
 export interface ObservedReplicas {
   readonly status: ReplicaSetStatus;
-  /** When the next ready pod becomes available, if one has to wait for its minReadySeconds. */
+  /** The time until the next ready pod becomes available, if one is waiting for minReadySeconds. */
   readonly nextAvailableMs: number | undefined;
 }
 
@@ -44,7 +44,8 @@ function conditionsOf(
     const others = old.filter(({ type }) => type !== 'ReplicaFailure');
     return others.length === 0 ? {} : { conditions: others };
   }
-  // The first failure is told until none is left: a text that changed with every attempt would wake the next one at once.
+  // Keep the first failure until it clears: a message that changed on every attempt would trigger
+  // the next one immediately, bypassing the backoff.
   if (old.some(({ type }) => type === 'ReplicaFailure')) return { conditions: old };
   const lastTransitionTime = timestamp(nowMs);
   return { conditions: [...old, { type: 'ReplicaFailure', status: 'True', lastTransitionTime, ...failure }] };
@@ -55,7 +56,7 @@ function hasLabels(pod: Pod, wanted: Readonly<Record<string, string>>): boolean 
   return Object.entries(wanted).every(([name, value]) => labels[name] === value);
 }
 
-/** The server leaves out counts that are zero, so zero and absent are the same. */
+/** Compares statuses. The server omits zero counts, so zero equals absent. */
 export function sameStatus(a: ReplicaSetStatus | undefined, b: ReplicaSetStatus): boolean {
   return (
     a !== undefined &&

@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { replicaController } from '../replicaset/controller.js';
 
-/** ReplicationControllers have their pods, as ReplicaSets do; only their selector is written otherwise. */
+/** Manages ReplicationControllers like ReplicaSets; only the selector format differs. */
 export const replicationControllerController = replicaController({
   name: 'replicationcontroller-controller',
   alias: 'replicationcontroller',

@@ -16,7 +16,7 @@ const controller: ReplicationController = {
   spec: { replicas: 3, selector: labels, template },
 };
 
-test('a ReplicationController has its pods, an orphan among them, and says so', async () => {
+test('a ReplicationController adopts an orphan, scales its pods and reports them in its status', async () => {
   const { cluster, client, stop } = await startControllers([replicationControllerController]);
   const pods = () => cluster.storage.list(kinds.pods, namespace);
   const status = async () => (await client.resource(kinds.replicationControllers).get('old-way', { namespace })).status;
@@ -33,7 +33,7 @@ test('a ReplicationController has its pods, an orphan among them, and says so', 
   await stop();
 });
 
-test('where a quota blocks its pods, it tries less and less often', async () => {
+test('retries with exponential backoff while a quota rejects its pods', async () => {
   const { cluster, client, stop } = await startControllers([replicationControllerController]);
   const attempts = () => cluster.requests.filter((line) => line.startsWith('POST') && line.endsWith('/pods')).length;
   let blocked = 0;
@@ -44,7 +44,7 @@ test('where a quota blocks its pods, it tries less and less often', async () => 
   const begunMs = Date.now();
   await client.resource(kinds.replicationControllers).create(controller);
   await eventually('several attempts', () => attempts() >= 8);
-  // 5 ms after the first, then twice as long each time.
+  // The backoff starts at 5 ms and doubles.
   assert.ok(Date.now() - begunMs >= 5 * (2 ** 7 - 1), `8 attempts in ${Date.now() - begunMs} ms`);
   await stop();
 });

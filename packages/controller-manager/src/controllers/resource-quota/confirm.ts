@@ -2,17 +2,18 @@ import { compareQuantities } from '@flotilla/api';
 
 type Usage = Readonly<Record<string, string>>;
 
-/** What the status of a quota said when it was looked at before. */
+/** A quota's `status.used` at an earlier sync. */
 export interface Look {
   readonly used: Usage;
 }
 
 /**
- * What to believe of a fresh count. API servers charge a quota a moment before the object is there to be counted, so that
- * a count may be too low. It is believed where it is higher than the status, and where the status has not changed
- * since an earlier look: whatever was charged before that has been written, and seen here, or never will be.
- * @param earlier long enough ago for what was charged then to have arrived; undefined: there was no such look
- * @returns `open`: some of the count was not believed, and has to be looked at again
+ * Decides which values of a recount to accept. API servers charge a quota just before the object is
+ * stored, so a recount may be too low. A value is accepted if it is at least the one in the status,
+ * or if the status is unchanged since an earlier sync: whatever was charged before then is in the
+ * cache by now, or was never created.
+ * @param earlier a sync old enough for its charged objects to have reached the cache, if any
+ * @returns the usage, and `open` if a value was not accepted and must be checked again
  */
 export function confirmCount(
   counted: Usage,

@@ -18,12 +18,15 @@ import { confirmCount, type Look } from './confirm.js';
 
 const name = 'resourcequota-controller';
 const workers = 2;
-/** All quotas are counted again so often: what was granted and then not created is given back. Kubernetes' default. */
+/**
+ * The full resync period, Kubernetes' default. A resync releases quota that was charged for objects
+ * that were never created.
+ */
 const resyncPeriodMs = 300_000;
-/** Kinds whose objects can take another amount while they are there. */
+/** Resources whose objects can change their usage on update. */
 const changing: ReadonlySet<string> = new Set(['pods', 'services', 'persistentvolumeclaims']);
 
-/** By then what an API server has charged is written and has reached the caches here, or never will. */
+/** After this time, an object that was charged has reached the caches or was never created. */
 const settleMs = 500;
 
 interface Counted {
@@ -87,7 +90,7 @@ export const resourceQuotaController: Controller = {
         return done;
       }
       const { namespace = '' } = quota.metadata;
-      // What a cache that is not filled has too little of stays as it is.
+      // Resources whose cache has not synced keep their current usage.
       const filled = [...counted].filter(({ informer }) => informer.hasSynced);
       const objects = filled.map(({ resource, informer }) => ({
         resource,

@@ -5,7 +5,7 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { serviceLbController } from './index.js';
 
-test('a Service gets its address, and is told when there is none', async (context) => {
+test('a LoadBalancer Service gets an address, or an event if the pool is exhausted', async (context) => {
   const running = await startControllers([serviceLbController], { settings: { loadBalancerAddresses: ['127.0.0.9'] } });
   context.after(() => running.stop());
   const create = (name: string) =>

@@ -10,7 +10,10 @@ const accountAnnotation = 'kubernetes.io/service-account.name';
 const uidAnnotation = 'kubernetes.io/service-account.uid';
 const claim = (of: string) => `kubernetes.io/serviceaccount/${of}`;
 
-/** What a Secret that is to hold an account's token lacks; undefined: nothing. Its token never expires. */
+/**
+ * The data and annotations for a token Secret, or undefined if it is complete. The token never
+ * expires.
+ */
 function planToken(
   { metadata, data = {} }: Persisted<Secret>,
   account: Persisted<ServiceAccount>,

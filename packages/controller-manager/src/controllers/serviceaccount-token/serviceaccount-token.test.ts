@@ -24,13 +24,13 @@ for (const [algorithm, key] of Object.entries(keys)) {
   });
 }
 
-test('a key that signs no tokens is refused', () => {
+test('rejects an unsupported or malformed signing key', () => {
   const { privateKey } = generateKeyPairSync('ed25519');
   assert.throws(() => tokenSigner(pemOf(privateKey)), /--service-account-private-key-file: the key must be/);
   assert.throws(() => tokenSigner('nothing'), /--service-account-private-key-file: /);
 });
 
-test('a Secret that asks for it gets the token of its account, and goes with it', async () => {
+test('populates a token Secret, and deletes it with its ServiceAccount', async () => {
   const { client, stop } = await startControllers([serviceAccountTokenController], {
     settings: { rootCa: 'PEM', serviceAccountKey: keys.ES256 },
   });

@@ -1,14 +1,20 @@
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto';
 import { ConfigError, errorMessage } from '@flotilla/base';
 
-/** Signs the claims of a token. @returns a JSON Web Token */
+/**
+ * Signs a token's claims.
+ * @returns a JSON Web Token
+ */
 export type TokenSigner = (claims: object) => string;
 
-/** @param pem an RSA key, or one on the curve P-256. @throws ConfigError when it is another */
+/**
+ * @param pem an RSA or ECDSA P-256 private key
+ * @throws ConfigError for any other key
+ */
 export function tokenSigner(pem: string): TokenSigner {
   const key = readKey(pem);
   const algorithm = algorithmOf(key);
-  // As the API server names its keys.
+  // The key ID, computed as the API server does.
   const id = createHash('sha256')
     .update(createPublicKey(key).export({ type: 'spki', format: 'der' }))
     .digest('base64url');

@@ -34,7 +34,7 @@ for (const [what, policy, ordinal, before, after] of [
     undefined,
   ],
 ] as const) {
-  test(`claims: ${what}`, () => {
+  test(`claim owners: ${what}`, () => {
     const claim: Persisted<PersistentVolumeClaim> = {
       ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', spec: {} },
       metadata: { ...meta('data'), ownerReferences: before },

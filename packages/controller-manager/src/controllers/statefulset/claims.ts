@@ -19,9 +19,10 @@ export interface ClaimDeps {
 }
 
 /**
- * Who owns a claim follows from the set's retention policy: the set, when it goes with it; a pod that is scaled away, when it goes with
- * that; else nobody. Pure.
- * @returns the claim's owners as they should be; undefined when they are, or when others have to do with it
+ * Derives a claim's owner from the retention policy: the StatefulSet for `whenDeleted: Delete`, a
+ * scaled-down pod for `whenScaled: Delete`, and otherwise none. Neither owns a claim that has
+ * another controller.
+ * @returns the new owner references, or undefined if they need no change or include a stale one
  */
 export function claimOwners(
   claim: Persisted<PersistentVolumeClaim>,
@@ -37,7 +38,7 @@ export function claimOwners(
   const names = (reference: OwnerReference) => (owner: OwnerReference) =>
     owner.kind === reference.kind && owner.name === reference.name && owner.apiVersion === reference.apiVersion;
   const ours = old.filter((owner) => names(setReference)(owner) || names(podReference)(owner));
-  // Left by a set or a pod that is gone: the garbage collector sees to it.
+  // A stale reference to an earlier StatefulSet or pod is left to the garbage collector.
   if (ours.some(({ uid }) => uid !== set.metadata.uid && uid !== pod.metadata.uid)) return undefined;
   const others = old.filter((owner) => !ours.includes(owner));
   const scaledAway = !isWanted(set, ordinalOf(set, pod) ?? -1);
@@ -51,7 +52,10 @@ export function claimOwners(
   return same ? undefined : [...others, ...wanted];
 }
 
-/** Whether a claim still belongs to a pod of that name which is gone, and will go too: the next pod must not get it. */
+/**
+ * Whether a claim is still owned by a deleted pod with this ordinal. It is about to be garbage
+ * collected, so the new pod must not use it.
+ */
 export function hasStaleClaim(
   set: Persisted<StatefulSet>,
   ordinal: number,
@@ -65,7 +69,10 @@ export function hasStaleClaim(
   });
 }
 
-/** Makes the claims of an ordinal that are not there. @throws when one cannot be made, or is on its way out */
+/**
+ * Creates the missing claims of an ordinal.
+ * @throws if a claim cannot be created or is being deleted
+ */
 export async function createClaims(
   set: Persisted<StatefulSet>,
   ordinal: number,
@@ -101,7 +108,10 @@ export async function createClaims(
   }
 }
 
-/** Writes whom a pod's claims belong to, where that has changed. @returns whether it had */
+/**
+ * Updates the owner references of a pod's claims.
+ * @returns whether any changed
+ */
 export async function ownClaims(
   set: Persisted<StatefulSet>,
   pod: Persisted<Pod>,

@@ -25,12 +25,12 @@ export function ordinalOf(set: StatefulSet, { metadata }: Pick<Pod, 'metadata'>)
   return name.startsWith(prefix) && /^(0|[1-9]\d{0,9})$/.test(digits) ? Number(digits) : undefined;
 }
 
-/** The name of the revision that the pod was made of. */
+/** The name of the revision that the pod was created from. */
 export function revisionOf({ metadata }: Pick<Pod, 'metadata'>): string {
   return metadata.labels?.[revisionLabel] ?? '';
 }
 
-/** The ordinals that the set wants: from `start` to before `end`. */
+/** The desired ordinals, from `start` inclusive to `end` exclusive. */
 export function ordinalsOf({ spec }: StatefulSet): { readonly start: number; readonly end: number } {
   const start = spec.ordinals?.start ?? 0;
   return { start, end: start + (spec.replicas ?? 1) };
@@ -41,12 +41,12 @@ export function isWanted(set: StatefulSet, ordinal: number): boolean {
   return ordinal >= start && ordinal < end;
 }
 
-/** What a pod is selected by alone, whatever becomes of its other labels. */
+/** The labels that identify a single pod: its name and its ordinal. */
 export function identityLabels(set: StatefulSet, ordinal: number): Readonly<Record<string, string>> {
   return { [podNameLabel]: podNameOf(set, ordinal), [podIndexLabel]: String(ordinal) };
 }
 
-/** The pod of an ordinal, with its name, its network identity and its claims, as a revision describes it. */
+/** Builds an ordinal's pod from a revision, with its name, network identity and claims. */
 export function podAt(set: Persisted<StatefulSet>, ordinal: number, revision: Persisted<ControllerRevision>): Pod {
   const name = podNameOf(set, ordinal);
   const pod = podOf(set, resourceTypes.statefulSets, templateOf(revision), { name, generateName: `${set.metadata.name}-` });

@@ -18,7 +18,10 @@ const setOf = (spec: Partial<StatefulSetSpec>, currentReplicas = 0): Persisted<S
   status: { replicas: 0, currentReplicas },
 });
 
-/** `1old!`: web-1 of the revision `old`, not ready; `*` ready since a moment, `x` being deleted, `f` failed. */
+/**
+ * `1old!` is web-1 at the revision `old`, not ready. Other flags: `*` ready for 5 s, `x`
+ * terminating, `f` failed.
+ */
 function podsOf(text: string): readonly Persisted<Pod>[] {
   return text.split(' ').flatMap((word) => {
     const [, ordinal, revision = '', flag] = /^(\d+)(old|new)(.?)$/.exec(word) ?? [];
@@ -71,7 +74,7 @@ for (const [what, spec, pods, expected] of [
   ['OnDelete leaves it to others', { replicas: 2, updateStrategy: { type: 'OnDelete' } }, '0old 1old', ''],
   ['OnDelete makes new ones', { replicas: 2, updateStrategy: { type: 'OnDelete' } }, '0old', '+1new'],
 ] as const) {
-  test(`pods: ${what}`, () => {
+  test(`pods to create and delete: ${what}`, () => {
     const plan = planPods(setOf(spec, 1), podsOf(pods), revisions, nowMs);
     const created = plan.create.map(({ ordinal, revision }) => `+${ordinal}${revision}`);
     const deleted = plan.delete.map(({ metadata: { name } }) => name.replace('web', '')).sort();
@@ -79,7 +82,7 @@ for (const [what, spec, pods, expected] of [
   });
 }
 
-test('status: an update is over when all pods are new and ready', () => {
+test('status: the update revision becomes current when all pods are updated and ready', () => {
   const at = (pods: string) => observeSet(setOf({ replicas: 2 }), podsOf(pods), revisions, 0, nowMs).status;
   const { currentRevision, currentReplicas, updatedReplicas, readyReplicas } = at('0old 1new');
   assert.deepEqual([currentRevision, currentReplicas, updatedReplicas, readyReplicas], ['old', 1, 1, 2]);

@@ -2,15 +2,15 @@ import { type Persisted, type Pod, type StatefulSet, scaledValue } from '@flotil
 import { podIsAvailable, podIsTerminal } from '@flotilla/controller-kit';
 import { isWanted, ordinalOf, ordinalsOf, revisionOf } from './identity.js';
 
-/** The names of two revisions: what the pods had before the update that is under way, and what they get. */
+/** The names of the current revision, from before the rollout, and of the update revision. */
 export interface RevisionNames {
   readonly current: string;
   readonly update: string;
 }
 
-/** What is to be done to a StatefulSet's pods next. */
+/** The pods to create and delete next. */
 export interface SetPlan {
-  /** Pods to make, and of which revision. */
+  /** The ordinal and revision of each new pod. */
   readonly create: readonly { readonly ordinal: number; readonly revision: string }[];
   readonly delete: readonly Persisted<Pod>[];
 }
@@ -19,18 +19,19 @@ interface View {
   readonly set: Persisted<StatefulSet>;
   readonly byOrdinal: ReadonlyMap<number, Persisted<Pod>>;
   readonly revisions: RevisionNames;
-  /** Available, and to stay. */
+  /** Whether the pod is available and not terminating. */
   isHealthy(pod: Persisted<Pod>): boolean;
 }
 
 export const nothing: SetPlan = { create: [], delete: [] };
-/** Pods made in one reconcile; the rest follows in the next. */
+/** The maximum number of pods to create in one reconcile. */
 const burstReplicas = 500;
 
 /**
- * Pods come in order and go in reverse, each after the one before is available; with `podManagementPolicy: Parallel` all at once. Scaling
- * comes before updates, and those go from the highest ordinal down to the partition.
- * @param pods the set's own
+ * Creates pods in ordinal order and deletes them in reverse, each waiting for the previous one.
+ * With `podManagementPolicy: Parallel` they do not wait. Scaling precedes updates, which go from
+ * the highest ordinal down to the partition.
+ * @param pods the pods that the StatefulSet owns
  */
 export function planPods(
   set: Persisted<StatefulSet>,
@@ -54,7 +55,10 @@ export function planPods(
   return { create: wanted?.create ?? [], delete: [...deleted] };
 }
 
-/** Pods that are missing, and those that have ended and must go first. @returns undefined when nothing is to be done or waited for */
+/**
+ * Creates missing pods, and deletes terminal ones so that they can be recreated.
+ * @returns undefined if there is nothing to do or wait for
+ */
 function planWanted(view: View, ordered: boolean): SetPlan | undefined {
   const { start, end } = ordinalsOf(view.set);
   const plan = { create: [] as SetPlan['create'][number][], delete: [] as Persisted<Pod>[] };
@@ -68,7 +72,7 @@ function planWanted(view: View, ordered: boolean): SetPlan | undefined {
   return plan.create.length + plan.delete.length === 0 ? undefined : plan;
 }
 
-/** While an update goes down the ordinals, those that it has not reached come back as they were. */
+/** Pods that a rolling update has not reached are recreated from the current revision. */
 function revisionAt({ set, revisions }: View, ordinal: number): string {
   const { updateStrategy, ordinals } = set.spec;
   const { type = 'RollingUpdate', rollingUpdate } = updateStrategy ?? {};
@@ -77,7 +81,10 @@ function revisionAt({ set, revisions }: View, ordinal: number): string {
   return keeps ? revisions.current : revisions.update;
 }
 
-/** Pods beyond the wanted ordinals, the highest first. @returns undefined when there are none */
+/**
+ * Deletes pods outside the desired ordinals, highest first.
+ * @returns undefined if there are none
+ */
 function planSurplus({ set, byOrdinal, isHealthy }: View, ordered: boolean): SetPlan | undefined {
   const surplus = [...byOrdinal].filter(([ordinal]) => !isWanted(set, ordinal)).sort(([a], [b]) => b - a);
   const [first] = surplus;
@@ -90,7 +97,7 @@ function planSurplus({ set, byOrdinal, isHealthy }: View, ordered: boolean): Set
   return isHealthy(highest) || highest === lowestUnhealthy ? { create: [], delete: [highest] } : nothing;
 }
 
-/** Outdated pods that may go now. */
+/** The outdated pods that a rolling update may delete now. */
 function planUpdate({ set, byOrdinal, revisions, isHealthy }: View): readonly Persisted<Pod>[] {
   const { partition = 0, maxUnavailable } = set.spec.updateStrategy?.rollingUpdate ?? {};
   const { start, end } = ordinalsOf(set);
@@ -105,7 +112,7 @@ function planUpdate({ set, byOrdinal, revisions, isHealthy }: View): readonly Pe
     const outdated = updated.map(([, pod]) => pod).filter(isOutdated);
     return outdated.slice(0, Math.max(0, allowed));
   }
-  // One after the other: whatever is above must be there, and well.
+  // Ordered update: every pod with a higher ordinal must exist and be available.
   let next = end;
   for (const [ordinal, pod] of updated) {
     next--;

@@ -18,7 +18,7 @@ export interface StatefulSetDeps {
   readonly clock: Clock;
 }
 
-/** Brings a StatefulSet's pods one step closer to what it wants, and tells how far they are. */
+/** Performs one step of scaling or updating a StatefulSet, and writes its status. */
 export async function reconcile(key: string, deps: StatefulSetDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const set = deps.pods.owners.get(key);
   if (set === undefined) return done;
@@ -43,7 +43,10 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
   return nextAvailableMs === undefined ? done : { requeueAfterMs: nextAvailableMs };
 }
 
-/** @returns the first error, when not everything could be done; what does not depend on it is done all the same */
+/**
+ * Applies the plan. A failure does not stop independent steps.
+ * @returns the first error, if any
+ */
 async function carryOut(
   set: Persisted<StatefulSet>,
   plan: SetPlan,
@@ -77,7 +80,7 @@ async function carryOut(
   return errors[0] ?? created ?? deleted;
 }
 
-/** Gives a pod back what makes it the set's: its labels, and owners of its claims that follow the set's policy. */
+/** Repairs a pod's identity labels, and its claims' owners according to the retention policy. */
 async function restore(
   set: Persisted<StatefulSet>,
   pod: Persisted<Pod>,
@@ -92,13 +95,16 @@ async function restore(
     const isTold = isRelabelled || (isOwned && isWanted(set, ordinalOf(set, pod) ?? -1));
     if (isTold) claims.recorder.normal(set, 'SuccessfulUpdate', `${what} successful`);
   } catch (error) {
-    const isLate = signal.aborted || hasReason(error, 'Conflict'); // it is tried again with what is there now
+    const isLate = signal.aborted || hasReason(error, 'Conflict'); // retried with fresh state
     if (!isLate) claims.recorder.warning(set, 'FailedUpdate', `${what} failed error: ${errorMessage(error)}`);
     throw error;
   }
 }
 
-/** Gives a pod its identity back that somebody took from its labels. @returns whether somebody had */
+/**
+ * Restores a pod's identity labels.
+ * @returns whether any was missing or wrong
+ */
 async function relabel(
   set: Persisted<StatefulSet>,
   pod: Persisted<Pod>,

@@ -36,7 +36,7 @@ const web = (spec: Partial<StatefulSetSpec> = {}): StatefulSet => ({
 
 let running: RunningControllers;
 let endPods: () => void;
-/** What happened to pods, in order: `+web-0`, `-web-2`. */
+/** Pod creations and deletions, in order: `+web-0`, `-web-2`. */
 let story: string[];
 
 const pods = () => running.cluster.storage.list(kinds.pods, namespace) as readonly Persisted<Pod>[];
@@ -65,7 +65,7 @@ afterEach(async () => {
   await running.stop();
 });
 
-test('pods come in order with their names and claims, and go in reverse; the claims stay', async () => {
+test('creates pods in order with their identity and claims, deletes them in reverse, and keeps the claims', async () => {
   await running.client.resource(sets).create(web());
   await eventually('3 pods', available(3));
   assert.deepEqual(story, ['+web-0', '+web-1', '+web-2']);
@@ -79,7 +79,7 @@ test('pods come in order with their names and claims, and go in reverse; the cla
   assert.deepEqual(claims(), ['data-web-0', 'data-web-1', 'data-web-2']);
 });
 
-test('an update goes down to the partition; going back revives the old revision', async () => {
+test('a rolling update stops at the partition, and a rollback reuses the old revision', async () => {
   const revisions = () =>
     running.cluster.storage.list(kinds.controllerRevisions, namespace) as readonly Persisted<ControllerRevision>[];
   const images = () => pods().map(({ spec }) => spec.containers[0]?.image);
@@ -105,7 +105,7 @@ test('an update goes down to the partition; going back revives the old revision'
   );
 });
 
-test('claims go with what their retention policy names', async () => {
+test('a Delete retention policy deletes claims on scale-down and with the StatefulSet', async () => {
   await running.client
     .resource(sets)
     .create(web({ persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete', whenDeleted: 'Delete' } }));
@@ -118,7 +118,7 @@ test('claims go with what their retention policy names', async () => {
   await eventually('all go', () => claims().length === 0 && names().length === 0);
 });
 
-test('claims that go with their set are its own from the beginning; when they no longer do, it is told', async () => {
+test('whenDeleted: Delete creates claims owned by the set; Retain removes the owner and records an event', async () => {
   const policy = (whenDeleted: string) => ({ persistentVolumeClaimRetentionPolicy: { whenDeleted, whenScaled: 'Retain' } });
   const told = () => running.cluster.storage.list(kinds.events, namespace).map((event) => String(Reflect.get(event, 'message')));
   const owners = () =>
@@ -135,7 +135,7 @@ test('claims that go with their set are its own from the beginning; when they no
   await eventually('it is told', () => told().includes(text));
 });
 
-test('a pod that has left its set keeps its name, and nobody complains', async () => {
+test("a released pod blocks its replacement's name without causing a FailedCreate event", async () => {
   await running.client.resource(sets).create(web({ replicas: 1 }));
   await eventually('1 pod', available(1));
   await running.client

@@ -5,11 +5,13 @@ import type { RevisionNames } from './plan.js';
 
 export interface ObservedSet {
   readonly status: StatefulSetStatus;
-  /** When the next ready pod becomes available, if one has to wait for its minReadySeconds. */
+  /** The time until the next ready pod becomes available, if one is waiting for minReadySeconds. */
   readonly nextAvailableMs: number | undefined;
 }
 
-/** An update is over when all pods are of the new revision and ready: it is the current one from then on. */
+/**
+ * Computes the status. Once all pods are updated and ready, the update revision becomes current.
+ */
 export function observeSet(
   { metadata, spec }: Persisted<StatefulSet>,
   pods: readonly Persisted<Pod>[],

@@ -14,7 +14,7 @@ const tolerate = (tolerationSeconds: number): Toleration => ({
   tolerationSeconds,
 });
 
-test('pods leave a node that somebody taints by hand, each when its toleration ends, and say why', async (t) => {
+test('evicts pods from a manually tainted node as their tolerations expire, and sets DisruptionTarget', async (t) => {
   const { cluster, client, stop } = await startControllers([taintEvictionController], {
     prepare: ({ storage }) => void storage.create(kinds.nodes, '', { metadata: { name: 'n' }, spec: {} }),
   });

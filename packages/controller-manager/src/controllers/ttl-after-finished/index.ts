@@ -7,7 +7,10 @@ import { unlessGone } from '../../shared/not-found.js';
 
 const name = 'ttl-after-finished-controller';
 
-/** How long a finished job may stay; undefined: it has not finished, or stays for good. */
+/**
+ * The time until a finished Job's TTL expires. Undefined if the Job is unfinished, has no TTL or is
+ * being deleted.
+ */
 function msLeft(job: Job, nowMs: number): number | undefined {
   const { metadata, spec } = job;
   const end = endOfJob(job);

@@ -6,7 +6,7 @@ import { unlessGone } from '../../shared/not-found.js';
 const name = 'ttl-controller';
 const annotation = 'node.alpha.kubernetes.io/ttl';
 
-/** Sizes of a cluster, in nodes, and for how long kubelets may then keep what they know of Secrets and ConfigMaps. */
+/** By cluster size in nodes, how long kubelets may cache Secrets and ConfigMaps. */
 const steps = [
   { from: 0, to: 100, seconds: 0 },
   { from: 90, to: 500, seconds: 15 },
@@ -15,7 +15,10 @@ const steps = [
   { from: 1_800, to: Infinity, seconds: 300 },
 ] as const;
 
-/** Steps overlap, so that a cluster at a border does not go back and forth. @returns the number of the step */
+/**
+ * The steps overlap, so that a cluster near a boundary does not flap.
+ * @returns the index of the step
+ */
 export function stepFor(nodes: number, step: number): number {
   const { from, to } = steps[step] ?? steps[0];
   if (nodes > to) return stepFor(nodes, step + 1);

@@ -5,7 +5,7 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { stepFor, ttlController } from './index.js';
 
-test('a growing cluster lets kubelets cache for longer, and borders overlap', () => {
+test('the TTL step follows the cluster size, with hysteresis at the boundaries', () => {
   let step = 0;
   const seen = [100, 101, 95, 89, 501, 3_000, 1_850, 0].map((nodes) => {
     step = stepFor(nodes, step);
@@ -14,7 +14,7 @@ test('a growing cluster lets kubelets cache for longer, and borders overlap', ()
   assert.deepEqual(seen, [0, 1, 1, 0, 2, 4, 4, 0]);
 });
 
-test('nodes are told', async () => {
+test('annotates nodes with the TTL', async () => {
   const { client, stop } = await startControllers([ttlController]);
   const nodes = client.resource(kinds.nodes);
   await nodes.create({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' }, spec: {} });

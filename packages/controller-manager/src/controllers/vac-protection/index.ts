@@ -34,9 +34,9 @@ export const vacProtectionController: Controller = {
   },
 };
 
-/** The class that an object wants, and the one that its volume still has. */
+/** The VolumeAttributesClasses that an object refers to: the desired and the current one. */
 function classesOf({ spec, status }: Persisted<PersistentVolume> | Persisted<PersistentVolumeClaim>): readonly string[] {
   const current =
     status !== undefined && 'currentVolumeAttributesClassName' in status ? status.currentVolumeAttributesClassName : '';
-  return [spec?.volumeAttributesClassName, current].filter((named) => named !== undefined && named !== '') as string[]; // the filter's word
+  return [spec?.volumeAttributesClassName, current].filter((named) => named !== undefined && named !== '') as string[]; // filtered
 }

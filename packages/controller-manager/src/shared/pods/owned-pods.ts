@@ -14,20 +14,23 @@ import { createOnce } from '../create-once.js';
 import { byOrphanNamespace, orphanIndex } from '../orphans.js';
 import { slowStart } from '../slow-start.js';
 
-/** A kind whose objects have pods. */
+/** Describes a kind whose objects own pods. */
 export interface PodOwnership<O extends KubernetesObject> {
   readonly type: ResourceType<O>;
-  /** Which pods are the owner's, and which it may adopt. */
+  /** The selector of the pods that the owner keeps or may adopt. */
   readonly selectorOf: SelectorOf<O>;
-  /** Whether a pod that is selected can be this owner's; by default, any. */
+  /** An additional filter for pods that match the selector. By default, all pass. */
   accepts?(owner: Persisted<O>, pod: Persisted<Pod>): boolean;
-  /** What its pods carry until it lets go of them. */
+  /** The finalizer that its pods carry until they are released. */
   readonly finalizer?: string;
-  /** What events say of one pod; by default, `Created pod: web-1`. */
+  /** Formats the event message for a pod; by default, `Created pod: web-1`. */
   eventOf?(verb: 'create' | 'delete', pod: string, owner: string, error?: string): string;
 }
 
-/** Events of pods wake an owner; this is for pods that came and went while there was no watch. */
+/**
+ * The requeue delay while expectations are unmet. Pod events normally requeue the owner, but there
+ * are none for a pod that was created and deleted while the watch was down.
+ */
 export const lookAgainMs = 1_000;
 
 /**
@@ -53,7 +56,7 @@ export class OwnedPods<O extends KubernetesObject> {
     this.#observeExpectations();
   }
 
-  /** Whether the cache shows all that was done for this key: only then may pods be counted. */
+  /** Whether the key's expectations are satisfied. Only then are the cached pod counts reliable. */
   caughtUp(key: string): boolean {
     return this.#expectations.satisfied(key, this.informer.resourceVersion);
   }
@@ -64,8 +67,8 @@ export class OwnedPods<O extends KubernetesObject> {
   }
 
   /**
-   * The owner's pods, after those are adopted that it selects and nobody has, and those released that it selects no more.
-   * @param counts which pods to look at; by default, all
+   * Adopts matching orphans, releases pods that no longer match, and returns the owner's pods.
+   * @param counts filters the pods to consider; by default, all
    */
   async claim(
     owner: Persisted<O>,
@@ -80,7 +83,10 @@ export class OwnedPods<O extends KubernetesObject> {
     return applyClaims(owner, type, claims, clients, signal, finalizer);
   }
 
-  /** Makes pods that have their names already; stops at the first failures. @returns the first error, if any */
+  /**
+   * Creates named pods in slow-start batches, and stops after a batch with a failure.
+   * @returns the first error, if any
+   */
   async create(owner: Persisted<O>, pods: readonly Pod[], signal: AbortSignal): Promise<unknown> {
     const key = keyOf(owner);
     const nameOf = ({ metadata }: Pod) => metadata.name ?? '';
@@ -89,11 +95,14 @@ export class OwnedPods<O extends KubernetesObject> {
     const { errors } = await slowStart(pods.length, () =>
       this.#create(key, owner, defined(waiting.shift(), 'there is a pod for every call'), signal),
     );
-    for (const pod of waiting) this.#expectations.creationObserved(key, nameOf(pod)); // never asked for
+    for (const pod of waiting) this.#expectations.creationObserved(key, nameOf(pod)); // never attempted
     return errors[0];
   }
 
-  /** Deletes exactly these pods, by uid. One that has gone already counts as deleted. @returns the first error, if any */
+  /**
+   * Deletes these pods with a UID precondition. A pod that is already gone counts as deleted.
+   * @returns the first error, if any
+   */
   async delete(owner: Persisted<O>, pods: readonly Persisted<Pod>[], signal: AbortSignal): Promise<unknown> {
     const key = keyOf(owner);
     const waited = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
@@ -113,8 +122,8 @@ export class OwnedPods<O extends KubernetesObject> {
       this.#recorder.normal(owner, 'SuccessfulCreate', this.#eventText('create', name, owner));
     } catch (error) {
       this.#expectations.creationObserved(key, name);
-      if (isNamespaceTerminating(error)) return; // it will never succeed, and soon the owner is gone as well
-      // A pod that is somebody else's keeps its name until it goes, which is no failure.
+      if (isNamespaceTerminating(error)) return; // cannot succeed, and the owner will be deleted too
+      // No event for AlreadyExists: another pod holds the name until it is deleted.
       const isToBeTold = !signal.aborted && !hasReason(error, 'AlreadyExists');
       if (isToBeTold) this.#recorder.warning(owner, 'FailedCreate', this.#eventText('create', name, owner, error));
       throw error;
@@ -128,7 +137,7 @@ export class OwnedPods<O extends KubernetesObject> {
       this.#recorder.normal(owner, 'SuccessfulDelete', this.#eventText('delete', name, owner));
     } catch (error) {
       this.#expectations.deletionObserved(key, uid);
-      if (hasReason(error, 'NotFound', 'Conflict')) return; // gone already, or another pod by now
+      if (hasReason(error, 'NotFound', 'Conflict')) return; // already deleted, or replaced by another pod
       if (!signal.aborted) this.#recorder.warning(owner, 'FailedDelete', this.#eventText('delete', name, owner, error));
       throw error;
     }

@@ -3,16 +3,23 @@ import { type Random, randomSuffix } from '@flotilla/base';
 import { controllerReference } from '@flotilla/controller-kit';
 import { namePrefix } from '../name-prefix.js';
 
-/** What names of pods can be long before their random end: with it, they are still labels. */
+/**
+ * The maximum length of a pod name's prefix, so that with its random suffix it fits a DNS label.
+ */
 const prefixMax = 58;
 
-/** A pod's name, chosen here and not by the server, so that creating it can be repeated when the answer is lost. */
+/**
+ * A pod name that is generated on the client, so that a create can be retried after a lost
+ * response.
+ */
 export interface PodName {
   readonly name: string;
   readonly generateName?: string;
 }
 
-/** `web-` and five random letters; a long owner's name is cut, what follows it never. */
+/**
+ * Generates `web-` plus five random characters. A long owner name is truncated, never the infix.
+ */
 export function randomPodName(owner: string, random: Random, infix = '-'): PodName {
   const generateName = `${namePrefix(owner, prefixMax - infix.length)}${infix}`;
   return { name: `${generateName}${randomSuffix(random, 5)}`, generateName };

@@ -5,7 +5,7 @@ import { sidecarStatuses } from './sidecars.js';
 const deletionCostAnnotation = 'controller.kubernetes.io/pod-deletion-cost';
 const phaseOrder: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
 
-/** The pods whose loss hurts least come first; the criteria and their order are those of Kubernetes. */
+/** Sorts pods for a scale-down, with the first to delete first, by Kubernetes' criteria. */
 export function rankForDeletion(
   pods: readonly Persisted<Pod>[],
   related: readonly Persisted<Pod>[],
