@@ -12,7 +12,7 @@ const unsent = new ConnectionError('https://api', false, new Error('connect ECON
 const conflict = statusErrors.conflict({ group: '', resource: 'pods/binding' }, 'p', 'pod p is already assigned to node "n1"');
 const gone = statusErrors.notFound({ group: '', resource: 'pods' }, 'p');
 
-/** Plays the API server's answers to the POSTs in turn; undefined is success. @returns what the writer made of them */
+/** Runs the writer against one scripted response per POST; undefined means success. */
 async function write(answers: readonly (Error | undefined)[], found: Persisted<Pod> = pod) {
   const clock = new ManualClock();
   const left = [...answers];

@@ -4,16 +4,19 @@ import { ConnectionError } from '@flotilla/client';
 import type { WriteBinding } from '@flotilla/scheduling';
 import { bindingBackoff } from './limits.js';
 
-/** The two requests that binding takes. Both throw StatusError (the server's answer) or ConnectionError (none came). */
+/**
+ * The two requests that binding needs. Both throw StatusError for an error response and
+ * ConnectionError for no response.
+ */
 export interface BindingApi {
   post(binding: Binding, namespace: string, signal: AbortSignal): Promise<void>;
   get(name: string, namespace: string, signal: AbortSignal): Promise<Persisted<Pod>>;
 }
 
 /**
- * Posts Bindings, and finds out what became of one whose answer was lost: it is posted again, which is safe, because a pod is
- * bound once; a conflict is then resolved by looking at the pod. Meanwhile the pod goes on being counted on its node, since it may
- * well be there.
+ * Posts Bindings. If the response is lost, the Binding is posted again, which is safe because a pod
+ * can be bound only once; a conflict is then resolved by reading the pod. Meanwhile the pod stays
+ * assumed on its node, since it may already be bound.
  */
 export function bindingWriter(api: BindingApi, deps: { readonly clock: Clock; readonly random: Random }): WriteBinding {
   return async ({ metadata: { name, namespace = '', uid } }, nodeName, signal) => {

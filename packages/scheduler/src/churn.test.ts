@@ -21,7 +21,7 @@ function randomPod(random: Random, name: string) {
 
 const randomNode = (random: Random, name: string) => makeNode(name, { labels: random.next() < 0.3 ? { disk: 'ssd' } : {} });
 
-/** One seed is one history of pods, nodes and failing bindings that come and go while the scheduler works. */
+/** Runs a seeded random sequence of pod changes, node changes and binding failures. */
 async function churn(seed: number) {
   const random = seededRandom(seed);
   const cluster = new SimulatedCluster(seed);
@@ -48,7 +48,7 @@ async function churn(seed: number) {
     nodes.set(name, after);
     cluster.scheduler.nodeChanged(before, after);
   }
-  // Less than the five minutes after which every pod is tried anyway: a hint that is missing must show.
+  // Stay below the 5-minute flush of unschedulable pods, which would hide a missing queueing hint.
   for (let round = 0; round < 20; round++) {
     await cluster.settle();
     for (const victim of cluster.evicted.splice(0)) cluster.delete(victim);
@@ -58,7 +58,7 @@ async function churn(seed: number) {
   return { cluster, nodes: [...nodes.values()] };
 }
 
-/** Whether a scheduler that knows nothing of the past would find a node for the pod. */
+/** Whether a freshly started scheduler would find a node for the pod. */
 async function fitsNow(
   pod: Persisted<Pod>,
   bound: readonly Persisted<Pod>[],
@@ -72,10 +72,11 @@ async function fitsNow(
   return fresh.nodeOf(pod.metadata.name) !== '';
 }
 
-// 14, 70 and 71 found room that was freed without waking anybody: by a withdrawn nomination, by a pod deleted while being bound.
+// Seeds 14, 70 and 71 free resources through a cleared nomination or a pod deleted during binding,
+// which must requeue pending pods.
 const seeds = process.env['SEED'] === undefined ? [1, 2, 3, 4, 14, 70, 71] : [Number(process.env['SEED'])];
 for (const seed of seeds) {
-  test(`whatever happens, the cache tells the truth and no rule is broken, seed ${seed}`, async (t) => {
+  test(`the cache stays accurate and no constraint is violated under churn, seed ${seed}`, async (t) => {
     const { cluster, nodes } = await churn(seed);
     t.after(() => cluster.stop());
     const { cache, queue } = cluster.scheduler;

@@ -84,7 +84,7 @@ for (const [title, act, expected] of [
   });
 }
 
-test("a namespace's labels count, its annotations do not", () => {
+test('a namespace update is forwarded for label changes but not for annotation changes', () => {
   const { told, namespaces } = setUp();
   const namespace = (meta: object): Persisted<Namespace> => ({
     apiVersion: 'v1',
@@ -98,7 +98,7 @@ test("a namespace's labels count, its annotations do not", () => {
   assert.deepEqual(told, ['namespacesChanged']);
 });
 
-test('a node heartbeat is no news, a taint is', () => {
+test('a node update is forwarded for a new taint but not for a heartbeat', () => {
   const { told, nodes } = setUp();
   const beat = (time: string) =>
     makeNode('n1', {

@@ -4,7 +4,7 @@ import { podIsTerminal } from '@flotilla/controller-kit';
 import { defaultSchedulerName } from './config/read-config.js';
 import type { Scheduler } from './scheduler.js';
 
-/** What the scheduler wants to be told. */
+/** The scheduler's event handlers. */
 export type Inputs = Pick<
   Scheduler,
   | 'podAppeared'
@@ -25,7 +25,10 @@ interface Sources {
   readonly namespaces: Pick<Informer<Namespace>, 'addHandler'>;
 }
 
-/** Leads what the informers see to the scheduler: pods with a node to its cache, pods without one to its queue. */
+/**
+ * Routes informer events to the scheduler: assigned pods to its cache, unassigned pods to its
+ * queue.
+ */
 export function feed({ pods, nodes, namespaces }: Sources, scheduler: Inputs, schedulerNames: readonly string[]): void {
   const isOurs = (pod: Pod) => schedulerNames.includes(pod.spec.schedulerName || defaultSchedulerName);
   const added = (pod: Persisted<Pod>) => {
@@ -50,7 +53,7 @@ export function feed({ pods, nodes, namespaces }: Sources, scheduler: Inputs, sc
   nodes.addHandler({
     added: (node) => scheduler.nodeAppeared(node),
     updated(before, after) {
-      // Heartbeats change a timestamp every few seconds and concern nobody here.
+      // Heartbeats change a timestamp every few seconds and do not affect scheduling.
       if (schedulingPart(before) !== schedulingPart(after)) scheduler.nodeChanged(before, after);
     },
     deleted: (node) => scheduler.nodeVanished(node),

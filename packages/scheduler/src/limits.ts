@@ -1,22 +1,28 @@
 import { assert } from '@flotilla/base';
 
-/** A pod that could not be scheduled waits this long, doubling with every attempt; Kubernetes' podInitialBackoffSeconds and podMaxBackoffSeconds. */
+/**
+ * Backoff after a failed attempt, doubling each time. Corresponds to podInitialBackoffSeconds and
+ * podMaxBackoffSeconds.
+ */
 export const podBackoff = { initialMs: 1_000, maxMs: 10_000 };
-/** A pod that no event has woken for this long is tried all the same: insurance against a hint that is wrong. */
+/**
+ * An unschedulable pod is retried after this long without an event, in case a queueing hint is
+ * wrong.
+ */
 export const unschedulableMaxMs = 5 * 60_000;
-/** How often the pods above are looked for, while there are any. */
+/** Interval of the check for `unschedulableMaxMs`, while there are unschedulable pods. */
 export const unschedulableFlushMs = 30_000;
-/** Bindings sent and not answered yet; more pods wait before they are scheduled. */
+/** Maximum number of binding requests in flight. Scheduling pauses at this limit. */
 export const bindingsInFlightMax = 64;
-/** Between attempts to find out what became of a binding whose answer was lost. */
+/** Backoff between retries of a binding whose response was lost. */
 export const bindingBackoff = { baseMs: 100, maxMs: 5_000 };
 /** The delays between attempts to write a pod's status, while the API server is unavailable. */
 export const statusRetriesMs = [200, 1_000, 5_000];
-/** Pods scheduled in a row before events and answers get their turn. */
+/** Pods scheduled in a row before yielding to the event loop. */
 export const podsPerTurnMax = 16;
 /** Clusters up to this size are searched completely. */
 export const feasibleNodesMin = 100;
-/** However large the cluster, this part of it is searched (percent). */
+/** Minimum percentage of nodes to find feasible, however large the cluster. */
 export const feasiblePercentMin = 5;
 
 assert(podBackoff.initialMs < podBackoff.maxMs, 'backoff grows');

@@ -73,7 +73,10 @@ async function tracerOf(flags: Flags, context: DaemonContext): Promise<Tracer | 
   return openTracer(await readTracingFile(file), { 'service.name': 'kube-scheduler', ...instance }, context);
 }
 
-/** Runs while this process leads; a standby holds no caches. The first lists are consistent, so that the previous leader's bindings are seen. */
+/**
+ * Runs while this process is the leader; a standby holds no caches. The initial lists are
+ * consistent reads, so they include the previous leader's bindings.
+ */
 async function schedule(
   client: ApiClient,
   config: SchedulerConfig,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createMetrics, metricsText } from '@flotilla/process';
 import { SchedulerMetrics } from './metrics.js';
 
-test("Kubernetes' dashboards find how long pods waited, and for how many attempts", async () => {
+test('exports scheduling latency and attempts under the kube-scheduler metric names', async () => {
   const metrics = createMetrics();
   const scheduler = new SchedulerMetrics(metrics);
   scheduler.searched(0.003);

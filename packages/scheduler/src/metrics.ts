@@ -4,10 +4,10 @@ import type { SchedulingQueue } from './queue/scheduling-queue.js';
 
 const searchBuckets = exponentialBuckets(0.001, 2, 15);
 const placedBuckets = exponentialBuckets(0.01, 2, 20);
-/** Attempts from this many on are told of together. */
+/** Pods with at least this many attempts share one label value. */
 const attemptsTold = 15;
 
-/** Kubernetes' names, so that its dashboards work. */
+/** Uses kube-scheduler's metric names, so that existing dashboards work. */
 export class SchedulerMetrics {
   readonly #attempts: Counter;
   readonly #durations: Histogram;

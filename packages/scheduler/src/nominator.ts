@@ -2,7 +2,10 @@ import type { PodInfo } from '@flotilla/scheduling';
 
 const none: readonly PodInfo[] = [];
 
-/** Pods that wait for a node which preemption makes free for them: others of lower priority must not take it. */
+/**
+ * Tracks pods nominated to a node by preemption, so that pods of lower priority do not take the
+ * freed resources.
+ */
 export class Nominator {
   readonly #nodeOf = new Map<string, string>();
   readonly #byNode = new Map<string, Map<string, PodInfo>>();
@@ -33,9 +36,9 @@ export class Nominator {
     return [...(this.#byNode.get(nodeName)?.values() ?? [])].filter((other) => other.priority < pod.priority);
   }
 
-  /** Those on the node that are at least as important as `pod`, without itself. */
+  /** The other pods nominated to the node whose priority is at least that of `pod`. */
   on(nodeName: string, pod: PodInfo): readonly PodInfo[] {
-    if (this.#byNode.size === 0) return none; // asked of every node for every pod
+    if (this.#byNode.size === 0) return none; // hot path: called per node and pod
     const pods = this.#byNode.get(nodeName);
     if (pods === undefined) return none;
     return [...pods.values()].filter((other) => other.uid !== pod.uid && other.priority >= pod.priority);

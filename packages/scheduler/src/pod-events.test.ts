@@ -7,7 +7,7 @@ import { makePod } from '@flotilla/scheduling/testing';
 import { eventually } from '@flotilla/testing';
 import { PodEvents } from './pod-events.js';
 
-test('events say what the scheduler did; one that comes again is a series', async (t) => {
+test('events record the scheduler action, and a repeated event becomes a series', async (t) => {
   const cluster = await FakeCluster.start();
   t.after(() => cluster.stop());
   const clock = new ManualClock();

@@ -33,13 +33,13 @@ const pendingMax = 5_000;
 const notesLengthMax = 1_024;
 /** Events that may still be repeated. */
 const seriesMax = 4_096;
-/** As in Kubernetes: what comes again after so long is an event of its own. */
+/** As in Kubernetes, a repeat after this long is a new event instead of part of the series. */
 const seriesEndsMs = 6 * 60_000;
 const seriesWrittenEveryMs = 60_000;
 
 /**
- * Events of `events.k8s.io`, as Kubernetes' scheduler writes them: no count, but an action, and a series once an event repeats itself.
- * Never throws, never waits.
+ * Records `events.k8s.io` events as kube-scheduler does: with an action instead of a count, and a
+ * series once an event repeats. Never throws or blocks.
  */
 export class PodEvents {
   readonly #deps: PodEventsDeps;

@@ -11,7 +11,7 @@ const condition = {
 };
 const nowMs = Date.parse('2026-02-02T00:00:00Z');
 
-test('a pod learns why it is not scheduled, once', () => {
+test('the PodScheduled condition is patched only if it changes', () => {
   const patch = statusPatch(makePod('p'), condition, undefined, nowMs);
   assert.deepEqual(patch, { status: { conditions: [{ ...condition, lastTransitionTime: '2026-02-02T00:00:00Z' }] } });
   const told = makePod('p', { status: { conditions: [{ ...condition, lastTransitionTime: '2026-01-01T00:00:00Z' }] } });
@@ -19,7 +19,7 @@ test('a pod learns why it is not scheduled, once', () => {
   assert.equal(statusPatch(told, condition, '', nowMs), undefined);
 });
 
-test('another message keeps the time of the transition', () => {
+test('a changed message keeps lastTransitionTime', () => {
   const told = makePod('p', { status: { conditions: [{ ...condition, lastTransitionTime: '2026-01-01T00:00:00Z' }] } });
   const patch = statusPatch(told, { ...condition, message: 'other' }, undefined, nowMs);
   assert.deepEqual(patch, {
@@ -27,7 +27,7 @@ test('another message keeps the time of the transition', () => {
   });
 });
 
-test('a nomination is written and taken back', () => {
+test('the status patch sets and clears nominatedNodeName', () => {
   const told = { conditions: [{ ...condition, lastTransitionTime: '2026-01-01T00:00:00Z' }] };
   const nominate = statusPatch(makePod('p', { status: told }), condition, 'n1', nowMs);
   assert.equal(JSON.stringify(nominate).includes('"nominatedNodeName":"n1"'), true);

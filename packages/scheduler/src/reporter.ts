@@ -13,9 +13,9 @@ export interface Reporter {
   failed(pod: Persisted<Pod>, reason: 'Unschedulable' | 'SchedulerError', message: string, nominatedNodeName?: string): void;
   /** A pod of higher priority was nominated to this pod's nominated node. */
   nominationCleared(pod: Persisted<Pod>): void;
-  /** One attempt is over. */
+  /** Records the result and duration of a scheduling attempt. */
   attempted(result: 'scheduled' | 'unschedulable' | 'error', seconds: number): void;
-  /** The search for one pod's node is over. */
+  /** Records the duration of the node search for one pod. */
   searched(seconds: number): void;
   /** A pod was bound, `seconds` after it was first queued. */
   placed(attempts: number, seconds: number): void;
@@ -30,7 +30,10 @@ export interface ReporterDeps {
   readonly signal: AbortSignal;
 }
 
-/** Tells people by events, and programs by the PodScheduled condition. Failing to tell changes nothing. */
+/**
+ * Reports through events and the PodScheduled condition. A failure to report does not affect
+ * scheduling.
+ */
 export function apiReporter({ pods, events, metrics, clock, log, signal }: ReporterDeps): Reporter {
   const send = async ({ metadata: { name, namespace = '', uid, resourceVersion } }: Persisted<Pod>, patch: object) => {
     for (let retries = 0; ; retries++) {
@@ -73,8 +76,8 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
 }
 
 /**
- * @param nominatedNodeName '' removes it; undefined leaves it
- * @returns undefined when the pod says so already
+ * @param nominatedNodeName '' clears the nomination; undefined leaves it unchanged
+ * @returns undefined if the pod's status is already up to date
  */
 export function statusPatch(
   pod: Pod,

@@ -21,14 +21,14 @@ function setUp(
 const web = (i: number, more = {}) => makePod(`web-${i}`, { cpu: '100m', labels: { app: 'web' }, ...more });
 const siblings: readonly Requirement[] = [{ key: 'app', operator: '=', values: ['web'] }];
 
-test('three replicas on three nodes: one each', async (t) => {
+test('three replicas are spread over three nodes', async (t) => {
   const cluster = setUp(t, 3, { siblings });
   cluster.create(web(1), web(2), web(3));
   await cluster.settle();
   assert.deepEqual(Object.values(cluster.counts()), [1, 1, 1]);
 });
 
-test('nothing is ever overcommitted, and everybody finds the room there is', async (t) => {
+test('fills every node to capacity without overcommitting any', async (t) => {
   const cluster = setUp(t, 50);
   for (let i = 0; i < 250; i++) cluster.create(makePod(`p${i}`, { cpu: '1', memory: '512Mi' }));
   await cluster.settle();
@@ -42,7 +42,7 @@ test('nothing is ever overcommitted, and everybody finds the room there is', asy
   );
 });
 
-test('a thousand nodes, two thousand pods, spread over hosts and zones', async (t) => {
+test('schedules 2,000 pods on 1,000 nodes and honors a zone spread constraint', async (t) => {
   const cluster = setUp(t, 1_000, { zones: 4 });
   const constraint = { maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule', labelSelector: { matchLabels: { app: 'web' } } };
   const spread = { topologySpreadConstraints: [{ ...constraint, topologyKey: 'topology.kubernetes.io/zone' }] };
@@ -56,7 +56,7 @@ test('a thousand nodes, two thousand pods, spread over hosts and zones', async (
   assert.equal([...cluster.pods.values()].filter(({ spec }) => (spec.nodeName ?? '') === '').length, 0);
 });
 
-test('required anti-affinity: never two on one host, and the fourth of three waits for a node', async (t) => {
+test('required anti-affinity places one pod per host, and a fourth pod waits for a fourth node', async (t) => {
   const cluster = setUp(t, 3);
   const term = { labelSelector: { matchLabels: { app: 'web' } }, topologyKey: 'kubernetes.io/hostname' };
   const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
@@ -81,7 +81,7 @@ test('without nodes a pod waits, and is placed when one appears', async (t) => {
   assert.equal(cluster.nodeOf('web-1'), 'late');
 });
 
-test('each node says why not, once per reason', async (t) => {
+test('the failure message counts the nodes per rejection reason', async (t) => {
   const cluster = setUp(t, 0);
   cluster.scheduler.nodeAppeared(makeNode('a', { spec: { taints: [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }] } }));
   cluster.scheduler.nodeAppeared(makeNode('b', { spec: { taints: [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }] } }));
@@ -99,7 +99,7 @@ test('each node says why not, once per reason', async (t) => {
   ]);
 });
 
-test('a binding that fails gives the room back and is tried again after a second', async (t) => {
+test('a failed binding releases the resources and is retried after one second', async (t) => {
   const cluster = setUp(t, 1);
   cluster.bindingFaults.push('refused');
   cluster.create(makePod('p', { cpu: '4' }));
@@ -117,7 +117,7 @@ test('a binding that fails gives the room back and is tried again after a second
   assert.equal(cluster.nodeOf('p'), 'n0');
 });
 
-test("a binding whose answer is lost is found out: the pod is bound once, and its room is nobody else's", async (t) => {
+test('if the binding response is lost, the pod is bound once and keeps its resources', async (t) => {
   const cluster = setUp(t, 1);
   cluster.bindingFaults.push('lost');
   cluster.create(makePod('p', { cpu: '4' }), makePod('greedy', { cpu: '1' }));
@@ -140,7 +140,7 @@ test("a binding whose answer is lost is found out: the pod is bound once, and it
   assert.deepEqual(cluster.scheduler.queue.sizes, { active: 0, backoff: 0, unschedulable: 1, gated: 0 });
 });
 
-test('a pod deleted while its binding is under way leaves its room to others', async (t) => {
+test('a pod deleted during its binding releases its resources to other pods', async (t) => {
   const cluster = setUp(t, 1);
   let open = () => {};
   cluster.bindingGate = new Promise((resolve) => {
@@ -157,7 +157,7 @@ test('a pod deleted while its binding is under way leaves its room to others', a
   assert.deepEqual(cluster.scheduler.queue.sizes, { active: 0, backoff: 0, unschedulable: 0, gated: 0 });
 });
 
-test('a more important pod takes the place of the least important one, and nobody slips in between', async (t) => {
+test('preemption evicts the pod of lowest priority and reserves the node for the preemptor', async (t) => {
   const cluster = setUp(t, 2);
   const running = (name: string, nodeName: string, priority: number) =>
     makePod(name, { cpu: '4', spec: { nodeName, priority }, status: { startTime: '2026-01-01T00:00:00Z' } });
@@ -176,7 +176,7 @@ test('a more important pod takes the place of the least important one, and nobod
   assert.deepEqual(cluster.evicted, ['low']);
 });
 
-test('preemption keeps disruption budgets where a node allows it, and breaks them where none does', async (t) => {
+test('preemption violates a disruption budget only if no node avoids it', async (t) => {
   const cluster = setUp(t, 2);
   const guarded = makePod('a', { cpu: '4', labels: { app: 'a' }, spec: { nodeName: 'n0', priority: 1 } });
   cluster.create(guarded, makePod('b', { cpu: '4', spec: { nodeName: 'n1', priority: 5 } }));
@@ -193,7 +193,7 @@ test('preemption keeps disruption budgets where a node allows it, and breaks the
   assert.deepEqual(cluster.evicted, ['b', 'a']);
 });
 
-test('preemption spares whom it can, and those of equal priority', async (t) => {
+test('preemption evicts only as many pods as needed, and none of equal priority', async (t) => {
   const cluster = setUp(t, 1);
   const running = (name: string, cpu: string, priority: number) => makePod(name, { cpu, spec: { nodeName: 'n0', priority } });
   cluster.create(running('big', '2', 1), running('small', '1', 1), running('equal', '1', 100));

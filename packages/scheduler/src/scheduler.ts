@@ -22,19 +22,19 @@ import { SchedulingQueue } from './queue/scheduling-queue.js';
 import type { Reporter } from './reporter.js';
 
 export interface SchedulerDeps {
-  /** By the `schedulerName` of the pods that each is for. */
+  /** By `schedulerName`. */
   readonly profiles: Readonly<Record<string, (trial: Trial) => readonly ProfilePlugin[]>>;
   readonly reporter: Reporter;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  /** Resolves after other work of the process had its turn. */
+  /** Yields to the event loop. */
   readonly yieldTurn: () => Promise<void>;
   /** Absent: nothing is traced. */
   readonly tracer?: Tracer | undefined;
 }
 
-/** To find a node for a pod, once. */
+/** One scheduling attempt of a pod. */
 interface Attempt {
   readonly startMs: number;
   readonly span: Span | undefined;
@@ -46,8 +46,9 @@ interface RunningProfile {
 }
 
 /**
- * Takes one pod after the other, decides on its node synchronously, and binds it in the background, counting it on that node
- * meanwhile. The informers' handlers are its inputs; it never asks the API server for anything.
+ * Schedules one pod at a time: selects its node synchronously, assumes the pod there and binds it
+ * in the background. All input comes from informer handlers; this class never reads from the API
+ * server.
  */
 export class Scheduler {
   readonly cache = new Cache();
@@ -56,7 +57,10 @@ export class Scheduler {
   readonly #nominator = new Nominator();
   readonly #deps: SchedulerDeps;
   readonly #bindings = new Set<Promise<void>>();
-  /** Bindings that wait for others, as for a volume to be made: they take no requests meanwhile. */
+  /**
+   * Bindings that wait for another component, such as a provisioner. They do not count as requests
+   * in flight.
+   */
   readonly #waiting = new Set<Promise<void>>();
   /** Cancels the preBind step of those bindings, by pod UID. */
   readonly #cancellable = new Map<string, { readonly nodeName: string; readonly cancel: AbortController }>();
@@ -81,7 +85,7 @@ export class Scheduler {
     });
   }
 
-  /** Until the signal aborts; then waits for the bindings under way. */
+  /** Schedules pods until the signal aborts, then waits for the bindings in progress. */
   async run(signal: AbortSignal): Promise<void> {
     const stop = () => this.queue.close();
     signal.addEventListener('abort', stop, { once: true });
@@ -115,13 +119,13 @@ export class Scheduler {
     else this.queue.update(pod);
   }
 
-  /** A pod without a node was deleted, or has ended. */
+  /** Handles an unscheduled pod that was deleted or has terminated. */
   podVanished(pod: Persisted<Pod>): void {
     this.queue.delete(pod.metadata.uid);
     this.#renominate({ uid: pod.metadata.uid, pod }, { nodeName: undefined });
     this.#cancellable.get(pod.metadata.uid)?.cancel.abort(new Error('the pod was deleted'));
     if (!this.cache.isAssumed(pod.metadata.uid)) return;
-    // Its binding is under way, and will find nobody: what was counted for it is free.
+    // The pod's binding is in progress and will fail, so release its assumed resources.
     this.cache.forget(pod.metadata.uid);
     this.moved({ type: 'podDeleted', pod });
   }
@@ -161,7 +165,7 @@ export class Scheduler {
     this.moved({ type: 'nodeDeleted', node });
   }
 
-  /** Which pods are meant by terms that choose namespaces by their labels may be others now. */
+  /** Invalidates cached counts, since `namespaceSelector` terms may now match other pods. */
   namespacesChanged(): void {
     this.cache.changes.forgetAll();
   }
@@ -170,7 +174,10 @@ export class Scheduler {
     this.queue.moved(event);
   }
 
-  /** One attempt. Everything up to the start of the binding happens before it returns. */
+  /**
+   * Runs one attempt. The scheduling cycle is synchronous; only the binding continues after it
+   * returns.
+   */
   schedule(item: QueuedPod, signal: AbortSignal): void {
     const { info } = item;
     const startMs = this.#deps.clock.monotonicMs();
@@ -255,7 +262,7 @@ export class Scheduler {
     }
   }
 
-  /** In the trace that began when the pod was made. */
+  /** Starts the attempt's span in the trace of the pod's creation. */
   #spanOf({ info, attempts }: QueuedPod): Span | undefined {
     const { tracer } = this.#deps;
     const parent = tracer?.ofObject(info.uid);
@@ -265,7 +272,7 @@ export class Scheduler {
     return tracer.child(parent, 'Scheduling', { attributes });
   }
 
-  /** The binding was not written: the pod is not counted any more and is tried again after its backoff. */
+  /** Forgets the assumed pod after a failed binding, and retries it after its backoff. */
   #bindingFailed(item: QueuedPod, state: CycleState, nodeName: string, error: unknown, signal: AbortSignal): void {
     const { info } = item;
     this.#profileOf(info.pod).framework.unreserve(state, info, nodeName);
@@ -278,13 +285,13 @@ export class Scheduler {
     }
     const message = errorMessage(error);
     if (!wasAssumed) {
-      this.queue.done(item); // the informer has shown it on a node, or gone
+      this.queue.done(item); // the informer has reported the pod as bound or deleted
       return;
     }
     this.#deps.log.warn({ pod: info.key, node: nodeName, detail: message }, 'binding failed');
     this.queue.requeueAfterError(item);
     if (!hasReason(error, 'Conflict')) this.#deps.reporter.failed(info.pod, 'SchedulerError', message, '');
-    // What was counted for it is free again.
+    // The assumed resources are free again, which may make other pods schedulable.
     this.moved({ type: 'podDeleted', pod: info.pod });
   }
 
@@ -316,7 +323,10 @@ export class Scheduler {
     return profile;
   }
 
-  /** The promise of a node to a pod is kept, moved to another node, or withdrawn: then its room is free for others. */
+  /**
+   * Sets, moves or clears a pod's nomination. Resources freed on the previously nominated node
+   * become available to other pods.
+   */
   #renominate(
     { uid, pod }: Pick<PodInfo, 'uid' | 'pod'>,
     to: { readonly promised?: PodInfo; readonly nodeName: string | undefined },

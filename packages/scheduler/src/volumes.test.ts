@@ -16,7 +16,7 @@ const turns = async () => {
   for (let i = 0; i < 5; i++) await new Promise((resolve) => setImmediate(resolve));
 };
 
-test('a pod waits for its volume to be made, and others do not wait for it', async (context) => {
+test('pods that wait for provisioning do not block other pods', async (context) => {
   const cluster = await start(context);
   const many = Array.from({ length: 300 }, (_, i) => `slow-${i}`);
   for (const name of many) cluster.storage.setClaim(name, wants('made'));
@@ -36,7 +36,7 @@ test('a pod waits for its volume to be made, and others do not wait for it', asy
   assert.equal(cluster.nodeOf('slow-1'), '');
 });
 
-test('of two pods that find one volume, one gets it; a volume that cannot be made sends its pod back', async (context) => {
+test('only one of two pods gets a contested volume, and failed provisioning fails the binding', async (context) => {
   const cluster = await start(context);
   for (const name of ['red', 'white']) cluster.storage.setClaim(name, wants('later'));
   cluster.storage.setVolume('disk', volumeOn('a'));
@@ -50,7 +50,7 @@ test('of two pods that find one volume, one gets it; a volume that cannot be mad
   cluster.storage.setClaim('rose', wants('made'));
   cluster.create(user('rose', 'rose'));
   await turns();
-  cluster.storage.setClaim('rose', wants('made')); // without the selected node: the provisioner has removed it
+  cluster.storage.setClaim('rose', wants('made')); // the provisioner has removed the selected-node annotation
   await turns();
   assert.deepEqual(cluster.failures.at(-1)?.message, 'provisioning failed for PVC "rose"');
 });

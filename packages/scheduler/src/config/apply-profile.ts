@@ -2,7 +2,7 @@ import { ConfigError } from '@flotilla/process';
 import type { Plugin, ProfilePlugin } from '@flotilla/scheduling';
 import type { PluginSet, ProfileConfig } from './read-config.js';
 
-/** What belongs to each extension point. `queueSort` is not a plugin's here. */
+/** The plugin methods of each extension point. `queueSort` is not pluggable. */
 const points: Readonly<Record<string, readonly (keyof Plugin)[]>> = {
   preEnqueue: ['preEnqueue'],
   queueSort: [],
@@ -20,8 +20,9 @@ const points: Readonly<Record<string, readonly (keyof Plugin)[]>> = {
 const all = 'multiPoint';
 
 /**
- * The default profile, changed as a configuration says: plugins turned off, at some points or all of them, and other weights.
- * @throws ConfigError for a plugin or a point that there is not
+ * Applies a profile's configuration to the default plugins: disables plugins at some or all
+ * extension points, and changes weights.
+ * @throws ConfigError for an unknown plugin or extension point
  */
 export function applyProfile(
   defaults: readonly ProfilePlugin[],

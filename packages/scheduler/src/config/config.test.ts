@@ -31,7 +31,7 @@ const packing = `${head}profiles:
     args: {scoringStrategy: {type: MostAllocated, resources: [{name: cpu, weight: 1}]}}
 `;
 
-test('each pod is placed by the profile that it names', async (context) => {
+test('a pod is scheduled by the profile in its schedulerName', async (context) => {
   const cluster = new SimulatedCluster(1, () => undefined, await read(context, packing));
   context.after(() => cluster.stop());
   for (const name of ['empty', 'busy']) cluster.scheduler.nodeAppeared(makeNode(name));
@@ -47,7 +47,7 @@ test('each pod is placed by the profile that it names', async (context) => {
   assert.deepEqual([cluster.nodeOf('kept-out'), cluster.nodeOf('let-in')], ['', 'closed']);
 });
 
-test('a profile asks more of nodes than its pods do', async (context) => {
+test("a profile's addedAffinity applies to pods without node affinity", async (context) => {
   const required = '{nodeSelectorTerms: [{matchExpressions: [{key: disk, operator: In, values: [ssd]}]}]}';
   const added = `${head}profiles: [{pluginConfig: [{name: NodeAffinity, args: {addedAffinity: {requiredDuringSchedulingIgnoredDuringExecution: ${required}}}}]}]`;
   const cluster = new SimulatedCluster(1, () => undefined, await read(context, added));
@@ -62,7 +62,7 @@ test('a profile asks more of nodes than its pods do', async (context) => {
   assert.equal(cluster.nodeOf('p'), 'fast');
 });
 
-test('a shape of scores is followed between its points', async (context) => {
+test('RequestedToCapacityRatio interpolates between the points of its shape', async (context) => {
   const shape = '[{utilization: 0, score: 0}, {utilization: 50, score: 10}, {utilization: 100, score: 0}]';
   const args = `{scoringStrategy: {type: RequestedToCapacityRatio, requestedToCapacityRatio: {shape: ${shape}}, resources: [{name: cpu}]}}`;
   const half = `${head}profiles: [{plugins: {score: {disabled: [{name: '*'}], enabled: [{name: NodeResourcesFit}]}}, pluginConfig: [{name: NodeResourcesFit, args: ${args}}]}]`;
@@ -97,7 +97,7 @@ for (const [text, problem] of [
   ],
   [`${head}profiles: [`, /--config .*: /],
 ] as const) {
-  test(`refused: ${JSON.stringify(text.replace(head, ''))}`, async (context) => {
+  test(`rejects the configuration ${JSON.stringify(text.replace(head, ''))}`, async (context) => {
     await assert.rejects(async () => checkProfiles(await read(context, text)), problem);
   });
 }

@@ -20,7 +20,7 @@ interface GivenStrategy {
 
 type ReadArg = (value: unknown, read: PluginArgs, fail: (problem: string) => Error) => Partial<PluginArgs>;
 
-/** By `PLUGIN.NAME`, what each argument changes. This is the list to add one to. */
+/** The reader of each plugin argument, by `PLUGIN.NAME`. Add new arguments here. */
 const readers: Readonly<Record<string, ReadArg>> = {
   'NodeResourcesFit.scoringStrategy': (value, _read, fail) => ({ scoring: readStrategy(value as GivenStrategy, fail) }),
   'VolumeBinding.bindTimeoutSeconds': (value) => ({ volumeTimeoutMs: Number(value) * 1_000 }),

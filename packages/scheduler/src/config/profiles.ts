@@ -3,7 +3,10 @@ import { applyProfile } from './apply-profile.js';
 import { readPluginArgs } from './plugin-args.js';
 import type { SchedulerConfig } from './read-config.js';
 
-/** The plugins of each profile, by the `schedulerName` of the pods that it is for. @throws ConfigError */
+/**
+ * The plugins of each profile, by `schedulerName`.
+ * @throws ConfigError
+ */
 export function profilesOf(
   { profiles }: SchedulerConfig,
   deps: ProfileDeps,
@@ -16,8 +19,11 @@ export function profilesOf(
   );
 }
 
-/** Finds mistakes at the start, not when this process leads. @throws ConfigError */
+/**
+ * Validates the profiles at startup rather than after winning the leader election.
+ * @throws ConfigError
+ */
 export function checkProfiles(config: SchedulerConfig): void {
-  const nothing = {} as ProfileDeps; // plugins ask for these when they run, and none does here
+  const nothing = {} as ProfileDeps; // plugins use their dependencies only when they run, and none runs here
   for (const plan of Object.values(profilesOf(config, nothing))) plan({ fits: () => false });
 }

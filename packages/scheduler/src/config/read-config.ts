@@ -9,7 +9,7 @@ export interface SchedulerConfig {
 
 export interface ProfileConfig {
   readonly schedulerName: string;
-  /** By extension point as Kubernetes names them, `multiPoint` for all of them. */
+  /** By Kubernetes extension point name; `multiPoint` applies to all extension points. */
   readonly plugins: Readonly<Record<string, PluginSet>>;
   /** By plugin. */
   readonly args: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
@@ -42,10 +42,13 @@ export const defaultConfig: SchedulerConfig = {
   profiles: [{ schedulerName: defaultSchedulerName, plugins: {}, args: new Map() }],
 };
 
-/** @param file may also hold flags alone, which are read by then @throws ConfigError naming the file and what is wrong in it */
+/**
+ * @param file may instead contain only flags, which have already been parsed
+ * @throws ConfigError naming the file and the problem
+ */
 export async function readSchedulerConfig(file: string | undefined): Promise<SchedulerConfig> {
   if (file === undefined) return defaultConfig;
-  const { parseConfig } = await import('@flotilla/yaml'); // few are started with a file
+  const { parseConfig } = await import('@flotilla/yaml'); // loaded lazily: most schedulers have no config file
   const fail = (problem: string) => new ConfigError(`--config ${file}: ${problem}`);
   let given: GivenConfig | null;
   try {

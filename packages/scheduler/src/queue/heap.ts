@@ -1,4 +1,4 @@
-/** A binary heap whose items can also be found and removed by key. `before(a, b)`: a comes out first. */
+/** A binary heap with lookup and removal by key. `before(a, b)` is true if `a` pops first. */
 export class Heap<T> {
   readonly #items: T[] = [];
   readonly #positions = new Map<string, number>();

@@ -1,17 +1,19 @@
 import type { PodInfo } from '@flotilla/scheduling';
 import { podBackoff } from '../limits.js';
 
-/** A pod without a node, and the story of the attempts to find one. */
+/** An unscheduled pod and the state of its scheduling attempts. */
 export interface QueuedPod {
   info: PodInfo;
-  /** When it last joined the queue; ties of priority go to the one that waits longer. */
+  /** When the pod was last queued. Among pods of equal priority, the earliest goes first. */
   queuedMs: number;
-  /** When it joined the queue that its first attempt took it from; undefined before that. */
+  /** When the pod was queued for its first attempt; undefined before that. */
   firstQueuedMs: number | undefined;
   attempts: number;
-  /** Names of the plugins that rejected it at the last attempt; empty when none is to blame. */
+  /**
+   * The plugins that rejected the pod in the last attempt; empty if it failed for another reason.
+   */
   rejectedBy: ReadonlySet<string>;
-  /** Why it may not be queued at all (scheduling gates). */
+  /** Why the pod is gated (scheduling gates), if it is. */
   gate: string | undefined;
   backoffUntilMs: number;
 }

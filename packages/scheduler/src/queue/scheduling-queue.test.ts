@@ -13,7 +13,7 @@ function setUp() {
     gate: (pod) => (pod.metadata.labels?.['gated'] === undefined ? undefined : 'gated'),
     wakes: (rejectedBy, event) => rejectedBy.has('Fit') && event.type === 'nodeAdded',
   });
-  /** The name of the next pod that can be taken now. */
+  /** Takes the next active pod, or returns undefined without waiting. */
   const take = async (): Promise<QueuedPod | undefined> => (queue.sizes.active === 0 ? undefined : queue.take());
   const name = (item: QueuedPod | undefined) => item?.info.pod.metadata.name;
   return { clock, queue, take, name };
@@ -22,7 +22,7 @@ const nodeAdded = { type: 'nodeAdded', node: makeNode('n') } as const;
 const podDeleted = { type: 'podDeleted', pod: makePod('x') } as const;
 const fit = new Set(['Fit']);
 
-test('a heap yields in order, whatever is pushed, replaced and removed', () => {
+test('the heap pops in order after pushes, replacements and removals', () => {
   const heap = new Heap<{ key: string; rank: number }>(
     ({ key }) => key,
     (a, b) => a.rank < b.rank,
@@ -43,7 +43,7 @@ test('backoff doubles from one second to ten', () => {
   assert.deepEqual([1, 2, 3, 4, 5, 50].map(backoffAfter), [1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
 });
 
-test('priority first, then whoever waits longer', async () => {
+test('pods are ordered by priority, then by time in the queue', async () => {
   const { clock, queue, take, name } = setUp();
   queue.add(makePod('first'));
   clock.advance(10);
@@ -52,14 +52,14 @@ test('priority first, then whoever waits longer', async () => {
   assert.deepEqual([name(await take()), name(await take()), name(await take())], ['urgent', 'first', 'second']);
 });
 
-test('a waiting taker gets a pod the moment it arrives', async () => {
+test('a pending take() resolves as soon as a pod is added', async () => {
   const { queue, name } = setUp();
   const waiting = queue.take();
   queue.add(makePod('now'));
   assert.equal(name(await waiting), 'now');
 });
 
-test('an unschedulable pod waits for an event that helps, and for its backoff', async () => {
+test('an unschedulable pod is retried only after a relevant event and its backoff', async () => {
   const { clock, queue, take, name } = setUp();
   queue.add(makePod('p'));
   queue.requeueUnschedulable((await take())!, fit);
@@ -78,7 +78,7 @@ test('an unschedulable pod waits for an event that helps, and for its backoff', 
   assert.equal((await take())?.attempts, 3);
 });
 
-test('when no plugin is to blame, any event wakes', async () => {
+test('any event requeues a pod that no plugin rejected', async () => {
   const { clock, queue, take } = setUp();
   queue.add(makePod('p'));
   queue.requeueUnschedulable((await take())!, new Set());
@@ -87,7 +87,7 @@ test('when no plugin is to blame, any event wakes', async () => {
   assert.equal(queue.sizes.active, 1);
 });
 
-test('a forgotten pod is tried again after five minutes', async () => {
+test('an unschedulable pod is retried after five minutes without an event', async () => {
   const { clock, queue, take } = setUp();
   queue.add(makePod('p'));
   queue.requeueUnschedulable((await take())!, fit);
@@ -100,7 +100,7 @@ test('a forgotten pod is tried again after five minutes', async () => {
   assert.equal(clock.pending, 0, 'an empty queue keeps no timer');
 });
 
-test('errors lead to backoff, not to waiting', async () => {
+test('a pod is retried after its backoff, without an event, when the attempt hit an error', async () => {
   const { clock, queue, take } = setUp();
   queue.add(makePod('p'));
   queue.requeueAfterError((await take())!);
@@ -109,7 +109,7 @@ test('errors lead to backoff, not to waiting', async () => {
   assert.equal(queue.sizes.active, 1);
 });
 
-test('a pod that changes may be schedulable; its status alone does not matter', async () => {
+test('a pod update requeues an unschedulable pod unless only the status changed', async () => {
   const { clock, queue, take } = setUp();
   const pod = makePod('p');
   queue.add(pod);
@@ -121,7 +121,7 @@ test('a pod that changes may be schedulable; its status alone does not matter', 
   assert.equal(queue.sizes.active, 1);
 });
 
-test('gates hold a pod back until they are gone', () => {
+test('a gated pod becomes active only when its gates are removed', () => {
   const { queue } = setUp();
   const pod = makePod('p', { labels: { gated: '' } });
   queue.add(pod);
@@ -131,7 +131,7 @@ test('gates hold a pod back until they are gone', () => {
   assert.equal(queue.sizes.active, 1);
 });
 
-test('a deleted pod is gone from wherever it was, even while it was taken', async () => {
+test('a pod deleted during its attempt is not requeued', async () => {
   const { queue, take } = setUp();
   const pod = makePod('p');
   queue.add(pod);
@@ -142,7 +142,7 @@ test('a deleted pod is gone from wherever it was, even while it was taken', asyn
   assert.deepEqual(queue.sizes, { active: 0, backoff: 0, unschedulable: 0, gated: 0 });
 });
 
-test('closing wakes the taker', async () => {
+test('close() resolves a pending take() with undefined', async () => {
   const { queue } = setUp();
   const waiting = queue.take();
   queue.close();

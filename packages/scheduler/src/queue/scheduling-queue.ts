@@ -9,13 +9,14 @@ export interface QueueDeps {
   readonly clock: Clock;
   /** A reason to keep a pod out of the queue (scheduling gates). */
   readonly gate: (pod: Pod) => string | undefined;
-  /** Whether an event may make a pod schedulable that these plugins rejected. */
+  /** Queueing hint: whether the event may make a pod that these plugins rejected schedulable. */
   readonly wakes: (rejectedBy: ReadonlySet<string>, event: ClusterEvent, pod: PodInfo) => boolean;
 }
 
 /**
- * Pods without a node. Each is in exactly one place: *active* (to be tried next, highest priority first), *backing off* (failed
- * recently), *unschedulable* (waits for an event that could help), or taken by the scheduler.
+ * The queue of unscheduled pods. Each pod is in exactly one state: *active* (ready for an attempt,
+ * highest priority first), *backing off* (failed recently), *unschedulable* (waiting for a relevant
+ * event), or taken by the scheduler.
  */
 export class SchedulingQueue {
   readonly #deps: QueueDeps;
@@ -52,13 +53,13 @@ export class SchedulingQueue {
     return this.#find(uid)?.info;
   }
 
-  /** A pod without a node was seen for the first time, or came back. */
+  /** Adds an unscheduled pod, or updates it if it is already queued. */
   add(pod: Persisted<Pod>): void {
     if (this.#find(pod.metadata.uid) !== undefined) this.update(pod);
     else this.#enqueue(queuedPod(podInfo(pod), this.#now()));
   }
 
-  /** The pod itself changed: if that could help, it is tried again. */
+  /** Updates a pod, and retries it if the change may make it schedulable. */
   update(pod: Persisted<Pod>): void {
     const { uid } = pod.metadata;
     const taken = this.#taken.get(uid);
@@ -77,7 +78,7 @@ export class SchedulingQueue {
     } else if (this.#active.remove(uid) !== undefined) this.#enqueue(item);
   }
 
-  /** Deleted, or bound. */
+  /** Removes a pod that was deleted or bound. */
   delete(uid: string): void {
     this.#taken.delete(uid);
     this.#active.remove(uid);
@@ -85,7 +86,11 @@ export class SchedulingQueue {
     this.#unschedulable.delete(uid);
   }
 
-  /** Takes the next pod; waits until there is one. `done` or one of the two `requeue…` must follow. @returns undefined once the queue is closed */
+  /**
+   * Takes the next pod, waiting until there is one. The caller must then call `done` or a
+   * `requeue…` method.
+   * @returns undefined once the queue is closed
+   */
   async take(): Promise<QueuedPod | undefined> {
     if (this.#closed) return undefined;
     const next = this.#active.pop();
@@ -97,12 +102,15 @@ export class SchedulingQueue {
     return this.#hand(next);
   }
 
-  /** The pod that was taken has a node now. */
+  /** Ends the attempt of a taken pod without requeueing it. */
   done(item: QueuedPod): void {
     this.#taken.delete(item.info.uid);
   }
 
-  /** Plugins rejected the pod: it waits until an event that may change their mind; without plugins, until any event. */
+  /**
+   * Parks a rejected pod until an event matches a queueing hint of the rejecting plugins, or until
+   * any event if `rejectedBy` is empty.
+   */
   requeueUnschedulable(item: QueuedPod, rejectedBy: ReadonlySet<string>): void {
     if (!this.#taken.delete(item.info.uid)) return; // deleted meanwhile
     item.rejectedBy = rejectedBy;
@@ -111,7 +119,9 @@ export class SchedulingQueue {
     this.#flushLater();
   }
 
-  /** The attempt failed for a reason that has nothing to do with the pod: it is tried again after its backoff. */
+  /**
+   * Retries a pod after its backoff, when the attempt failed with an error rather than a rejection.
+   */
   requeueAfterError(item: QueuedPod): void {
     if (!this.#taken.delete(item.info.uid)) return;
     item.rejectedBy = new Set();
@@ -119,7 +129,7 @@ export class SchedulingQueue {
     this.#retry(item);
   }
 
-  /** Something happened: the pods that it may help are tried again. */
+  /** Retries the unschedulable pods that the event may make schedulable. */
   moved(event: ClusterEvent): void {
     for (const [uid, item] of this.#unschedulable) {
       if (item.gate !== undefined) continue;
@@ -226,7 +236,10 @@ function isBefore(a: QueuedPod, b: QueuedPod): boolean {
   return a.info.priority === b.info.priority ? a.queuedMs < b.queuedMs : a.info.priority > b.info.priority;
 }
 
-/** Everything but the status, which the scheduler itself writes, may matter: spec, labels, annotations, deletion. */
+/**
+ * Whether the spec, labels, annotations or deletion timestamp changed. The status is ignored
+ * because the scheduler writes it.
+ */
 function mayHelp(before: Pod, after: Pod): boolean {
   const { labels, annotations, deletionTimestamp } = after.metadata;
   return (

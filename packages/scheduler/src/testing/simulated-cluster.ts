@@ -16,7 +16,7 @@ export interface Failure {
   readonly nominated: string | undefined;
 }
 
-/** A scheduler, and the part of an API server that it meets: bindings that are written once, and what informers tell of them. */
+/** A scheduler with a fake API server that binds each pod once and delivers the informer events. */
 export class SimulatedCluster {
   readonly clock = new ManualClock();
   readonly scheduler: Scheduler;
@@ -30,11 +30,14 @@ export class SimulatedCluster {
   readonly displaced: string[] = [];
   /** Names of pods, once for every binding that was written. */
   readonly bindings: string[] = [];
-  /** Errors that the next bindings meet, first come first served; `lost` is written, but its answer never arrives. */
+  /**
+   * Faults for the next bindings, in order. A `lost` binding is written, but its response never
+   * arrives.
+   */
   readonly bindingFaults: ('refused' | 'lost')[] = [];
   /** While set, bindings wait for it. */
   bindingGate: Promise<void> | undefined;
-  /** Pods that are bound, which the informer has not told yet. */
+  /** Bound pods whose informer event has not been delivered yet. */
   readonly #untold = new Map<string, Persisted<Pod>>();
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
@@ -98,7 +101,7 @@ export class SimulatedCluster {
     return counts;
   }
 
-  /** Until nothing is on its way any more. */
+  /** Waits until no pod is active or assumed. */
   async settle(): Promise<void> {
     for (let quiet = 0; quiet < 3; ) {
       await new Promise((resolve) => setImmediate(resolve));
