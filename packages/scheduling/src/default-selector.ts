@@ -19,7 +19,9 @@ export interface SelectorSources {
   readonly replicationControllers?: Pick<ObjectReader<ReplicationController>, 'get'>;
 }
 
-/** Siblings of a pod are those that the Services which select it, and its controller, select too. */
+/**
+ * Builds the selector for default topology spreading from the pod's Services and its controller.
+ */
 export function defaultSelector(sources: SelectorSources): DefaultSelector {
   return (pod) => {
     const namespace = pod.metadata.namespace ?? '';

@@ -12,22 +12,25 @@ import { untolerated } from './plugins/taint-toleration/index.js';
 import { defaultProfile } from './profile.js';
 import { apiStorage } from './storage/api-storage.js';
 
-/** What the scheduler thinks of one node for one pod. */
+/** The filter and score results of one node for one pod. */
 interface NodeVerdict {
   readonly node: string;
-  /** Why the pod cannot run there, in Kubernetes' words; none: it can. */
+  /** Why the pod cannot run on the node, as kube-scheduler words it; empty if it fits. */
   readonly obstacles: readonly string[];
-  /** Weighted, by plugin, where the pod can run. */
+  /** Weighted scores by plugin, if the pod fits. */
   readonly scores: Readonly<Record<string, number>>;
 }
 
 export interface Explanation {
-  /** What keeps the pod from every node at once. */
+  /** A reason that rules out all nodes, if there is one. */
   readonly everywhere: string | undefined;
   readonly nodes: readonly NodeVerdict[];
 }
 
-/** Decides anew about a pod, with the cluster as it is now and without the pod in it; changes nothing. @throws StatusError, ConnectionError */
+/**
+ * Dry-runs scheduling for a pod against the current cluster, excluding the pod itself.
+ * @throws StatusError, ConnectionError
+ */
 export async function explain(client: ApiClient, pod: Persisted<Pod>): Promise<Explanation> {
   const stop = new AbortController();
   const factory = new InformerFactory(client);
@@ -78,13 +81,15 @@ function judge(framework: Framework, pod: Persisted<Pod>, cache: Cache): Explana
   return { everywhere: undefined, nodes };
 }
 
-/** As it was before it had one. */
 function withoutNode(pod: Persisted<Pod>): Persisted<Pod> {
   const { nodeName: _node, ...spec } = pod.spec;
   return { ...pod, spec };
 }
 
-/** `Insufficient cpu` → `Insufficient cpu: 4 wanted, 1.5 of 2 free`; of taints, the first in the way. */
+/**
+ * Adds details to a reason: `Insufficient cpu: 4 wanted, 1.5 of 2 free`, or the first untolerated
+ * taint.
+ */
 function withDetails(reason: string, { requests, pod }: PodInfo, { allocatable, requested, node }: NodeInfo): string {
   if (reason === untolerated) {
     const taint = untoleratedTaint(node?.spec?.taints, pod.spec.tolerations, hardEffects);

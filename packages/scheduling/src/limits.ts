@@ -1,12 +1,15 @@
-/** So long a pod waits for its volumes, before another node is tried. */
+/** How long a pod waits for its volumes to be bound before it is scheduled again. */
 export const volumeTimeoutMs = 600_000;
-/** Scores of one plugin lie between 0 and this, before its weight. */
+/** The maximum score of one plugin, before weighting. */
 export const nodeScoreMax = 100;
-/** Changes of nodes that are remembered for those who count over all nodes, and for how many kinds of pods such counts are kept. */
+/**
+ * Sizes of the node change log, and of the cache of cluster-wide counts (one entry per kind of
+ * pod).
+ */
 export const changesKeptMax = 2_048;
 export const countsKeptMax = 64;
-/** Shapes of pods for which it is remembered which nodes suit. */
+/** The number of pod shapes whose filter and score results are cached. */
 export const shapesMax = 64;
-/** Nodes on which preemption is tried: at least this many, or this part of all (percent). */
+/** Minimum number of preemption candidates: an absolute count, and a percentage of the nodes. */
 export const preemptionCandidatesMin = 100;
 export const preemptionCandidatesPercent = 10;

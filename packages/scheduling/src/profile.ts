@@ -30,7 +30,10 @@ export interface ProfileDeps {
   readonly storage: Storage;
 }
 
-/** The default profile: every plugin, in the order in which they run, with the weights that Kubernetes gives them. This is the list to add a plugin to. */
+/**
+ * The default profile: all plugins in execution order, with Kubernetes' default weights. Add new
+ * plugins here.
+ */
 export function defaultProfile(deps: ProfileDeps, trial: Trial, args = defaultArgs): readonly ProfilePlugin[] {
   return [
     { plugin: schedulingGates, weight: 0 },

@@ -8,7 +8,7 @@ import {
   type WeightedPodAffinityTerm,
 } from '@flotilla/api';
 
-/** A pod (anti-)affinity term, read once: which pods it means, and how near is near. */
+/** A parsed pod affinity or anti-affinity term. */
 export interface AffinityTerm {
   readonly topologyKey: string;
   readonly namespaces: ReadonlySet<string>;
@@ -54,7 +54,10 @@ function readTerm(term: PodAffinityTerm, owner: Pod): AffinityTerm {
   };
 }
 
-/** The selector, narrowed to pods that share (or do not share) the owner's values of some labels (KEP-3633). */
+/**
+ * The selector with `matchLabelKeys` and `mismatchLabelKeys` applied, using the owner's label
+ * values (KEP-3633).
+ */
 export function selectorWithKeys(
   selector: LabelSelector | undefined,
   matchKeys: readonly string[] | undefined,

@@ -6,7 +6,7 @@ import { podInfo } from './pod-info.js';
 
 const cpu = (cache: Cache, node: string) => cache.get(node)?.requested.get('cpu') ?? 0;
 
-test('an assumed pod counts until it is forgotten, and a confirmed one is not forgotten', () => {
+test('forget() removes an assumed pod but not a confirmed one', () => {
   const cache = new Cache();
   cache.setNode(makeNode('n1'));
   const [lost, kept] = [makePod('lost', { cpu: '1' }), makePod('kept', { cpu: '2' })];
@@ -21,7 +21,7 @@ test('an assumed pod counts until it is forgotten, and a confirmed one is not fo
   assert.throws(() => cache.assume(podInfo(kept), 'n1'), /already assigned to a node/);
 });
 
-test('what the API server says outranks what was assumed', () => {
+test('the node reported by the API server overrides the assumed node', () => {
   const cache = new Cache();
   for (const name of ['n1', 'n2']) cache.setNode(makeNode(name));
   const pod = makePod('p', { cpu: '1' });
@@ -32,7 +32,7 @@ test('what the API server says outranks what was assumed', () => {
   assert.equal(cpu(cache, 'n2'), 0);
 });
 
-test('pods may be seen before their node and stay counted while it is away', () => {
+test('pods are counted even if their node is added later or removed temporarily', () => {
   const cache = new Cache();
   const pod = makePod('p', { cpu: '1' });
   cache.setPod(placed(pod, 'n1'));
@@ -46,7 +46,7 @@ test('pods may be seen before their node and stay counted while it is away', () 
   assert.equal(cpu(cache, 'n1'), 1_000);
 });
 
-test('zones take turns, and an update keeps the order', () => {
+test('nodes are ordered round-robin by zone, and an update keeps the order', () => {
   const cache = new Cache();
   for (const name of ['a1', 'a2', 'a3', 'b1', 'c1', 'c2']) {
     cache.setNode(makeNode(name, { labels: { 'topology.kubernetes.io/zone': name.charAt(0) } }));

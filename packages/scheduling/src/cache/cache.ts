@@ -7,7 +7,7 @@ import type { Snapshot } from './snapshot.js';
 
 interface Placed {
   readonly nodeName: string;
-  /** Decided here; the API server has not confirmed it yet. */
+  /** The scheduler chose the node, and the API server has not confirmed the binding yet. */
   readonly assumed: boolean;
 }
 
@@ -15,8 +15,8 @@ const zoneLabel = 'topology.kubernetes.io/zone';
 const regionLabel = 'topology.kubernetes.io/region';
 
 /**
- * Nodes and the pods on them: what informers say, and ahead of them the pods that were assumed onto a node and whose bindings
- * are on their way. Everything derived is kept up to date change by change, so that a cycle copies nothing.
+ * Nodes and their pods as reported by the informers, plus assumed pods whose bindings are in
+ * progress. Derived data is updated incrementally, so a scheduling cycle copies nothing.
  */
 export class Cache implements Snapshot {
   readonly changes = new ChangeLog();
@@ -63,7 +63,7 @@ export class Cache implements Snapshot {
     if (this.isAssumed(uid)) this.removePod(uid);
   }
 
-  /** A pod that has a node, as the API server says: this outranks what was assumed. */
+  /** Records an assigned pod as reported by the API server, replacing any assumed placement. */
   setPod(pod: Persisted<Pod>): void {
     this.removePod(pod.metadata.uid);
     this.#place(podInfo(pod), { nodeName: pod.spec.nodeName ?? '', assumed: false });
@@ -130,7 +130,10 @@ function zoneOf(node: Node): string {
   return `${labels[regionLabel] ?? ''}/${labels[zoneLabel] ?? ''}`;
 }
 
-/** a1 b1 c1 a2 b2 …: a search that stops early has then seen every zone. */
+/**
+ * Orders nodes round-robin by zone (a1 b1 c1 a2 b2 …), so a search that stops early covers every
+ * zone.
+ */
 function inZoneTurns(nodes: readonly NodeInfo[]): readonly NodeInfo[] {
   const zones = new Map<string, NodeInfo[]>();
   for (const info of nodes) {

@@ -4,29 +4,32 @@ import type { NodeInfo } from './node-info.js';
 import type { Snapshot } from './snapshot.js';
 import type { Share } from './topology-counts.js';
 
-/** Something to be counted over all nodes, node by node. */
+/** An aggregation over all nodes that can be updated per node. */
 export interface Census<Counts> {
   readonly counts: Counts;
-  /** What the node adds to them; depends on the node, its pods and what the census is for, and on nothing else. */
+  /**
+   * The node's contribution to the counts. Must depend only on the node, its pods and the cache
+   * key.
+   */
   sharesOf(node: NodeInfo): readonly Share[];
 }
 
 interface Kept<Counts> {
   readonly census: Census<Counts>;
   readonly shares: Map<string, readonly Share[]>;
-  /** What has been counted so far. */
+  /** With `position`, the point in the change log up to which the counts are current. */
   log: ChangeLog | undefined;
   position: number;
 }
 
 /**
- * Counts over all nodes, kept from one pod to the next of the same kind: then only nodes that have changed are looked at. Of a cluster as it
- * might be, all are counted.
+ * Caches cluster-wide counts between similar pods, so that only changed nodes are recounted. A
+ * hypothetical snapshot is always counted in full.
  */
 export class KeptCounts<Counts> {
   readonly #kept = new Map<string, Kept<Counts>>();
 
-  /** @param key tells all that the census depends on, except nodes and their pods */
+  /** @param key must encode every input of the census other than nodes and their pods */
   of(key: string, snapshot: Snapshot, begin: () => Census<Counts>): Counts {
     const { changes } = snapshot;
     if (changes === undefined) return countAll(begin(), snapshot).census.counts;
@@ -37,7 +40,7 @@ export class KeptCounts<Counts> {
     else for (const name of changed) recount(kept, name, snapshot.get(name));
     kept.log = changes;
     kept.position = changes.position;
-    this.#kept.set(key, kept); // as the latest
+    this.#kept.set(key, kept); // mark as most recently used
     const [oldest] = this.#kept.keys();
     if (oldest !== undefined && this.#kept.size > countsKeptMax) this.#kept.delete(oldest);
     return kept.census.counts;

@@ -1,9 +1,9 @@
 import { changesKeptMax } from '../limits.js';
 
-/** The names of nodes that changed, in order: who has counted something of all nodes looks at these again, not at all of them. */
+/** The names of changed nodes, in order. Lets cached results be updated for those nodes only. */
 export class ChangeLog {
   #names: string[] = [];
-  /** So many changes have been forgotten. */
+  /** The number of entries dropped from the start of the log. */
   #forgotten = 0;
 
   get position(): number {
@@ -15,12 +15,12 @@ export class ChangeLog {
     if (this.#names.length >= 2 * changesKeptMax) this.#forget(changesKeptMax);
   }
 
-  /** Whatever was counted is to be counted anew: something changed that concerns all nodes. */
+  /** Invalidates all cached results, after a change that affects every node. */
   forgetAll(): void {
     this.#forget(this.#names.length + 1);
   }
 
-  /** @returns undefined when that is too long ago */
+  /** @returns the nodes changed since `position`, or undefined if those entries were dropped */
   since(position: number): ReadonlySet<string> | undefined {
     return position < this.#forgotten ? undefined : new Set(this.#names.slice(position - this.#forgotten));
   }

@@ -5,10 +5,10 @@ import { accumulate, parseResources, type Resources } from './resources.js';
 
 const noLabels: Readonly<Record<string, string>> = {};
 
-/** A node and the pods that are, or are about to be, on it. */
+/** A node with its bound and assumed pods. */
 export class NodeInfo {
   readonly name: string;
-  /** Its place among the nodes of the cache, while it is one of them; -1 for a copy. */
+  /** The index in the cache's node list, valid while the node is in it; -1 for a clone. */
   position = -1;
   readonly #pods = new Map<string, PodInfo>();
   readonly #requested = new Map<string, number>();
@@ -23,7 +23,7 @@ export class NodeInfo {
     this.name = name;
   }
 
-  /** undefined while pods are known on a node that is not, or not any more. */
+  /** undefined if pods refer to a node that is not known yet or was deleted. */
   get node(): Persisted<Node> | undefined {
     return this.#node;
   }
@@ -48,7 +48,7 @@ export class NodeInfo {
     return this.#pods.size;
   }
 
-  /** Some pod likes or dislikes to be near others, or must be near them. */
+  /** Whether any pod has preferred affinity, preferred anti-affinity or required affinity terms. */
   get hasPodsWithPreferences(): boolean {
     return this.#withPreferences > 0;
   }
@@ -73,7 +73,7 @@ export class NodeInfo {
     this.#account(info, 1);
   }
 
-  /** @returns false when it was not there */
+  /** @returns false if the pod was not on this node */
   removePod(uid: string): boolean {
     const info = this.#pods.get(uid);
     if (info === undefined) return false;
@@ -82,7 +82,7 @@ export class NodeInfo {
     return true;
   }
 
-  /** Whether a host port of some pod stands in the way: the wildcard address collides with every address. */
+  /** Whether a wanted host port is in use. The wildcard address conflicts with every address. */
   portsConflict(wanted: readonly HostPort[]): boolean {
     if (wanted.length === 0) return false;
     for (const { hostPorts } of this.#pods.values()) {
@@ -91,7 +91,7 @@ export class NodeInfo {
     return false;
   }
 
-  /** An independent copy, for trying what would be. */
+  /** An independent copy, for simulations such as preemption. */
   clone(): NodeInfo {
     const copy = new NodeInfo(this.name);
     copy.setNode(this.#node);

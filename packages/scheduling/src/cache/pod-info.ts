@@ -3,7 +3,7 @@ import { type HostPort, hostPortsOf } from '@flotilla/controller-kit';
 import { type AffinityTerm, readTerms, readWeightedTerms, type WeightedTerm } from './affinity-term.js';
 import { podRequests, type Resources } from './resources.js';
 
-/** A pod, with everything that plugins ask of it again and again read once. */
+/** A pod with precomputed values that plugins read repeatedly. */
 export interface PodInfo {
   readonly pod: Persisted<Pod>;
   readonly uid: string;

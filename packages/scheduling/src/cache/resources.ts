@@ -1,10 +1,15 @@
 import { type Container, type Pod, quantityMilliValue, quantityValue } from '@flotilla/api';
 import { podCondition } from '@flotilla/controller-kit';
 
-/** Amounts by resource name: `cpu` in thousandths of a core, everything else in whole units (bytes, pods, devices). */
+/**
+ * Amounts by resource name: `cpu` in millicores, everything else in whole units (bytes, pods,
+ * devices).
+ */
 export type Resources = ReadonlyMap<string, number>;
 
-/** What a container that asks for nothing counts as when nodes are compared: 0.1 cores and 200 MB, as in Kubernetes. */
+/**
+ * Default requests for scoring a container that has none: 0.1 cores and 200 MiB, as in Kubernetes.
+ */
 const nonZeroDefaults: Resources = new Map([
   ['cpu', 100],
   ['memory', 200 * 1024 * 1024],
@@ -18,15 +23,16 @@ function parseAmount(name: string, text: string | number): number {
   return name === 'cpu' ? quantityMilliValue(text) : quantityValue(text);
 }
 
-/** Adds, or with `sign` −1 takes away, in place. */
+/** Adds `amounts` to `sum` in place, or subtracts them if `sign` is −1. */
 export function accumulate(sum: Map<string, number>, amounts: Resources, sign: 1 | -1 = 1): void {
   for (const [name, amount] of amounts) sum.set(name, (sum.get(name) ?? 0) + sign * amount);
 }
 
 /**
- * What a pod occupies on its node: the larger of what its containers need together and what any of its init containers
- * needs at its turn, plus overhead. A restartable init container (sidecar) runs beside all that come after it (KEP-753).
- * @param nonZero count containers that ask for no CPU or memory as if they asked for a little, for comparing nodes
+ * A pod's effective requests: the larger of its containers' sum and the peak during any init
+ * container, plus overhead. A restartable init container (sidecar) runs alongside all later
+ * containers (KEP-753).
+ * @param nonZero use defaults for missing CPU and memory requests, for scoring
  */
 export function podRequests(pod: Pod, nonZero = false): Resources {
   const requestsOf = (container: Container) => withDefaults(containerRequests(pod, container), nonZero);

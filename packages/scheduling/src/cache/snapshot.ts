@@ -3,16 +3,16 @@ import type { NodeInfo } from './node-info.js';
 
 /** The cluster as one scheduling cycle sees it. Cycles are synchronous, so that nothing in it changes while one runs. */
 export interface Snapshot {
-  /** Nodes that exist, zones taking turns. */
+  /** The existing nodes, ordered round-robin by zone. */
   readonly nodes: readonly NodeInfo[];
   get(name: string): NodeInfo | undefined;
   /** How many of the nodes have an image, by each of its names. */
   imageNodes(name: string): number;
-  /** Undefined for a cluster as it might be. */
+  /** undefined for a hypothetical snapshot. */
   readonly changes: ChangeLog | undefined;
 }
 
-/** The same cluster with one node replaced: for trying what would be. */
+/** A hypothetical snapshot with one node replaced. */
 export function withNode(snapshot: Snapshot, changed: NodeInfo): Snapshot {
   return {
     nodes: snapshot.nodes.map((node) => (node.name === changed.name ? changed : node)),

@@ -1,6 +1,6 @@
 import type { NodeInfo } from './node-info.js';
 
-/** What one node adds to the domain that it belongs to. */
+/** One node's contribution to the count of its topology domain. */
 export interface Share {
   readonly to: TopologyCounts;
   readonly topologyKey: string;
@@ -10,11 +10,11 @@ export interface Share {
 
 interface Domain {
   amount: number;
-  /** So many shares make up the amount: without any, the domain is none. */
+  /** The number of shares in `amount`. A domain without shares is removed. */
   shares: number;
 }
 
-/** Numbers by topology domain: by `zone=a`, `zone=b`, `hostname=n1` … */
+/** Counts by topology domain, such as `zone=a` or `hostname=n1`. */
 export class TopologyCounts {
   readonly #counts = new Map<string, Map<string, Domain>>();
 
@@ -36,7 +36,6 @@ export class TopologyCounts {
     }
   }
 
-  /** Takes back what was added. */
   remove({ topologyKey, domain, amount }: Share): void {
     const domains = this.#counts.get(topologyKey);
     const known = domains?.get(domain);
@@ -47,7 +46,7 @@ export class TopologyCounts {
     if (domains.size === 0) this.#counts.delete(topologyKey);
   }
 
-  /** Of the domain that the node belongs to. */
+  /** The count of the node's domain. */
   at(topologyKey: string, node: NodeInfo): number {
     return this.of(topologyKey, node.labels[topologyKey] ?? '') ?? 0;
   }
@@ -57,7 +56,7 @@ export class TopologyCounts {
     return this.#counts.get(topologyKey)?.get(domain)?.amount;
   }
 
-  /** How many domains there are, and what the emptiest of them has. */
+  /** The number of domains and their minimum count. */
   extent(topologyKey: string): { readonly domains: number; readonly min: number } {
     const domains = this.#counts.get(topologyKey);
     let min = Number.POSITIVE_INFINITY;

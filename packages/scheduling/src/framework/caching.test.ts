@@ -32,7 +32,7 @@ const shapes: readonly Partial<PodSpec>[] = [
   },
 ];
 
-test('what is remembered from pod to pod is what would be found anew', () => {
+test('results cached between pods equal freshly computed ones', () => {
   const random = seededRandom(7);
   const cache = new Cache();
   let team = 'a';

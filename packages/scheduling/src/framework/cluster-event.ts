@@ -1,6 +1,6 @@
 import type { Node, Persisted, Pod } from '@flotilla/api';
 
-/** Something that happened in the cluster and that may make a pod schedulable. `pod` events are about pods that have a node. */
+/** A cluster change that may make a pod schedulable. Pod events are about assigned pods. */
 export type ClusterEvent =
   | { readonly type: 'nodeAdded'; readonly node: Persisted<Node> }
   | { readonly type: 'nodeUpdated'; readonly before: Persisted<Node>; readonly after: Persisted<Node> }

@@ -1,4 +1,4 @@
-/** Names one plugin's data of one kind; compared by identity. */
+/** The key of one plugin's data in `CycleState`; compared by identity. */
 export interface StateKey<T> {
   readonly name: string;
   /** Never set: ties the key to the type of its data. */
@@ -9,7 +9,7 @@ export function stateKey<T>(name: string): StateKey<T> {
   return { name };
 }
 
-/** What plugins compute once per scheduling cycle and read again at later points of it. */
+/** Data that plugins compute once per scheduling cycle and read at later extension points. */
 export class CycleState {
   readonly #data = new Map<StateKey<unknown>, unknown>();
 

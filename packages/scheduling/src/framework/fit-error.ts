@@ -1,9 +1,11 @@
 import type { NodeRejections } from './plugin.js';
 
-/** A pod that fits nowhere. The message is Kubernetes', which people and tools search for. */
+/**
+ * A pod fits on no node. The message matches kube-scheduler's, which users and tools search for.
+ */
 export class FitError extends Error {
   override readonly name = 'FitError';
-  /** The plugins that rejected it: what wakes them wakes the pod. Empty: anything does. */
+  /** The rejecting plugins, whose queueing hints requeue the pod. If empty, any event does. */
   readonly rejectedBy: ReadonlySet<string>;
 
   constructor(message: string, rejectedBy: ReadonlySet<string>) {

@@ -19,13 +19,13 @@ import { ShapedPlugins } from './shaped-plugins.js';
 
 export interface PreFilterOutcome {
   readonly rejection: NamedRejection | undefined;
-  /** undefined: all of them. */
+  /** The candidate nodes; undefined means all nodes. */
   readonly nodeNames: ReadonlySet<string> | undefined;
-  /** Plugins that narrowed the choice: when nothing is found, they are among the reasons. */
+  /** The plugins that restricted `nodeNames`. They count as rejecting plugins if no node fits. */
   readonly narrowedBy: readonly string[];
 }
 
-/** What this cycle's preFilter found out for the filters to come. */
+/** State that `preFilter` passes to `filter` within one cycle. */
 interface Filtering {
   readonly verdicts: ShapeVerdicts | undefined;
   readonly others: readonly Plugin[];
@@ -33,12 +33,12 @@ interface Filtering {
 
 const filtering = stateKey<Filtering>('framework/filter');
 
-/** Runs the plugins of a profile at each point, in the profile's order. */
+/** Runs a profile's plugins at each extension point, in the profile's order. */
 export class Framework {
   readonly #profile: readonly ProfilePlugin[];
   readonly #byName: ReadonlyMap<string, Plugin>;
   readonly #shaped: ShapedPlugins;
-  /** Filters that look at more than the node. */
+  /** Filters that depend on more than the node and the pod's shape, and so are not cached. */
   readonly #others: readonly Plugin[];
 
   constructor(profile: readonly ProfilePlugin[]) {
@@ -85,7 +85,10 @@ export class Framework {
     return { rejection: undefined, nodeNames, narrowedBy };
   }
 
-  /** The first plugin that rejects decides: of those first that look at nothing but the node, then of the others. After `preFilter`. */
+  /**
+   * Returns the first rejection, running the cacheable (node-local) filters before the others. Call
+   * `preFilter` first.
+   */
   filter(state: CycleState, pod: PodInfo, node: NodeInfo): NamedRejection | undefined {
     const { verdicts, others } = defined(state.read(filtering), 'preFilter comes first');
     if (verdicts?.fits(node.position) !== true) {
@@ -100,7 +103,7 @@ export class Framework {
     return undefined;
   }
 
-  /** What every plugin has against a node: for people who want to know it all. */
+  /** Runs every filter and returns all rejections of the node, for diagnostics. */
   obstacles(state: CycleState, pod: PodInfo, node: NodeInfo): readonly NamedRejection[] {
     return this.#profile.flatMap(({ plugin }) => {
       const rejection = plugin.filter?.(state, pod, node);
@@ -126,7 +129,7 @@ export class Framework {
     return totals;
   }
 
-  /** @returns the weighted scores of the nodes, of each plugin that has something to say */
+  /** @returns the weighted scores of the nodes, for each plugin that scores this pod */
   scoresByPlugin(
     state: CycleState,
     pod: PodInfo,
@@ -151,7 +154,7 @@ export class Framework {
     return weighted;
   }
 
-  /** All or nothing: what was reserved is given back when a later plugin rejects. */
+  /** If a plugin rejects the pod, all reservations are rolled back. */
   reserve(state: CycleState, pod: PodInfo, nodeName: string): NamedRejection | undefined {
     for (const { plugin } of this.#profile) {
       const rejection = plugin.reserve?.(state, pod, nodeName);

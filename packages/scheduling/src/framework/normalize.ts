@@ -1,6 +1,9 @@
 import { nodeScoreMax } from '../limits.js';
 
-/** Scales so that the largest score becomes 100; reversed, so that it becomes 0. In place, in whole numbers as Kubernetes does. */
+/**
+ * Scales scores in place so that the largest becomes 100, or 0 if `reverse`. Results are integers,
+ * as in Kubernetes.
+ */
 export function normalizeToMax(scores: number[], reverse: boolean): void {
   let max = 0;
   for (const score of scores) if (score > max) max = score;

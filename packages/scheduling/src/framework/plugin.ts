@@ -6,8 +6,8 @@ import type { ClusterEvent } from './cluster-event.js';
 import { type CycleState, stateKey } from './cycle-state.js';
 
 /**
- * Why a pod cannot run on a node, in Kubernetes' words: `['Insufficient cpu']`.
- * `unresolvable`: removing other pods from the node would not help.
+ * Why a pod cannot run on a node, as kube-scheduler words it: `['Insufficient cpu']`.
+ * `unresolvable` means that preemption would not help.
  */
 export interface Rejection {
   readonly reasons: readonly string[];
@@ -20,7 +20,10 @@ export interface NamedRejection extends Rejection {
 
 const names = new WeakMap<Rejection, NamedRejection>();
 
-/** Most rejections are constants of their plugin, and thousands of them are made for one pod: each is named once. */
+/**
+ * Adds the plugin's name. Memoized, since most rejections are constants returned thousands of times
+ * per pod.
+ */
 export function named(rejection: Rejection, { name }: Plugin): NamedRejection {
   let known = names.get(rejection);
   if (known === undefined) {
@@ -30,14 +33,17 @@ export function named(rejection: Rejection, { name }: Plugin): NamedRejection {
   return known;
 }
 
-/** What a preFilter found: the plugin's filter lets the pod pass everywhere, no node at all will do, or only some can. */
+/**
+ * The result of a preFilter: skip the plugin's filter, reject all nodes, or restrict the candidate
+ * nodes.
+ */
 type PreFilterResult = 'skip' | { readonly rejection: Rejection } | { readonly nodeNames: ReadonlySet<string> };
 
-/** The outcome of the filters on every node that was looked at and does not fit. */
+/** The rejection of each evaluated node that does not fit, by node name. */
 export type NodeRejections = ReadonlyMap<string, NamedRejection>;
 
 export interface PostFilterResult {
-  /** The node that was made free, or is about to be; the pod waits for it. */
+  /** The node on which preemption has freed or is freeing resources for the pod. */
   readonly nominatedNodeName?: string;
   /** Whether this attempt chose victims, rather than keeping an earlier nomination. */
   readonly preempted?: boolean;
@@ -45,37 +51,44 @@ export interface PostFilterResult {
   readonly message: string;
 }
 
-/** May a pod be bound? `wait` holds it back until the promise settles; a rejection sends it back to the queue. */
+/** `wait` delays the binding until the promise settles; a rejection requeues the pod. */
 type PermitResult = 'allow' | { readonly reject: string } | { readonly wait: Promise<void> };
 
-/** Set by a plugin whose `preBind` waits for what others do: such bindings do not keep the next pods waiting. */
+/**
+ * Set by a plugin whose `preBind` waits for another component, so that the binding does not block
+ * later pods.
+ */
 export const waitsForOthers = stateKey<boolean>('waitsForOthers');
 
 /**
- * One concern of the scheduler. Points run in this order; all but the last four are synchronous, so that a cycle sees one state
- * of the cluster. Unset points are skipped.
+ * A scheduler plugin. Extension points run in this order, and unset ones are skipped. All except
+ * the last four are synchronous, so that a cycle sees a consistent cluster state.
  */
 export interface Plugin {
   readonly name: string;
   /**
-   * Everything of a pod that this plugin's filter and score depend on, if they depend on that and the node alone. What they say is then remembered
-   * for pods of the same shape until the node changes. Unset: they look at other things as well.
+   * The pod's *shape*: all pod data that this plugin's filter and score depend on. Set it only if
+   * they depend on nothing but that and the node. Their results are then cached for pods of the
+   * same shape until the node changes.
    */
   shape?(pod: PodInfo): unknown;
-  /** May the pod be queued at all? @returns the reason why not */
+  /** @returns why the pod may not be queued, or undefined if it may */
   preEnqueue?(pod: Pod): string | undefined;
-  /** Whether a pod that this plugin rejected may be schedulable after the event. In doubt: true. Unset: nothing wakes it. */
+  /**
+   * Queueing hint: whether the event may make a pod that this plugin rejected schedulable. Return
+   * true if in doubt. If unset, no event requeues the pod.
+   */
   wakes?(event: ClusterEvent, pod: PodInfo): boolean;
   preFilter?(state: CycleState, pod: PodInfo, snapshot: Snapshot): PreFilterResult | undefined;
   /** @returns undefined when the pod can run there */
   filter?(state: CycleState, pod: PodInfo, node: NodeInfo): Rejection | undefined;
-  /** Runs when no node is left: preemption. */
+  /** Runs when no node is feasible, for preemption. */
   postFilter?(state: CycleState, pod: PodInfo, snapshot: Snapshot, rejections: NodeRejections): PostFilterResult | undefined;
   /** @returns false when its score would be the same for every node */
   preScore?(state: CycleState, pod: PodInfo, nodes: readonly NodeInfo[], snapshot: Snapshot): boolean;
   /** Higher is better; after normalizeScores between 0 and 100. */
   score?(state: CycleState, pod: PodInfo, node: NodeInfo, snapshot: Snapshot): number;
-  /** In place; `scores[i]` is of `nodes[i]`. */
+  /** Modifies `scores` in place; `scores[i]` belongs to `nodes[i]`. */
   normalizeScores?(state: CycleState, scores: number[], nodes: readonly NodeInfo[]): void;
   reserve?(state: CycleState, pod: PodInfo, nodeName: string): Rejection | undefined;
   /** Undoes reserve; also called when reserve itself was never reached. */
@@ -87,17 +100,17 @@ export interface Plugin {
   postBind?(state: CycleState, pod: PodInfo, nodeName: string): void;
 }
 
-/** A plugin with what the profile says of it. */
+/** A plugin with its weight in a profile. */
 export interface ProfilePlugin {
   readonly plugin: Plugin;
   /** Multiplies its scores. */
   readonly weight: number;
 }
 
-/** What plugins may ask of the scheduler that they are part of. */
+/** Lets plugins run the scheduler's filters against a hypothetical snapshot. */
 export interface Trial {
-  /** Whether the pod would pass all filters on the node, were the cluster as the snapshot has it. */
+  /** Whether the pod passes all filters on the node in this snapshot. */
   fits(pod: PodInfo, node: NodeInfo, snapshot: Snapshot): boolean;
-  /** Why it would not, for messages. */
+  /** Why the pod does not fit, for messages. */
   rejection?(pod: PodInfo, node: NodeInfo, snapshot: Snapshot): Rejection | undefined;
 }

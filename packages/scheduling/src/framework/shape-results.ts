@@ -8,8 +8,9 @@ const fits = 1;
 const rejected = 2;
 
 /**
- * What is known about the nodes for pods of one shape, by the nodes' positions: plain numbers side by side, since hundreds of nodes are looked at for
- * each pod. A node that changes becomes unknown again.
+ * Cached filter and score results for pods of one shape, indexed by node position. Uses typed
+ * arrays because hundreds of nodes are evaluated per pod. A node's results are invalidated when it
+ * changes.
  */
 export class ShapeVerdicts {
   #nodes: readonly NodeInfo[] = [];
@@ -25,7 +26,7 @@ export class ShapeVerdicts {
     this.#scores = Array.from({ length: scorers }, () => new Float64Array());
   }
 
-  /** Forgets what may have changed. */
+  /** Invalidates the results of nodes that may have changed. */
   follow(snapshot: Snapshot, log: ChangeLog): void {
     const { nodes } = snapshot;
     const changed = this.#nodes === nodes && this.#log === log ? log.since(this.#position) : undefined;
@@ -41,7 +42,7 @@ export class ShapeVerdicts {
     this.#position = log.position;
   }
 
-  /** Whether the node is known to suit. */
+  /** Whether the node is cached as feasible. */
   fits(position: number): boolean {
     return this.#filtered[position] === fits;
   }
@@ -54,7 +55,10 @@ export class ShapeVerdicts {
     return rejection;
   }
 
-  /** @param ask what the plugin of this number says of a node @returns a new array */
+  /**
+   * @param ask computes a node's score for the plugin with the given index
+   * @returns a new array
+   */
   scores(scorer: number, nodes: readonly NodeInfo[], ask: (scorer: number, node: NodeInfo) => number): number[] {
     const known = this.#scores[scorer] ?? new Float64Array();
     const scores: number[] = [];

@@ -8,8 +8,8 @@ import { type NamedRejection, named, type Plugin } from './plugin.js';
 import { ShapeVerdicts } from './shape-results.js';
 
 /**
- * Those plugins of a profile that look at nothing but a node and a pod's shape. Most pods are like the one before, and most nodes have not changed
- * since: what these plugins said then still holds.
+ * Runs and caches the plugins that depend only on the node and the pod's shape. Most pods resemble
+ * the previous one and most nodes are unchanged, so most results can be reused.
  */
 export class ShapedPlugins {
   readonly #plugins: readonly Plugin[];
@@ -23,13 +23,13 @@ export class ShapedPlugins {
     this.#scorers = plugins.filter((plugin) => plugin.score !== undefined);
   }
 
-  /** @returns undefined for a cluster as it might be: nothing is remembered of it */
+  /** @returns undefined for a hypothetical snapshot, whose results are not cached */
   verdictsFor(pod: PodInfo, snapshot: Snapshot): ShapeVerdicts | undefined {
     if (snapshot.changes === undefined) return undefined;
     const shape = jsonText(this.#plugins.map((plugin) => plugin.shape?.(pod)));
     const verdicts = this.#verdicts.get(shape) ?? new ShapeVerdicts(this.#scorers.length);
     this.#verdicts.delete(shape);
-    this.#verdicts.set(shape, verdicts); // as the latest
+    this.#verdicts.set(shape, verdicts); // mark as most recently used
     const [oldest] = this.#verdicts.keys();
     if (oldest !== undefined && this.#verdicts.size > shapesMax) this.#verdicts.delete(oldest);
     verdicts.follow(snapshot, snapshot.changes);
@@ -45,7 +45,7 @@ export class ShapedPlugins {
     return undefined;
   }
 
-  /** @returns what the plugin says of each node, or undefined when it is none of these */
+  /** @returns the plugin's score for each node, or undefined if its scores are not cached */
   scores(
     plugin: Plugin,
     verdicts: ShapeVerdicts,

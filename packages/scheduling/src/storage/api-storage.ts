@@ -6,7 +6,10 @@ import type { Storage } from './storage.js';
 const { boundByController, selectedNode } = volumeAnnotations;
 const nodeIndex = 'node';
 
-/** @param onChange whenever a claim, a volume or a class has changed: pods that wait may find theirs */
+/**
+ * @param onChange called when a claim, volume or class changes, which may make pending pods
+ * schedulable
+ */
 export function apiStorage(client: ApiClient, factory: InformerFactory, onChange: () => void): Storage {
   const claims = factory.informer(resourceTypes.persistentVolumeClaims);
   const volumes = factory.informer(resourceTypes.persistentVolumes);

@@ -8,7 +8,10 @@ import {
 } from '@flotilla/api';
 import type { Storage } from './storage.js';
 
-/** Whether the driver that is to make the claim's volume says that it has room for it where the node is. Of drivers that say nothing, it is assumed. */
+/**
+ * Whether the CSI driver reports enough capacity for the claim in the node's topology. True for
+ * drivers without capacity tracking.
+ */
 export function hasRoomFor(
   claim: PersistentVolumeClaim,
   { metadata, provisioner }: StorageClass,

@@ -11,15 +11,15 @@ import type { Storage } from './storage.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
 
-/** A pod's claims, by what is left to do for them. */
+/** A pod's claims, grouped by binding state. */
 export interface PodClaims {
-  /** With their volumes; undefined: it is gone. */
+  /** The volumes of the bound claims; undefined for a missing volume. */
   readonly bound: readonly (Persisted<PersistentVolume> | undefined)[];
-  /** They wait to be told a node. */
+  /** Unbound WaitForFirstConsumer claims. */
   readonly delayed: readonly Claim[];
 }
 
-/** @returns why the pod can run nowhere yet, in Kubernetes' words, if a claim is missing or waits for others */
+/** @returns kube-scheduler's rejection message if a claim is missing or not yet usable */
 export function readClaims(pod: Persisted<Pod>, names: readonly string[], storage: Storage): PodClaims | string {
   const bound: (Persisted<PersistentVolume> | undefined)[] = [];
   const delayed: Claim[] = [];

@@ -12,19 +12,21 @@ import type {
 type Claim = Persisted<PersistentVolumeClaim>;
 type Volume = Persisted<PersistentVolume>;
 
-/** Claims, volumes and classes as the informers have them, and the writes that give a claim its volume. */
+/** Storage objects from the informer caches, and the writes that bind a claim to a volume. */
 export interface Storage {
   claim(namespace: string, name: string): Claim | undefined;
   volume(name: string): Volume | undefined;
   volumes(): readonly Volume[];
   storageClass(name: string): Persisted<StorageClass> | undefined;
-  /** What CSI drivers say of a node. */
   csiNode(name: string): Persisted<CSINode> | undefined;
   attachments(nodeName: string): readonly VolumeAttachment[];
   csiDriver(name: string): Persisted<CSIDriver> | undefined;
-  /** How much room drivers say they have, by class and place. */
+  /** The capacity that CSI drivers report, by storage class and topology. */
   capacities(): readonly CSIStorageCapacity[];
-  /** Sets a volume aside for a claim; the volume binder does the rest. @throws StatusError Conflict when somebody was faster */
+  /**
+   * Pre-binds a volume to a claim; the volume binder completes the binding.
+   * @throws StatusError Conflict if the volume was modified concurrently
+   */
   reserve(volume: Volume, claim: Claim, signal: AbortSignal): Promise<void>;
   /** Requests a volume on a node from the provisioner of the claim's StorageClass. */
   request(claim: Claim, nodeName: string, signal: AbortSignal): Promise<void>;

@@ -13,7 +13,7 @@ import type { Storage } from '../storage/storage.js';
 type Claim = Persisted<PersistentVolumeClaim>;
 type Volume = Persisted<PersistentVolume>;
 
-/** Claims, volumes and classes without an API server, and no volume binder but `bind`. */
+/** In-memory claims, volumes and classes. Tests call `bind` in place of the volume binder. */
 export class FakeStorage implements Storage {
   readonly #claims = new Map<string, Claim>();
   readonly #volumes = new Map<string, Volume>();
@@ -22,7 +22,7 @@ export class FakeStorage implements Storage {
   readonly #capacities: CSIStorageCapacity[] = [];
   readonly #attachments: VolumeAttachment[] = [];
   readonly #csiNodes = new Map<string, Persisted<CSINode>>();
-  /** `claim → node` of every volume that was asked for, and `claim → volume` of every one set aside. */
+  /** `claim → node` for each provisioning request, and `claim → volume` for each reservation. */
   readonly asked: string[] = [];
   #waiting: (() => void)[] = [];
   #version = 0;
@@ -54,7 +54,7 @@ export class FakeStorage implements Storage {
     this.#classes.set(name, { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', provisioner: 'test', ...shape, metadata });
   }
 
-  /** As the volume binder ends it. */
+  /** Completes a binding, as the volume binder would. */
   bind(name: string, volume: string): void {
     const claim = this.#claims.get(name);
     if (claim === undefined) throw new Error(`no claim ${name}`);
@@ -84,7 +84,7 @@ export class FakeStorage implements Storage {
     this.#csiNodes.set(nodeName, { apiVersion: 'storage.k8s.io/v1', kind: 'CSINode', metadata, spec: { drivers } });
   }
 
-  /** What a driver says of the room for volumes of a class, by the hostname label of nodes. */
+  /** Publishes a CSIStorageCapacity for a class, on the node with this hostname label. */
   setRoom(driver: string, storageClassName: string, hostname: string, capacity: string): void {
     const metadata = { name: driver, uid: driver, resourceVersion: '1', creationTimestamp: '' };
     const spec = { storageCapacity: true };

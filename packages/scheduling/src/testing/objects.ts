@@ -1,6 +1,6 @@
 import type { Container, Node, NodeSpec, NodeStatus, ObjectMeta, Persisted, Pod, PodSpec, PodStatus } from '@flotilla/api';
 
-/** What a test says of an object; the rest is filled in. */
+/** Metadata overrides; the other fields get defaults. */
 type Meta = Partial<ObjectMeta>;
 
 let made = 0;

@@ -5,7 +5,7 @@ import { CycleState } from '../framework/cycle-state.js';
 import type { Plugin } from '../framework/plugin.js';
 import { placed } from './objects.js';
 
-/** Nodes by their pods: `[[makeNode('n1'), [makePod('a')]], …]`. */
+/** Nodes with their pods: `[[makeNode('n1'), [makePod('a')]], …]`. */
 export type Placement = readonly (readonly [Persisted<Node>, (readonly Persisted<Pod>[])?])[];
 
 function makeCache(placement: Placement): Cache {
@@ -17,7 +17,10 @@ function makeCache(placement: Placement): Cache {
   return cache;
 }
 
-/** Runs a plugin's preFilter and filter. @returns for each node, `ok` or the reasons; `!` marks what eviction cannot mend */
+/**
+ * Runs a plugin's preFilter and filter.
+ * @returns `ok` or the reasons for each node; `!` marks an unresolvable rejection
+ */
 export function runFilter(plugin: Plugin, pod: Persisted<Pod>, placement: Placement): Record<string, string> {
   const cache = makeCache(placement);
   const state = new CycleState();
@@ -36,7 +39,10 @@ export function runFilter(plugin: Plugin, pod: Persisted<Pod>, placement: Placem
   return results;
 }
 
-/** Runs a plugin's score points. @returns undefined when it has nothing to say */
+/**
+ * Runs a plugin's scoring extension points.
+ * @returns undefined if `preScore` skips scoring
+ */
 export function runScore(plugin: Plugin, pod: Persisted<Pod>, placement: Placement): Record<string, number> | undefined {
   const cache = makeCache(placement);
   const state = new CycleState();

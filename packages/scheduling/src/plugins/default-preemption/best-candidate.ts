@@ -1,11 +1,11 @@
 import { startMs, type Victims } from './victims.js';
 
-/** A node, and the pods that would have to go. */
+/** A node and the victims to preempt on it. */
 export interface Candidate extends Victims {
   readonly nodeName: string;
 }
 
-/** Makes sums of priorities, which may be negative, grow with every victim. */
+/** Offsets negative priorities, so that every victim increases the sum. */
 const priorityOffset = 2 ** 31;
 
 /** In this order, smaller is better. */
@@ -14,7 +14,7 @@ const criteria: readonly ((candidate: Candidate) => number)[] = [
   ({ victims }) => victims[0]?.priority ?? Number.NEGATIVE_INFINITY,
   ({ victims }) => victims.reduce((sum, { priority }) => sum + priority + priorityOffset, 0),
   ({ victims }) => victims.length,
-  // The youngest of the most important ones has the least to lose.
+  // Prefer the node whose highest-priority victims started last: they lose the least work.
   ({ victims }) => -Math.min(...victims.filter(({ priority }) => priority === victims[0]?.priority).map(startMs)),
 ];
 

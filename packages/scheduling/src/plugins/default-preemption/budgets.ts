@@ -3,7 +3,10 @@ import type { PodInfo } from '../../cache/pod-info.js';
 
 export type Budgets = () => readonly PodDisruptionBudget[];
 
-/** @param pods in the order in which they use the budgets up @returns those whose end would violate one */
+/**
+ * @param pods in the order in which they consume the budgets
+ * @returns the pods whose eviction would violate a budget
+ */
 export function violating(pods: readonly PodInfo[], budgets: readonly PodDisruptionBudget[]): ReadonlySet<PodInfo> {
   const allowed = new Map(budgets.map((budget) => [budget, budget.status?.disruptionsAllowed ?? 0]));
   return new Set(
@@ -15,7 +18,10 @@ export function violating(pods: readonly PodInfo[], budgets: readonly PodDisrupt
   );
 }
 
-/** A pod whose eviction has been granted is counted already. An empty selector protects nothing here. */
+/**
+ * Whether the budget covers the pod. A pod in `disruptedPods` is already counted. An empty selector
+ * matches no pod here.
+ */
 function protects({ metadata, spec, status }: PodDisruptionBudget, { pod }: PodInfo): boolean {
   const { selector = {} } = spec ?? {};
   const isEmpty = Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions ?? []).length === 0;

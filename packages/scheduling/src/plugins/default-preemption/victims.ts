@@ -10,13 +10,14 @@ const noVictims: Rejection = { reasons: ['No preemption victims found for incomi
 export interface Victims {
   /** The most important first. */
   readonly victims: readonly PodInfo[];
-  /** How many of them disruption budgets protect. */
+  /** The number of victims whose eviction violates a disruption budget. */
   readonly violations: number;
 }
 
 /**
- * The fewest and least important pods whose end would let the pod run on the node: all of lower priority are taken off, then put
- * back as long as it still fits: first those that disruption budgets protect, then the most important.
+ * Selects the fewest and least important victims on a node. Removes all pods of lower priority,
+ * then reprieves each one with which the preemptor still fits: first those that disruption budgets
+ * protect, then by importance.
  * @returns the reason, if removing all of them is not enough
  */
 export function selectVictims(

@@ -7,15 +7,15 @@ import { type Share, TopologyCounts } from '../../cache/topology-counts.js';
 export type Matches = (term: AffinityTerm, pod: PodInfo) => boolean;
 
 export interface FilterCounts {
-  /** Pods of the cluster that the incoming pod wants to be near: those that match all of its terms. */
+  /** Existing pods that match all of the incoming pod's required affinity terms. */
   readonly affinity: TopologyCounts;
   readonly antiAffinity: TopologyCounts;
-  /** Where pods are that do not want the incoming one near. */
+  /** Existing pods whose required anti-affinity matches the incoming pod. */
   readonly existingAntiAffinity: TopologyCounts;
 }
 
 export interface AffinityWeights {
-  /** Of a required affinity of an existing pod towards the incoming one: it counts as a preference of its own. */
+  /** The score weight of an existing pod's required affinity term that matches the incoming pod. */
   readonly hardPodAffinityWeight: number;
   /** Preferences of existing pods count only if the incoming one has some. */
   readonly ignorePreferredTermsOfExistingPods: boolean;

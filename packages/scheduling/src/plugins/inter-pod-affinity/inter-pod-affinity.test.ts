@@ -81,7 +81,7 @@ for (const [title, { pod, on, expected }] of Object.entries(filters)) {
   test(title, () => assert.deepEqual(runFilter(plugin, makePod('p', pod), on), expected));
 }
 
-test('preferences add up, for and against, of both sides', () => {
+test('scores sum the preferred affinity and anti-affinity of the incoming and existing pods', () => {
   const pod = makePod('p', {
     labels: { app: 'web' },
     spec: {

@@ -20,7 +20,7 @@ export function mostAllocated(resources: readonly WeightedResource[]): ScoringSt
   return weightedMean(resources, (used, all) => Math.floor((Math.min(used, all) * nodeScoreMax) / all));
 }
 
-/** @param shape scores (0 to 10) at percentages of use; between two of them the line counts */
+/** @param shape scores (0 to 10) at utilization percentages, interpolated linearly */
 export function requestedToCapacityRatio(
   resources: readonly WeightedResource[],
   shape: readonly { readonly utilization: number; readonly score: number }[],

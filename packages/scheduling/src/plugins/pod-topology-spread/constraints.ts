@@ -17,10 +17,13 @@ export interface SpreadConstraint {
   readonly honorsTaints: boolean;
 }
 
-/** What a pod without constraints of its own gets, if it has siblings. */
+/** The default constraints for a pod that has none, if a Service or controller selects it. */
 export interface SpreadDefaults {
   readonly constraints: readonly TopologySpreadConstraint[];
-  /** Kubernetes' own: then a node without a topology label is not left out. */
+  /**
+   * Whether these are the system defaults, with which nodes that lack a topology label are still
+   * scored.
+   */
   readonly system: boolean;
 }
 
@@ -33,7 +36,10 @@ export const systemDefaults: SpreadDefaults = {
   system: true,
 };
 
-/** The pod's constraints of one kind, or the defaults of that kind if it has none of either. */
+/**
+ * The pod's constraints with this `whenUnsatisfiable`, or the matching defaults if it has no
+ * constraints at all.
+ */
 export function constraintsOf(
   pod: Pod,
   kind: 'DoNotSchedule' | 'ScheduleAnyway',
@@ -53,7 +59,7 @@ function read(constraint: TopologySpreadConstraint, pod: Pod): SpreadConstraint 
   return {
     maxSkew,
     topologyKey,
-    // No selector selects nothing; matching no key does.
+    // A missing selector matches no pod, which is expressed as an unsatisfiable requirement.
     selector: selectorWithKeys(labelSelector, matchLabelKeys, undefined, pod) ?? [{ key: '', operator: 'in', values: [] }],
     minDomains: minDomains ?? 1,
     honorsAffinity: nodeAffinityPolicy !== 'Ignore',

@@ -5,14 +5,14 @@ import type { Snapshot } from '../../cache/snapshot.js';
 import { type Share, TopologyCounts } from '../../cache/topology-counts.js';
 import { countSiblings, counts, hasAllKeys, type SpreadConstraint } from './constraints.js';
 
-/** Siblings by domain, of each constraint. */
+/** For each constraint, the number of matching pods per topology domain. */
 export type SiblingCounts = readonly TopologyCounts[];
 
-/** Counts the siblings of pods in every domain, once for pods that are spread alike. */
+/** Counts matching pods per topology domain, cached for pods with the same constraints. */
 export class SiblingCounter {
   readonly #kept = new KeptCounts<SiblingCounts>();
 
-  /** @param needsAllKeys a node without the label of one constraint counts for none */
+  /** @param needsAllKeys exclude nodes that lack the topology key of any constraint */
   count(constraints: readonly SpreadConstraint[], needsAllKeys: boolean, pod: Pod, snapshot: Snapshot): SiblingCounts {
     const { nodeSelector, affinity, tolerations } = pod.spec;
     const key = jsonText([

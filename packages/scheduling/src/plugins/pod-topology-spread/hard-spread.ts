@@ -9,9 +9,9 @@ import type { SiblingCounter } from './count-siblings.js';
 interface CountedConstraint {
   readonly constraint: SpreadConstraint;
   readonly siblings: TopologyCounts;
-  /** In the emptiest domain; 0 while there are fewer domains than minDomains. */
+  /** The minimum count over all domains; 0 while there are fewer domains than minDomains. */
   readonly min: number;
-  /** 1 when the pod itself is one of those it is spread among. */
+  /** 1 if the pod matches the constraint's own selector, otherwise 0. */
   readonly self: number;
 }
 

@@ -9,7 +9,7 @@ import type { SiblingCounter } from './count-siblings.js';
 interface CountedConstraint {
   readonly constraint: SpreadConstraint;
   readonly siblings: TopologyCounts;
-  /** Many domains with few pods each weigh more than few with many. */
+  /** The weight of each matching pod, which grows with the number of domains. */
   readonly weight: number;
 }
 
@@ -40,7 +40,10 @@ export function countSoftSpread(
   return { counted, ignored };
 }
 
-/** The fuller the node's domains, the higher: `normalizeSoftSpread` turns it round. */
+/**
+ * The raw score grows with the matching pods in the node's domains; `normalizeSoftSpread` inverts
+ * it.
+ */
 export function scoreSoftSpread({ counted, ignored }: SoftSpread, node: NodeInfo): number {
   if (ignored.has(node.name)) return 0;
   let score = 0;

@@ -14,10 +14,10 @@ import type { Storage } from '../../storage/storage.js';
 const { selectedNode } = volumeAnnotations;
 const noProvisioner = 'kubernetes.io/no-provisioner';
 
-/** What a claim gets on a node: a volume that is there, or one that is made. */
+/** The volume chosen for a claim on a node. */
 export interface Choice {
   readonly claim: Persisted<PersistentVolumeClaim>;
-  /** undefined: it is to be made. */
+  /** undefined if a volume must be provisioned. */
   readonly volume: Persisted<PersistentVolume> | undefined;
 }
 

@@ -23,7 +23,7 @@ function storageOf(): FakeStorage {
   return storage;
 }
 
-test('a pod waits for the claim that it brings along, and takes that of nobody else', () => {
+test('a pod waits for its ephemeral volume claim, and rejects a claim that it does not own', () => {
   const storage = storageOf();
   const volumeClaimTemplate = { spec: wants('made') };
   const pod = makePod('p', { spec: { volumes: [{ name: 'own', ephemeral: { volumeClaimTemplate } }] } });
@@ -33,7 +33,7 @@ test('a pod waits for the claim that it brings along, and takes that of nobody e
   assert.equal(filter(), '!PVC default/p-own was not created for pod default/p (pod is not owner)');
 });
 
-test('a pod fits where its volumes are, or can be', () => {
+test('a pod fits only on nodes where its volumes are reachable or can be provisioned', () => {
   const storage = storageOf();
   const filter = (...claims: string[]) => runFilter(volumeBinding(storage, 1_000), user('p', ...claims), nodes);
   const both = (reason: string) => ({ a: reason, b: reason });
@@ -58,7 +58,7 @@ test('a pod fits where its volumes are, or can be', () => {
   assert.deepEqual(filter('second'), both('!node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)'));
 });
 
-test('a claim for one pod at a time, and volumes of another zone, keep pods away', () => {
+test('filters reject a ReadWriteOncePod claim in use and a volume in another zone', () => {
   const storage = storageOf();
   storage.setClaim('alone', { ...wants('now'), accessModes: ['ReadWriteOncePod'] });
   const taken = runFilter(volumeRestrictions(storage), user('p', 'alone'), [
@@ -81,7 +81,7 @@ test('a claim for one pod at a time, and volumes of another zone, keep pods away
   assert.deepEqual(fits, { a: '!node(s) had no available volume zone', b: 'ok', c: 'ok' });
 });
 
-test('a volume is made where its driver says that it has room', () => {
+test('a volume is provisioned only where CSIStorageCapacity reports enough space', () => {
   const storage = storageOf();
   storage.setClaim('made', wants('made'));
   storage.setRoom('test', 'made', 'a', '512Mi');
@@ -90,7 +90,7 @@ test('a volume is made where its driver says that it has room', () => {
   assert.deepEqual(runFilter(volumeBinding(storage, 1_000), user('p', 'made'), nodes), { a: full, b: 'ok' });
 });
 
-test('a node takes as many volumes as their driver says', () => {
+test("enforces the CSI driver's volume limit per node", () => {
   const storage = storageOf();
   for (const name of ['one', 'two']) {
     storage.setVolume(name, { csi: { driver: 'test', volumeHandle: name } });
