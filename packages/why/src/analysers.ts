@@ -81,7 +81,10 @@ const judgingOwners: readonly string[] = [
   'Job',
 ];
 
-/** Everything that is wrong, grouped by root cause. @param namespace all without it */
+/**
+ * All findings, grouped by root cause.
+ * @param namespace omit for all namespaces
+ */
 export function analyseCluster(view: View, namespace?: string): readonly Finding[] {
   const shared = namespace === undefined ? [...storeProblems(view), ...dnsProblems(view)] : [];
   return group([

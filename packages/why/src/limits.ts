@@ -3,17 +3,23 @@ export const logLinesMax = 5;
 export const logBytesMax = 16_384;
 /** Log reads, and port probes, per report: a cluster with thousands of broken pods must not be flooded. */
 export const podRequestsMax = 50;
-/** Until a log or a port counts as unknown; the node may be unreachable. */
+/**
+ * Timeout of a log read or port probe, after which the result is unknown. The node may be
+ * unreachable.
+ */
 export const podRequestTimeoutMs = 5_000;
 /** How long a controller may take to remove its finalizer, or to assign an address, before that is a finding. */
 export const patienceSeconds = 10;
 /** A container that has run this long since its last crash counts as recovered. */
 export const recoveredSeconds = 60;
-/** Names in one line of text. */
+/** Maximum number of names listed in one line of text. */
 export const listedMax = 8;
-/** Ports that are remembered as open. */
+/** Maximum size of the cache of open ports. */
 export const openPortsMax = 10_000;
-/** Until a node's disk usage counts as unknown. Every report reads it, so a lost node must not delay them for long. */
+/**
+ * Timeout for reading a node's disk usage. Short, because every report reads it and the node may be
+ * lost.
+ */
 export const diskTimeoutMs = 2_000;
 /** A disk is full when less than both of these is available. */
 export const fullDisk = { bytes: 256 * 1024 * 1024, fraction: 0.02 };

@@ -19,7 +19,7 @@ export interface Peer {
 export interface Port {
   readonly protocol: string;
   readonly number: number;
-  /** What the destination calls it. */
+  /** The names that the destination gives this port. */
   readonly names: readonly string[];
 }
 

@@ -49,7 +49,10 @@ export async function diagnose(
   }
 }
 
-/** Everything that is wrong in a cluster, or in one namespace. @throws StatusError or ConnectionError if the API server fails */
+/**
+ * Diagnoses a whole cluster or one namespace.
+ * @throws StatusError or ConnectionError if the API server fails
+ */
 export async function diagnoseCluster(
   client: ApiClient,
   { namespace, openPorts }: Pick<SnapshotOptions, 'openPorts'> & { readonly namespace?: string | undefined } = {},
@@ -58,7 +61,10 @@ export async function diagnoseCluster(
   return clusterReport(snapshot, (view) => analyseCluster(view, namespace), namespace);
 }
 
-/** What is wrong with the store, DNS and the nodes. @throws as `diagnoseCluster` */
+/**
+ * Diagnoses the store, DNS and the nodes.
+ * @throws StatusError or ConnectionError if the API server fails
+ */
 export function diagnoseInfrastructure(client: ApiClient): Promise<Report> {
   return clusterReport(new Snapshot(client), analyseInfrastructure, undefined);
 }
@@ -83,7 +89,10 @@ async function clusterReport(
   return { summary, findings, skipped: [...snapshot.skipped] };
 }
 
-/** What keeps a pod from reaching a Service. @throws StatusError or ConnectionError if the API server fails */
+/**
+ * Diagnoses why a pod cannot reach a Service.
+ * @throws StatusError or ConnectionError if the API server fails
+ */
 export async function diagnoseConnection(client: ApiClient, from: Persisted<Pod>, to: Backend): Promise<Report> {
   const pod = { ...from, apiVersion: 'v1', kind: 'Pod' } as const;
   const snapshot = new Snapshot(client);

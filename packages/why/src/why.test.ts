@@ -48,12 +48,12 @@ test('replicas share one finding, whose command changes their Deployment', () =>
   );
 });
 
-test('a lost node is the one cause for all of its pods', () => {
+test('a lost node is reported as the single cause for all of its pods', () => {
   const lost = make('Node', 'n', { status: ready('Unknown') });
   assert.deepEqual(causes(viewOf([lost, pod('a'), pod('b')])), ['Node n is unreachable: its kubelet sends no heartbeats']);
 });
 
-test('a crash counts while the container loops, not after one restart or a recovery', () => {
+test('reports a crash loop, but not a single restart or a recovered container', () => {
   const after = (restartCount: number, seconds: number) =>
     causes(
       viewOf([
@@ -83,7 +83,7 @@ test('an undeclared targetPort is accepted only if the pod listens on it', () =>
   );
 });
 
-test('causes that only conditions and status show', () => {
+test('reports causes that appear only in conditions and status', () => {
   const condition = (type: string, status: string, reason = type) => ({
     conditions: [{ type, status, reason, message: 'details' }],
   });

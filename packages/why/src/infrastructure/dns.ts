@@ -24,7 +24,7 @@ export function dnsProblems(view: View): readonly Finding[] {
   if (service === undefined) return [];
   if (service === null) {
     if (!view.list(resourceTypes.nodes)?.some(hasOwnNetwork)) return [];
-    const missing = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'kube-dns', namespace } } as Persisted; // only named
+    const missing = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'kube-dns', namespace } } as Persisted; // name only
     return [
       finding(missing, {
         reason: 'MissingClusterDns',

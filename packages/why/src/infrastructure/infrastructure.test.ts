@@ -35,7 +35,7 @@ const node = (name: string, status = 'True', spec = {}) => make('Node', name, { 
 const event = (uid: string, reason: string, age: number) =>
   make('Event', reason, { involvedObject: { uid }, type: 'Warning', reason, message: 'details', lastTimestamp: ago(age) });
 
-test('names a lost control plane, and what one more loss would cost', () => {
+test('reports a lost control plane node and the effect of losing another', () => {
   assert.equal(report([...members(true, true, true), slice('kubernetes', 1, 2, 3)]), '');
   assert.match(
     report([...members(true, false, true), slice('kubernetes', 1, 3), dns, slice('kube-dns', 1)]),
@@ -43,7 +43,7 @@ test('names a lost control plane, and what one more loss would cost', () => {
   );
 });
 
-test('tells a lost store member from a lost API server', () => {
+test('distinguishes a lost store member from a lost API server', () => {
   assert.match(
     report([...members(true, false, true, true, true), slice('kubernetes', 9)]),
     /^Store member cp2 .* loss of 1 more member/,
@@ -70,7 +70,7 @@ test('reports a store without quorum when other requests fail', async () => {
   assert.match(findings[0]?.cause ?? '', /^The store has no quorum/);
 });
 
-test('a lost node names the last one that is left', () => {
+test('the finding for a lost node names the last remaining node', () => {
   assert.match(report([node('a', 'Unknown'), node('b')]), /1 of 2 worker nodes are Ready\. If b is lost too/);
 });
 

@@ -75,7 +75,7 @@ function redundancy(view: View, lost: Node): string | undefined {
   return `${tally} If ${left[0]?.metadata.name} is lost too, ${isControlPlane(lost) ? 'the API stops' : 'no worker is left to run pods'}.`;
 }
 
-/** What takes the node's pods down with it. */
+/** Node problems that also affect the node's pods. */
 export function nodeDown(view: View, node: Persisted<Node>): readonly Finding[] {
   const { name } = node.metadata;
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');

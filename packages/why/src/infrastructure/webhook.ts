@@ -15,7 +15,10 @@ export function analyseWebhooks(view: View, configuration: Configuration): Analy
   return { summary: `${kind} ${metadata.name} has ${count(webhooks.length, 'webhook')}.`, findings };
 }
 
-/** For a webhook that a request has failed on. @param error what the API server said */
+/**
+ * Findings for a webhook that made a request fail.
+ * @param error the API server's error message
+ */
 export function deadWebhook(view: View, name: string, error: string): readonly Finding[] {
   const configurations: readonly Configuration[] = [
     ...(view.list(resourceTypes.validatingWebhookConfigurations) ?? []),
