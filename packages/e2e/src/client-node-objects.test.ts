@@ -68,7 +68,7 @@ metadata: {name: map, namespace: several, labels: {a: b}}
 data: {a: "1"}
 `;
 
-test('objects of several kinds from YAML: created, read, listed, patched, replaced, deleted', async () => {
+test('creates, reads, lists, patches, replaces and deletes objects of several kinds from YAML', async () => {
   const documents = loadAllYaml(manifest) as KubernetesObject[];
   for (const document of documents) {
     const created = await objects.create(document);
@@ -139,7 +139,7 @@ test('objects of several kinds from YAML: created, read, listed, patched, replac
   });
 });
 
-test('a kind of its own: created, listed in parts, patched in every way, scaled, watched, deleted', async () => {
+test('creates, pages, patches, scales, watches and deletes custom resources', async () => {
   await config.makeApiClient(ApiextensionsV1Api).createCustomResourceDefinition({ body: definition });
   await eventually('it is served', () => custom.listNamespacedCustomObject(boats));
   const seen: string[] = [];

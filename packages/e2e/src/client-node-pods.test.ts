@@ -63,7 +63,7 @@ before(async () => {
 });
 after(() => cluster?.wipe());
 
-/** A stream that is written to, and what has been written. */
+/** A writable stream that collects its input. */
 function collected(): { readonly stream: PassThrough; text(): string } {
   const stream = new PassThrough();
   const chunks: Buffer[] = [];
@@ -71,7 +71,7 @@ function collected(): { readonly stream: PassThrough; text(): string } {
   return { stream, text: () => Buffer.concat(chunks).toString() };
 }
 
-/** Runs a command to its end. */
+/** Executes a command in the pod and waits for it to exit. */
 async function execute(command: readonly string[], stdin: PassThrough | null = null, tty = false) {
   const out = collected();
   const err = collected();
@@ -90,7 +90,7 @@ test('exec: output, errors, exit code', async () => {
   assert.equal((await execute(['true'])).status.status, 'Success');
 });
 
-test('exec: what is typed, and a terminal', async () => {
+test('exec passes stdin and allocates a TTY', async () => {
   const stdin = new PassThrough();
   stdin.write('typed\n');
   const { stdout } = await execute(['sh', '-c', 'read line; echo $line back'], stdin);
@@ -98,7 +98,7 @@ test('exec: what is typed, and a terminal', async () => {
   assert.match((await execute(['tty'], new PassThrough(), true)).stdout, /^\/dev\/pts\/\d+\r\n$/);
 });
 
-test('attach: what is typed gets to the container, and its answers come back', async () => {
+test('attach passes stdin to the container and returns its output', async () => {
   const out = collected();
   const err = collected();
   const stdin = new PassThrough();
@@ -111,21 +111,22 @@ test('attach: what is typed gets to the container, and its answers come back', a
   }
 });
 
-test('cp to the pod, and exec that brings it back', async () => {
+test('cp copies a file to the pod, and exec reads it back', async () => {
   const folder = join(cluster.stateDir, 'cp');
   mkdirSync(folder);
   const data = randomBytes(1_000_000);
   writeFileSync(join(folder, 'data'), data);
   await execute(['mkdir', 'copied']);
   await new Cp(config).cpToPod(namespace, pod, 'main', folder, 'copied');
-  // It does not tell when it is done. The way back, `cpFromPod`, is broken in version 1.4.0: kubernetes-client/javascript#2663.
+  // `cpToPod` returns before the copy is complete. `cpFromPod` is broken in version 1.4.0:
+  // kubernetes-client/javascript#2663.
   await eventually('it is there', async () =>
     assert.equal((await execute(['stat', '-c', '%s', 'copied/data'])).stdout, '1000000\n'),
   );
   assert.equal((await execute(['base64', '-w0', 'copied/data'])).stdout, data.toString('base64'));
 });
 
-test('portForward: HTTP through it', async () => {
+test('portForward carries an HTTP request', async () => {
   const out = collected();
   const err = collected();
   const input = new PassThrough();
@@ -137,7 +138,7 @@ test('portForward: HTTP through it', async () => {
   assert.equal(err.text(), '');
 });
 
-test('log: a part, what follows, and a container that is not there', async () => {
+test('log supports tailLines and follow, and fails for an unknown container', async () => {
   const log = new Log(config);
   const tail = collected();
   await log.log(namespace, pod, 'main', tail.stream, { tailLines: 1, timestamps: true });
@@ -158,10 +159,10 @@ test('log: a part, what follows, and a container that is not there', async () =>
   assert.ok(refused instanceof ApiException && refused.code === 400, String(refused));
 });
 
-test('metrics, of an extension API server', async (t) => {
+test('reads metrics from an extension API server', async (t) => {
   const metrics = new Metrics(config);
   const missing = await metrics.getNodeMetrics().catch((error: unknown) => error);
-  assert.ok(missing instanceof ApiException, String(missing)); // it cannot read that there is no such group: that is told in plain text
+  assert.ok(missing instanceof ApiException, String(missing)); // the client cannot parse the plain-text error
   t.after(await startMetricsServer(cluster, namespace, { [pod]: ['main', 'serves'] }));
   const { items } = await metrics.getNodeMetrics();
   assert.deepEqual(
@@ -175,7 +176,7 @@ test('metrics, of an extension API server', async (t) => {
   assert.equal(node?.Node.metadata?.name, 'node-1');
 });
 
-test('resize: a running container gets more', async () => {
+test('the resize subresource raises the CPU request of a running container', async () => {
   const name = { namespace, name: pod };
   const before = await core.readNamespacedPod(name);
   const resources = { requests: { cpu: '20m' } };
@@ -188,12 +189,12 @@ test('resize: a running container gets more', async () => {
   });
 });
 
-test('health', async () => {
+test('readyz and livez succeed', async () => {
   assert.equal(await new Health(config).readyz({}), true);
   assert.equal(await new Health(config).livez({}), true);
 });
 
-test('inside a pod, with the token of its service account', async () => {
+test('the in-cluster configuration authenticates with the service account token', async () => {
   const script = `
     import { CoreV1Api, KubeConfig } from ${JSON.stringify(import.meta.resolve('@kubernetes/client-node'))};
     const config = new KubeConfig();

@@ -76,7 +76,7 @@ test('a list in chunks gives every object once, at one revision', async () => {
   assert.equal(revisions.size, 1);
 });
 
-test('every patch strategy', async () => {
+test('applies JSON, merge and strategic merge patches', async () => {
   await create('patched', {}, { a: '1' });
   for (const [strategy, body, data] of [
     [PatchStrategy.JsonPatch, [{ op: 'add', path: '/data/b', value: '2' }], { a: '1', b: '2' }],
@@ -120,7 +120,7 @@ test('server-side apply: owners, a conflict, force', async () => {
   assert.deepEqual(owners?.sort(), ['first', 'second']);
 });
 
-test('selectors of labels and fields, in every spelling', async () => {
+test('supports every label and field selector syntax', async () => {
   for (const [name, labels] of [
     ['sel-a', { tier: 'web', track: 'stable' }],
     ['sel-b', { tier: 'web' }],
@@ -152,7 +152,7 @@ test('selectors of labels and fields, in every spelling', async () => {
   assert.match(unknown.status.message, /"data\.a" is not a known field selector/);
 });
 
-/** Makes the store forget what was before now. */
+/** Compacts the store up to the current revision. */
 async function compact(): Promise<void> {
   const { metadata } = await core.listNamespacedConfigMap({ namespace });
   const env = await cluster.environment();
@@ -161,7 +161,7 @@ async function compact(): Promise<void> {
   await output('curl', ['-sS', '--fail-with-body', ...credentials, '-d', body, `${env['ETCDCTL_ENDPOINTS']}/v3/kv/compaction`]);
 }
 
-test('a watch and a list from a version that the store has forgotten are told so', async () => {
+test('a watch or list from a compacted resourceVersion fails as expired', async () => {
   for (const name of ['old-1', 'old-2']) await create(name, { test: 'old' });
   const page = await core.listNamespacedConfigMap({ namespace, labelSelector: 'test=old', limit: 1 });
   await create('old-3', { test: 'old' });
@@ -181,7 +181,7 @@ test('a watch and a list from a version that the store has forgotten are told so
   const rest = { namespace, labelSelector: 'test=old', limit: 1, _continue: page.metadata!._continue! };
   const expired = await failure(core.listNamespacedConfigMap(rest));
   assert.deepEqual([expired.code, expired.status.reason], [410, 'Expired']);
-  // The answer carries a token that goes on at the present, for who does not mind.
+  // The error carries a continue token for an inconsistent list at the current revision.
   const { items } = await core.listNamespacedConfigMap({ ...rest, _continue: expired.status.metadata.continue });
   assert.deepEqual(
     items.map(({ metadata }) => metadata?.name),
@@ -209,7 +209,7 @@ test('a watch from a resource version sees what came after it, with bookmarks al
   }
 });
 
-test('an informer lists, then follows', async () => {
+test('an informer lists, then watches', async () => {
   await create('before', { test: 'informer' });
   const list = () => core.listNamespacedConfigMap({ namespace, labelSelector: 'test=informer' });
   const informer = makeInformer(config, `/api/v1/namespaces/${namespace}/configmaps`, list, 'test=informer');
@@ -239,7 +239,7 @@ test('an informer lists, then follows', async () => {
   }
 });
 
-test('an informer goes on after the API server died', async () => {
+test('an informer resumes after the API server is killed', async () => {
   const labelSelector = 'test=restart';
   await create('kept', { test: 'restart' });
   await create('doomed', { test: 'restart' });
@@ -254,7 +254,7 @@ test('an informer goes on after the API server died', async () => {
   let stopped = false;
   informer.on('error', () => {
     errors += 1;
-    // As its documentation has it.
+    // Restart on error, as the client's documentation recommends.
     if (!stopped) setTimeout(() => void informer.start(), 100);
   });
   await informer.start();

@@ -108,7 +108,7 @@ describe('docker compose up', () => {
     assert.match(await kubectl('exec', 'deploy/hello', '--', 'node', '-e', script), /hello-\S+ on node-[123]/);
   });
 
-  test("a pod has the seccomp filter that it asks for, beside Docker's own", async () => {
+  test("a pod gets its requested seccomp filter in addition to Docker's", async () => {
     const script = "console.log(/^Seccomp_filters:\\s+(\\d+)/m.exec(require('fs').readFileSync('/proc/self/status', 'utf8'))[1])";
     const overrides = { spec: { securityContext: { seccompProfile: { type: 'RuntimeDefault' } } } };
     const pod = ['run', 'filtered', '--image=flotilla/hello', '--restart=Never', `--overrides=${JSON.stringify(overrides)}`];
@@ -118,7 +118,7 @@ describe('docker compose up', () => {
     assert.equal(Number(await kubectl('logs', 'filtered')), Number(plain) + 1);
   });
 
-  test('a policy that denies all denies all, from the first packet on', () => proveDenial(kubectl));
+  test('a deny-all NetworkPolicy is enforced from the first packet', () => proveDenial(kubectl));
 
   test('an Ingress is reachable from the host, with and without TLS', async () => {
     await kubectl('create', 'ingress', 'hello', '--rule=hello.localhost/*=hello:80');

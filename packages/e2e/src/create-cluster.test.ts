@@ -9,7 +9,7 @@ import { machineHosts } from './harness/requirements.js';
 
 const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('ssh', 'sshd', 'containerd'));
 
-describe('a cluster is made over SSH', () => {
+describe('creating a cluster over SSH', () => {
   let machines: TestMachines;
   let folder: string;
   before(async () => {
@@ -22,7 +22,7 @@ describe('a cluster is made over SSH', () => {
 
   const kubectl = (...args: readonly string[]) => machines.output('cp1', 'kubectl', `--kubeconfig=${folder}/config`, ...args);
 
-  test('from one file; given again, the command adds what is missing', async () => {
+  test('creates the cluster from one file, and a rerun adds the missing machines', async () => {
     const key = await machines.startSsh('cp1');
     await machines.startSsh('n1');
     for (const name of ['cp1', 'n1']) await machines.startContainerd(name);
@@ -60,7 +60,7 @@ spec:
     assert.match(nodes, /cp1 +Ready +control-plane .* containerd:.*\nn1 +Ready +<none> .* containerd:/);
   });
 
-  test('containerd runs the pods, and has none when the machine leaves', async () => {
+  test('containerd runs the pods, and none remain after the machine leaves', async () => {
     await kubectl('apply', '-f', `${machines.package}/packages/examples/hello.yaml`);
     await kubectl('rollout', 'status', 'deployment/hello', '--timeout=90s');
     for (const name of ['cp1', 'n1'])

@@ -42,13 +42,13 @@ describe('plain curl', () => {
   });
   const names = (body: string) => (JSON.parse(body) as { items: Event['object'][] }).items.map(({ metadata }) => metadata.name);
 
-  test('the protocol is the one that the client likes best', async () => {
+  test('negotiates HTTP/2 or HTTP/1.1 as the client prefers', async () => {
     const show = ['-sS', ...(await cluster.curlCredentials()), '-o', '/dev/null', '-w', '%{http_version}'];
     assert.equal(await output('curl', [...show, `${cluster.apiUrl}/version`]), '2');
     assert.equal(await output('curl', [...show, '--http1.1', `${cluster.apiUrl}/version`]), '1.1');
   });
 
-  test('whoever asks is told the version, and the commit that it was built of', async () => {
+  test('/version reports the version and build commit to anonymous clients', async () => {
     const { gitCommit, gitVersion } = JSON.parse(await output('curl', ['-sSk', `${cluster.apiUrl}/version`])) as Record<
       string,
       string
@@ -99,7 +99,7 @@ describe('plain curl', () => {
     assert.equal((await cluster.curl(`${configMaps}/list-a`)).code, 404);
   });
 
-  test('a watch streams a line per change, from where the list ended', async () => {
+  test("a watch from the list's resourceVersion streams one line per change", async () => {
     const listed = JSON.parse((await cluster.curl(configMaps)).body) as { metadata: { resourceVersion: string } };
     const url = `${cluster.apiUrl}${configMaps}?watch=1&resourceVersion=${listed.metadata.resourceVersion}&timeoutSeconds=30`;
     const watching = spawn('curl', ['-sSN', ...(await cluster.curlCredentials()), url]);
@@ -162,7 +162,7 @@ describe('plain curl', () => {
     socket.close();
   });
 
-  describe('bad input is the client’s fault, told clearly', () => {
+  describe('invalid requests get a 4xx status with a clear message', () => {
     const cases: readonly (readonly [
       what: string,
       body: unknown,
@@ -263,7 +263,7 @@ describe('plain curl', () => {
       assert.deepEqual(JSON.parse((await cluster.curl(`${configMaps}/stale`)).body).data, { k: '2' });
     });
 
-    test('a token that nobody issued, and no credentials at all', async () => {
+    test('rejects an invalid token and a request without credentials', async () => {
       const anonymous = async (...args: string[]) => {
         const ca = (await cluster.curlCredentials()).slice(0, 2);
         const text = await output('curl', ['-sS', ...ca, ...args, `${cluster.apiUrl}/api/v1/namespaces/curl/pods`]);

@@ -163,7 +163,7 @@ describe('the dashboard in a real browser', () => {
     await cluster.kubectl(['delete', 'deployment', 'shared']);
   });
 
-  test('a deployment is scaled, and its pods appear by themselves', async () => {
+  test('scaling a Deployment shows its new pods without a reload', async () => {
     await openObject('Deployments', 'web');
     page.once('dialog', (dialog) => void dialog.accept('2'));
     await page.getByRole('button', { name: 'Scale' }).click();
@@ -181,7 +181,7 @@ describe('the dashboard in a real browser', () => {
     await assertAccessible(page);
   });
 
-  test('a pod shows its log, a terminal and its journey', async () => {
+  test('a pod shows its log, a terminal and its Journey tab', async () => {
     await page.getByRole('link', { name: 'Logs' }).click();
     await page.getByRole('log').getByText('listening on').waitFor();
     await page.getByRole('link', { name: 'Terminal' }).click();
@@ -198,7 +198,7 @@ describe('the dashboard in a real browser', () => {
     await page.getByRole('button', { name: /kubelet started the container/ }).waitFor();
   });
 
-  test('a deployment goes back to a template that it had, and forth again', async () => {
+  test('a Deployment is rolled back to an earlier revision and forward again', async () => {
     const image = () => cluster.kubectl(['get', 'deployment', 'web', '-o', 'jsonpath={.spec.template.spec.containers[*].image}']);
     const goBackTo = async (old: string) => {
       await page.getByRole('button', { name: 'Roll back' }).click();
@@ -219,7 +219,7 @@ describe('the dashboard in a real browser', () => {
     assert.equal(labels, '{"app":"web"}', 'the label of the old ReplicaSet does not come along');
   });
 
-  test('a cron job runs now', async () => {
+  test('"Run now" creates a Job from a CronJob', async () => {
     const command = ['sh', '-c', 'echo it ran'];
     await cluster.kubectl(['create', 'cronjob', 'yearly', '--image=flotilla/hello', '--schedule=0 0 1 1 *', '--', ...command]);
     await openObject('CronJobs', 'yearly');
@@ -241,7 +241,7 @@ describe('the dashboard in a real browser', () => {
     await page.getByRole('log').getByText('it ran').waitFor();
   });
 
-  test('a pod’s own page opens in another tab, on an origin of its own', async () => {
+  test("a pod's web page opens in a new tab on a separate origin", async () => {
     await cluster.kubectl(['apply', '-f', '-'], { stdin: webPagePod });
     await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/site', '--timeout=30s']);
     await openObject('Pods', 'site');
@@ -260,7 +260,7 @@ describe('the dashboard in a real browser', () => {
     await stranger.close();
   });
 
-  test('a node is closed, and drained as far as disruption budgets allow', async () => {
+  test('a node is cordoned, and drained as far as disruption budgets allow', async () => {
     const isClosed = () => cluster.kubectl(['get', 'node', 'node-1', '-o', 'jsonpath={.spec.unschedulable}']);
     const phases = () => cluster.kubectl(['get', 'pods', '-l', 'app=web', '-o', 'jsonpath={.items[*].status.phase}']);
     await eventually('the old pods are gone', async () => assert.equal(await phases(), 'Running Running'));
@@ -297,7 +297,7 @@ describe('the dashboard in a real browser', () => {
     await cluster.kubectl(['rollout', 'status', 'deployment/web', '--timeout=30s']);
   });
 
-  test('an election is seen as it happens', async () => {
+  test('the Raft view shows a leader election live', async () => {
     const logged = (line: RegExp) => page.getByRole('log').getByText(line).first().waitFor();
     const twoFollowers = () => page.locator('article.follower').nth(1).waitFor();
     await page.getByRole('link', { name: 'Raft', exact: true }).click();
@@ -369,7 +369,7 @@ describe('the dashboard in a real browser', () => {
     await page.getByText('No problems found.').waitFor({ timeout: 120_000 });
   });
 
-  test('the fault lab breaks a process and a host, slows others down, and undoes it', async () => {
+  test('the fault lab injects process, host and slowdown faults, and undoes them', async () => {
     const kilobytesPerSecond = async () => {
       // One curl with one connection, so that starting processes does not limit the rate.
       const url = `${cluster.apiUrl}/api/v1/nodes/node-1/proxy/metrics`;
@@ -411,7 +411,7 @@ describe('the dashboard in a real browser', () => {
     assert.match((await cluster.flotilla('lab hosts')).stdout, /^node-1 +joined$/m);
   });
 
-  test('what changed before is found again', async () => {
+  test('the Changes view shows an earlier change with its diff', async () => {
     await cluster.kubectl(['create', 'configmap', 'fresh', '--from-literal=level=1']);
     await page.getByRole('link', { name: 'Changes' }).click();
     const change = page.locator('details.new', { hasText: 'default/fresh' });
@@ -420,9 +420,9 @@ describe('the dashboard in a real browser', () => {
     await assertAccessible(page);
   });
 
-  test('a list and an object are shown as they were', async () => {
+  test('a list and an object can be viewed at a past time', async () => {
     await cluster.kubectl(['create', 'configmap', 'then', '--from-literal=level=1']);
-    await sleep(3_000); // what tells the time is a Lease that is renewed every two seconds
+    await sleep(3_000); // times are mapped to revisions by a Lease that is renewed every two seconds
     const moment = Date.now();
     await sleep(3_000);
     await cluster.kubectl(['create', 'configmap', 'later']);
@@ -486,7 +486,7 @@ describe('the dashboard in a real browser', () => {
     await banner.waitFor({ state: 'detached' });
   });
 
-  test('somebody sees what their token allows, and nothing else', async () => {
+  test('a user signed in with a token sees only what RBAC allows', async () => {
     await cluster.kubectl(['create', 'serviceaccount', 'guest']);
     await cluster.kubectl(['create', 'rolebinding', 'guest', '--clusterrole=view', '--serviceaccount=default:guest']);
     const token = await cluster.kubectl(['create', 'token', 'guest']);

@@ -28,7 +28,7 @@ describe('a cluster on an external etcd', () => {
     await etcd?.wipe();
   });
 
-  test('no store runs; a Deployment does, from its image, and etcdctl lists what the cluster knows', async () => {
+  test('runs a Deployment without the built-in store, and etcdctl lists the keys', async () => {
     const components = new Set((await cluster.processes()).map(({ component }) => component));
     assert.ok(!components.has('store') && components.has('apiserver'));
     await cluster.kubectl(['create', 'deployment', 'web', '--image=flotilla/hello']);
@@ -42,7 +42,7 @@ describe('a cluster on an external etcd', () => {
     assert.equal(keys.match(/^\/registry\/pods\/default\/web-/gm)?.length, 3);
   });
 
-  test('members of etcd die, one and then all: nothing acknowledged is lost, and a watch goes on', async (t) => {
+  test('killing one etcd member, then all, loses no acknowledged write, and a watch continues', async (t) => {
     const configMaps = client.resource<ConfigMap>(kinds.configMaps);
     const watched = new AbortController();
     const { metadata } = await configMaps.list({ namespace: 'default' });

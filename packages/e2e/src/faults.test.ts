@@ -17,7 +17,9 @@ const { after, afterEach, before, beforeEach, describe, test } = fileRequires(
   program('curl', 'etcdctl'),
 );
 
-/** Short leases and grace periods: what is tested is that they are kept, not how long a default is. */
+/**
+ * Short leases and grace periods: the tests check that they are honored, not their default values.
+ */
 const leaseSeconds = 6;
 const componentArgs = [
   ...['controller-manager', 'scheduler'].flatMap((component) => [
@@ -33,7 +35,7 @@ const componentArgs = [
 
 const helloPods = { namespace: 'default', labelSelector: 'app=hello' };
 
-describe('what must survive, while a client writes without pause', () => {
+describe('fault tolerance under continuous writes', () => {
   let cluster: TestCluster;
   let client: ApiClient;
   let writer: AcknowledgedWriter;
@@ -65,7 +67,10 @@ describe('what must survive, while a client writes without pause', () => {
     (await client.resource<Pod>(kinds.pods).list(helloPods)).items.filter(
       ({ metadata, status }) => metadata.deletionTimestamp === undefined && status?.phase === 'Running',
     );
-  /** The pods too many are gone, not only going: the tests after this one look at the processes of what is left. */
+  /**
+   * Waits until the surplus pods are fully deleted, because later tests inspect the processes of
+   * the remaining ones.
+   */
   const backToThreePods = async () => {
     await cluster.kubectl(['scale', 'deployment', 'hello', '--replicas=3']);
     await eventually('three pods are left', async () =>
@@ -92,7 +97,7 @@ describe('what must survive, while a client writes without pause', () => {
     await caughtUp();
   });
 
-  test('kill -9 of a store follower: writes go on, the member rejoins and catches up', async (t) => {
+  test('kill -9 of a store follower: writes continue, the member rejoins and catches up', async (t) => {
     const follower = await cluster.process(({ component, role }) => component === 'store' && role === 'follower');
     const killedMs = performance.now();
     kill(follower);
@@ -194,7 +199,7 @@ describe('what must survive, while a client writes without pause', () => {
     writer = new AcknowledgedWriter(client, 'default').start();
   });
 
-  /** As a client library does it: from the last version seen, again and again. */
+  /** Re-establishes the watch from the last seen resourceVersion, as client libraries do. */
   async function watchForever(events: WatchEvent<ConfigMap>[], from: string | undefined, signal: AbortSignal): Promise<void> {
     const resource = client.resource<ConfigMap>(kinds.configMaps);
     const { namespace } = writer;
@@ -251,7 +256,7 @@ describe('what must survive, while a client writes without pause', () => {
     return counts;
   }
 
-  test('kill -9 of the leading controller manager while a Deployment grows: no replica too many', async (t) => {
+  test('kill -9 of the leading controller manager during a scale-up: no surplus replica is created', async (t) => {
     const leader = await cluster.leader('controller-manager');
     let most = 0;
     const watched = new AbortController();
@@ -330,7 +335,7 @@ describe('what must survive, while a client writes without pause', () => {
           const environ = readFileSync(`/proc/${pid}/environ`, 'utf8');
           return environ.includes(`NODE_NAME=${node}\0`);
         } catch {
-          return false; // ended meanwhile
+          return false; // the process has exited
         }
       })
       .sort((a, b) => a - b);

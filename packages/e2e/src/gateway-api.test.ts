@@ -10,7 +10,7 @@ const { after, before, describe, test } = fileRequires(longRun, namespaceHosts, 
 const group = 'gateway.networking.k8s.io';
 const anything = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 
-/** In the place of the Gateway API's own definitions, which users install themselves. */
+/** A stand-in for a Gateway API CRD, which users install themselves. */
 function definition(kind: string, scope: string, version = 'v1'): object {
   const plural = kind.endsWith('s') ? `${kind.toLowerCase()}es` : `${kind.toLowerCase()}s`;
   const openAPIV3Schema = { type: 'object', properties: { spec: anything, status: anything } };
@@ -50,7 +50,7 @@ describe('the Gateway API on a cluster of namespaces', () => {
   );
   after(() => cluster?.wipe());
 
-  test('a Gateway and a route let in as soon as their kinds are there, over HTTP and HTTPS', { timeout: 90_000 }, async () => {
+  test('a Gateway and an HTTPRoute serve HTTP and HTTPS once their CRDs exist', { timeout: 90_000 }, async () => {
     await apply(...definitions);
     await kubectl('wait', '--for=condition=Established', 'crd', '--all', '--timeout=30s');
     const { certFile, keyFile } = new TestAuthority().issue({ commonName: 'hello', hosts: ['hello.localhost'] });
@@ -84,7 +84,7 @@ describe('the Gateway API on a cluster of namespaces', () => {
     );
   });
 
-  test('without the kinds, Ingresses go on', { timeout: 60_000 }, async () => {
+  test('Ingresses keep working after the CRDs are deleted', { timeout: 60_000 }, async () => {
     await kubectl('create', 'ingress', 'hello', '--rule=ingress.localhost/*=hello:80');
     await kubectl('delete', 'crd', '--all', '--timeout=40s');
     await eventually('the route is gone', async () =>

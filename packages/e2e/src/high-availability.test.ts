@@ -128,7 +128,7 @@ vrrp_instance api {
     await until('lb1 takes it', async () => assert.equal(await holderOf(virtualIp, balancers), 'lb1'));
   });
 
-  test('one file creates the cluster behind them', async () => {
+  test('one configuration file creates the cluster behind the balancers', async () => {
     const hosts = [];
     for (const name of [...stores, ...controlPlanes, ...nodes])
       hosts.push({ name, address: machines.address(name), privateKeyPath: await machines.startSsh(name) });
@@ -177,7 +177,7 @@ vrrp_instance api {
     await clientSucceeds(1, 0);
   });
 
-  test('it survives the loss of one of each, with the active ones lost together', async () => {
+  test('survives losing the active balancer, a control plane, the store leader and a node together', async () => {
     await until('a write before', () => kubectl('annotate', '--overwrite', 'service', 'hello', 'written=before'));
     const storeLeader = await until('the store has a leader', async () => {
       const metrics = await Promise.all(stores.map((name) => curl(`http://${machines.address(name)}:2381/metrics`)));

@@ -64,7 +64,7 @@ for (const who of ['an ordinary user', 'root'] as const) {
       await user?.remove();
     });
 
-    test('a deployment of nginx is served at once on a node port of this machine', { timeout: 120_000 }, async () => {
+    test('an nginx Deployment is reachable on a node port of this machine', { timeout: 120_000 }, async () => {
       await kubectl('create', 'deployment', 'web', '--image=nginx', '--replicas=3');
       await kubectl('expose', 'deployment', 'web', '--port=80', '--type=NodePort');
       await kubectl('rollout', 'status', 'deployment/web', '--timeout=90s');
@@ -80,7 +80,7 @@ for (const who of ['an ordinary user', 'root'] as const) {
       );
     });
 
-    test('an Ingress lets in by name, with and without TLS', { timeout: 60_000 }, async () => {
+    test('an Ingress routes by host name, with and without TLS', { timeout: 60_000 }, async () => {
       await kubectl('create', 'ingress', 'web', '--rule=web.localhost/*=web:80');
       for (const url of ['http://web.localhost:30081/', 'https://web.localhost:30082/'])
         await eventually(`${url} answers`, async () =>
@@ -92,7 +92,7 @@ for (const who of ['an ordinary user', 'root'] as const) {
       );
     });
 
-    test('a look around from a shell: output, exit code, names and the API', { timeout: 60_000 }, async () => {
+    test('a shell pod returns output and exit code, and reaches DNS and the API', { timeout: 60_000 }, async () => {
       assert.equal(await shellOf('echo here'), 'here\n');
       const failing = ['run', 'bad', '--image=busybox', '--restart=Never', '-i', '--rm', '--quiet', '--', 'sh', '-c', 'exit 3'];
       const { code } = await run('kubectl', failing, { env: { KUBECONFIG: cluster.kubeconfig } });
@@ -125,7 +125,7 @@ for (const who of ['an ordinary user', 'root'] as const) {
       await request(2);
     });
 
-    test('each pod of a StatefulSet has a volume that outlives it, and is told of by top', { timeout: 240_000 }, async () => {
+    test('StatefulSet volumes outlive their pods, and kubectl top reports the pods', { timeout: 240_000 }, async () => {
       const container = {
         name: 'write',
         image: 'busybox',
@@ -184,7 +184,7 @@ for (const who of ['an ordinary user', 'root'] as const) {
     test('down leaves no process, mount or network behind', { timeout: 90_000 }, async () => {
       const holder = Number.parseInt(await readFile(join(cluster.stateDir, 'hosts/init'), 'utf8'), 10);
       assert.equal((await cluster.flotilla('down')).code, 0);
-      // A zombie is gone too: some machines never ask how their orphans ended.
+      // A zombie counts as gone: on some machines, PID 1 never reaps orphans.
       assert.match(await readFile(`/proc/${holder}/stat`, 'utf8').catch(() => 'gone'), /^gone$|\) Z /);
       const left: string[] = [];
       for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {

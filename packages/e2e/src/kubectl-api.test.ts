@@ -22,7 +22,10 @@ after(() => cluster?.wipe());
 
 for (const [i, binary] of kubectlBinaries().entries()) describe(`kubectl ${binary.version}`, () => verbs(binary, `verbs-${i}`));
 
-/** What needs the API server more than nodes; `kubectl.test.ts` has the verbs that follow pods. */
+/**
+ * Commands that mainly exercise the API server. `kubectl.test.ts` covers those that need running
+ * pods.
+ */
 function verbs({ path, version }: KubectlBinary, namespace: string): void {
   const kubectl = (...args: string[]) => cluster.kubectl(['-n', namespace, ...args], { binary: path });
   const fails = async (...args: string[]) => {
@@ -42,7 +45,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
   before(() => kubectl('create', 'namespace', namespace));
   after(() => kubectl('delete', 'namespace', namespace));
 
-  test('every generator of create, and describe of what it made', async () => {
+  test('every create subcommand works, and describe shows the result', async () => {
     const global = (name: string) => `${name}-${namespace}`;
     for (const [described, ...args] of [
       ['deployment/web', 'deployment', 'web', '--image=none', '--replicas=0', '--port=80'],
@@ -86,7 +89,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.doesNotMatch(await kubectl('get', 'cm', 'map', '-o', 'yaml'), /managedFields/);
   });
 
-  test('explain: a tree, by OpenAPI v3 and v2', async () => {
+  test('explain works recursively and with OpenAPI v3 and v2', async () => {
     assert.match(await kubectl('explain', 'deployment', '--recursive'), /^ {2}spec\s[\s\S]*\n {4}replicas\s/m);
     assert.match(await kubectl('explain', 'hpa.spec'), /VERSION: +v2\n[\s\S]*\n {2}metrics\s/);
     assert.match(
@@ -106,7 +109,8 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.equal(await kubectl('auth', 'can-i', 'list', 'pods', robot), 'yes\n');
     assert.match(await fails('auth', 'can-i', 'list', 'secrets', robot), /^no\n/);
     if (version === '1.27') {
-      // It knows only the alpha and beta of the API, which Kubernetes 1.34 does not serve either.
+      // kubectl 1.27 knows only the alpha and beta versions of this API, which Kubernetes 1.34 does
+      // not serve either.
       assert.match(await fails('auth', 'whoami'), /selfsubjectreviews API is not enabled/);
     } else {
       assert.match(await kubectl('auth', 'whoami'), /Username +kubernetes-admin\n/);
@@ -119,7 +123,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.deepEqual([claims.sub, claims.exp - claims.iat], [`system:serviceaccount:${namespace}:robot`, 600]);
   });
 
-  test('autoscale, expose, and all that set sets', async () => {
+  test('autoscale, expose and the set subcommands', async () => {
     assert.match(await kubectl('autoscale', 'deployment', 'web', '--min=1', '--max=3'), /autoscaled/);
     assert.match(await kubectl('expose', 'deployment', 'web', '--name=exposed'), /exposed/);
     for (const args of [
@@ -262,7 +266,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.equal(await applySet('in'), 'configmap/in serverside-applied\nconfigmap/out pruned\n');
   });
 
-  test('scale with a precondition; status by patch and editor; raw paths; another user; commands that ask no server', async () => {
+  test('scale with a precondition, status patch and edit, raw paths, impersonation and client-only commands', async () => {
     await kubectl('create', 'deployment', 'part', '--image=none', '--replicas=0');
     assert.match(await fails('scale', 'deploy/part', '--current-replicas=3', '--replicas=1'), /Expected replicas to be 3, was 0/);
     await kubectl('scale', 'deploy/part', '--current-replicas=0', '--replicas=0');
@@ -286,7 +290,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
       assert.match(await kubectl(...args), answer);
   });
 
-  test('a plugin is listed, and runs with what kubectl knows', async () => {
+  test('a plugin is listed and runs with the same kubeconfig', async () => {
     const plugin = write('kubectl-maps', `#!/bin/sh\nexec ${path} -n ${namespace} get configmaps -o name "$@"\n`);
     chmodSync(plugin, 0o755);
     const env = { PATH: `${dirname(plugin)}:${process.env['PATH']}` };
@@ -295,7 +299,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(await cluster.kubectl(['maps'], { binary: path, env }), /^configmap\/kube-root-ca\.crt$/m);
   });
 
-  test('delete: orphans stay, foreground takes all', async () => {
+  test('delete --cascade=orphan keeps dependents, and --cascade=foreground deletes them', async () => {
     const sets = () => kubectl('get', 'rs', '-l', 'app=web', '-o', 'name');
     await kubectl('delete', 'deployment', 'web', '--cascade=orphan');
     assert.match(await sets(), /replicaset\.apps\/web-/);

@@ -19,7 +19,7 @@ after(() => cluster?.wipe());
 
 for (const [i, binary] of kubectlBinaries().entries()) describe(`kubectl ${binary.version}`, () => extended(binary, i));
 
-/** The life of a kind that a user defines, and of a certificate that somebody asks for. */
+/** The lifecycles of a CRD and of CertificateSigningRequests. */
 function extended({ path }: KubectlBinary, number: number): void {
   const group = `crd${number}.example.com`;
   const kubectl = (...args: string[]) => cluster.kubectl(args, { binary: path });
@@ -39,7 +39,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     ...{ apiVersion: `${group}/${version}`, kind: 'Boat', metadata: { name, namespace: 'kubectl-crd' }, spec },
   });
 
-  test('a definition is served as soon as it is established', async () => {
+  test('a CRD is served as soon as it is established', async () => {
     await kubectl('apply', '-f', write('crd.json', definition(group)));
     await kubectl('wait', `crd/boats.${group}`, '--for=condition=Established', '--timeout=10s');
     assert.match(await kubectl('api-resources', `--api-group=${group}`), new RegExp(`^boats +bt +${group}/v1 +true +Boat$`, 'm'));
@@ -48,7 +48,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     });
   });
 
-  test('its objects are defaulted, pruned and checked, by rules in CEL as well', async () => {
+  test('custom resources are defaulted, pruned and validated, including by CEL rules', async () => {
     const file = write('one.json', boat('v1', 'one', { crew: 2 }));
     assert.equal(await kubectl('apply', '-f', file), `boat.${group}/one created\n`);
     assert.equal(await kubectl('get', 'bt', 'one', '-o', 'jsonpath={.spec}'), '{"crew":2,"sails":1}');
@@ -87,7 +87,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     );
   });
 
-  test('ids of 64 bits keep their digits, after a restart of the API server too', async () => {
+  test('64-bit integers keep their precision, also after an API server restart', async () => {
     const file = join(folder(), 'hull.yaml');
     const hull = (id: bigint, ...verb: string[]) => {
       const yaml = `apiVersion: ${group}/v1\nkind: Boat\nmetadata:\n  name: hull\nspec:\n  crew: 1\n  hull: ${id}\n`;
@@ -98,7 +98,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     assert.match(await hull(1234567890123456789n, 'apply'), /created/);
     assert.match(await shown(), /\n {2}hull: 1234567890123456789\n/);
     assert.match(await hull(1234567890123456789n, 'apply'), /unchanged/);
-    // Without --server-side, kubectl itself rounds what it has to change.
+    // Without --server-side, kubectl itself rounds the numbers in its patch.
     await hull(1234567890123456788n, 'apply', '--server-side', '--force-conflicts');
     assert.match(await shown(), /\n {2}hull: 1234567890123456788\n/);
     const { pid } = await cluster.process(({ component }) => component === 'apiserver');
@@ -107,7 +107,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     await cluster.allHealthy();
   });
 
-  test('quotas count them, owners take them along, and a namespace goes with them', async () => {
+  test('custom resources count against quotas, and are deleted with their owner or namespace', async () => {
     const fleet = `fleet${number}`;
     const at = ['-n', fleet];
     const inFleet = (name: string, metadata: object = {}) => ({
@@ -141,12 +141,12 @@ function extended({ path }: KubectlBinary, number: number): void {
     await kubectl('wait', `namespace/${fleet}`, '--for=delete', '--timeout=30s');
   });
 
-  test('the definition goes, and its objects with it', async () => {
+  test('deleting the CRD deletes its custom resources', async () => {
     await kubectl('delete', 'crd', `boats.${group}`);
     assert.match(await fails('get', `boats.${group}`), /the server doesn't have a resource type "boats"/);
   });
 
-  /** A new key, and a request for a certificate of it. */
+  /** Generates a key and a CertificateSigningRequest for it. */
   const signingRequest = async (name: string, subject: string, signerName: string) => {
     const key = join(folder(), `${name}.key`);
     const { code, stdout, stderr } = await run('openssl', [
@@ -160,7 +160,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     return { key, file: write('csr.json', request) };
   };
 
-  test('certificate: a request that is approved is signed, and good for the API', async () => {
+  test('certificate: an approved CSR is signed, and the certificate authenticates to the API', async () => {
     const name = `client-${randomUUID()}`;
     const { key, file } = await signingRequest(name, `/O=sailors/CN=${name}`, 'kubernetes.io/kube-apiserver-client');
     await kubectl('create', '-f', file);
@@ -177,7 +177,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     assert.match(refused, new RegExp(`User "${name}" cannot list resource "pods"`));
   });
 
-  test('certificate: a node may have its own anew, without anybody who approves', async () => {
+  test("certificate: a node's CSR to renew its client certificate is approved automatically", async () => {
     const name = `system:node:${randomUUID()}`;
     const role = 'system:certificates.k8s.io:certificatesigningrequests:selfnodeclient';
     await kubectl('create', 'clusterrolebinding', `renewal-${number}`, `--clusterrole=${role}`, '--group=system:nodes');

@@ -18,7 +18,7 @@ after(() => cluster?.wipe());
 
 for (const [i, binary] of kubectlBinaries().entries()) describe(`kubectl ${binary.version}`, () => verbs(binary, `files-${i}`));
 
-/** What kubectl makes of files, of labels and of its own configuration. */
+/** Commands that work on files, labels and the kubeconfig. */
 function verbs({ path, version }: KubectlBinary, namespace: string): void {
   const kubectl = (...args: string[]) => cluster.kubectl(['-n', namespace, ...args], { binary: path });
   const fails = async (...args: string[]) => {
@@ -45,7 +45,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
   before(() => kubectl('create', 'ns', namespace));
   after(() => kubectl('delete', 'ns', namespace));
 
-  test('every verb that its help names is tried by one of these tests', async () => {
+  test('every command in the kubectl help is covered by one of these tests', async () => {
     const source = join(checkout, 'packages/e2e/src');
     const tests = readdirSync(source).filter((file) => /^kubectl.*\.test\.ts$/.test(file));
     const words = new Set(tests.flatMap((file) => readFileSync(join(source, file), 'utf8').match(/'[^' ]+'/g) ?? []));
@@ -59,7 +59,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.deepEqual(missing, []);
   });
 
-  test('apply: what was applied last, shown, set and edited', async () => {
+  test('apply view-last-applied, set-last-applied and edit-last-applied', async () => {
     const file = write('applied.yaml', configMap('applied', '1'));
     await kubectl('apply', '-f', file);
     assert.match(await kubectl('apply', 'view-last-applied', 'cm/applied'), /^data:\n {2}a: "1"$/m);
@@ -73,7 +73,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.equal(await dataOf('applied'), '{"a":"2"}');
   });
 
-  test('apply --server-side after apply takes over; diff tells what either would do', async () => {
+  test('apply --server-side takes over from client-side apply, and diff previews both', async () => {
     const file = write('both.yaml', configMap('both', '1'));
     assert.match(await fails('diff', '-f', file), /^\+ {2}a: "1"$/m);
     await kubectl('apply', '-f', file);
@@ -86,7 +86,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.equal(await kubectl('diff', '--server-side', '-f', file), '');
   });
 
-  test('kustomize prints what apply takes; get and delete take the folder', async () => {
+  test('kustomize output can be applied, and get and delete accept the directory', async () => {
     write(
       'kustomization.yaml',
       'nameSuffix: -made\nconfigMapGenerator: [{name: gen, literals: [x=y], options: {labels: {k: k}}}]\n',
@@ -98,7 +98,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(await kubectl('delete', '-k', folder()), /deleted/);
   });
 
-  test('create: from a cron job, a TLS pair, with dry run and for later apply', async () => {
+  test('create: a Job from a CronJob, a TLS Secret, with dry run, and for a later apply', async () => {
     const tls = ['-keyout', join(folder(), 'k'), '-out', join(folder(), 'c'), '-subj', '/CN=x', '-nodes', '-newkey', 'ec'];
     await output('openssl', ['req', '-x509', '-pkeyopt', 'ec_paramgen_curve:prime256v1', ...tls]);
     await kubectl('create', 'secret', 'tls', 'pair', `--cert=${join(folder(), 'c')}`, `--key=${join(folder(), 'k')}`);
@@ -119,7 +119,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(await kubectl('apply', '--validate=ignore', '-f', file), /saved (?:unchanged|configured)/);
   });
 
-  test('label and annotate: overwritten, taken away, only at a version, of all', async () => {
+  test('label and annotate: overwrite, remove, --resource-version and --all', async () => {
     for (const name of ['l-1', 'l-2']) await kubectl('create', 'cm', name);
     await kubectl('label', 'cm', 'l-1', 'l-2', 'tier=web', 'seen=yes');
     assert.match(await fails('label', 'cm', 'l-1', 'tier=db'), /'tier' already has a value \(web\), and --overwrite is false/);
@@ -137,7 +137,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(await kubectl('delete', 'cm', '-l', 'tier in (web,db)'), /"l-1" deleted[^\n]*\nconfigmap "l-2" deleted/);
   });
 
-  test('replace of what has changed since; a patch from a file, and by a subresource', async () => {
+  test('replace with a stale object; patch from a file and through a subresource', async () => {
     await kubectl('create', 'deployment', 'parts', '--image=none', '--replicas=0');
     const stale = write('stale.yaml', await kubectl('get', 'deploy', 'parts', '-o', 'yaml'));
     const file = write(
@@ -162,7 +162,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.doesNotMatch(await kubectl('set', 'env', 'deploy/parts', '--list'), /A=1/);
   });
 
-  test('events: of an object, of a type; a node that is cordoned', async () => {
+  test('events filtered by object and by type, and events of a cordoned node', async () => {
     await kubectl('create', 'deployment', 'told', '--image=none', '--replicas=1');
     await eventually('an event of the deployment', async () =>
       assert.match(await kubectl('events', '--for=deployment/told'), /Normal +ScalingReplicaSet +Deployment\/told +Scaled up/),
@@ -183,7 +183,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     await kubectl('uncordon', 'node-1');
   });
 
-  test('rollout: what can be done to a DaemonSet and a StatefulSet, and what cannot', async () => {
+  test('rollout: supported and unsupported subcommands for a DaemonSet and a StatefulSet', async () => {
     const metadata = { name: 'rolled' };
     const template = { metadata: { labels: { app: 'rolled' } }, spec: { containers: [{ name: 'c', image: 'one' }] } };
     const common = { selector: { matchLabels: { app: 'rolled' } }, template };
@@ -202,7 +202,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     }
   });
 
-  test('what is there: resources by verb and scope, versions, rights to paths and subresources', async () => {
+  test('api-resources by verb and scope, api-versions, and can-i for paths and subresources', async () => {
     const listed = await kubectl('api-resources', '--namespaced=false', '--verbs=list,watch', '-o', 'wide', '--sort-by=name');
     assert.match(listed, /^nodes +no +v1 +false +Node +create,delete,deletecollection,get,list,patch,update,watch *$/m);
     assert.doesNotMatch(listed, /^pods /m);
@@ -219,7 +219,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     );
   });
 
-  test('config: clusters, users and contexts, made, used, renamed and taken away', async () => {
+  test('config creates, uses, renames and deletes clusters, users and contexts', async () => {
     const own = join(folder(), 'kubeconfig');
     copyFileSync(cluster.kubeconfig, own);
     const config = (...args: string[]) => output(path, ['config', ...args, `--kubeconfig=${own}`]);

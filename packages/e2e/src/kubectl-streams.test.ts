@@ -65,7 +65,7 @@ function streams({ path, version }: KubectlBinary): void {
     assert.equal(code, 0, `${args.join(' ')}: ${stdout}${stderr}`);
     return stdout;
   };
-  /** kubectl in the background, its output so far. */
+  /** Starts kubectl in the background and collects its output. */
   const start = (...args: readonly string[]) => {
     const child = spawn(path, args, { env: { ...process.env, KUBECONFIG: cluster.kubeconfig } });
     const printed = { text: '' };
@@ -101,7 +101,7 @@ function streams({ path, version }: KubectlBinary): void {
     assert.equal(code, 5);
   });
 
-  test('attach: what is typed gets to the container, and its answers come back; it goes on afterwards', async () => {
+  test('attach passes stdin and returns the output, and the container keeps running afterwards', async () => {
     const { child, printed } = start('attach', '-i', 'reads');
     try {
       child.stdin.write(`one ${version}\n`);
@@ -113,7 +113,7 @@ function streams({ path, version }: KubectlBinary): void {
     assert.equal(await succeeds(['get', 'pod', 'reads', '-o', 'jsonpath={.status.phase}']), 'Running');
   });
 
-  test('cp, there and back', async () => {
+  test('cp copies a file to a pod and back', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'flotilla-cp-'));
     try {
       const data = randomBytes(1_000_000);
@@ -126,7 +126,7 @@ function streams({ path, version }: KubectlBinary): void {
     }
   });
 
-  test('port-forward: HTTP through it, several requests at a time', async () => {
+  test('port-forward carries concurrent HTTP requests', async () => {
     const { child, printed } = start('port-forward', 'pod/web', ':8080');
     try {
       const port = await eventually('it listens', () => {
@@ -141,7 +141,7 @@ function streams({ path, version }: KubectlBinary): void {
     }
   });
 
-  test('logs -f ends with the container; --previous is the run before', async () => {
+  test('logs -f ends with the container, and --previous shows the previous instance', async () => {
     const { child, printed } = start('logs', '-f', 'restarts');
     const ended = new Promise((resolve) => child.once('close', resolve));
     await eventually('it runs', () => assert.match(printed.text, /run/));
@@ -152,7 +152,7 @@ function streams({ path, version }: KubectlBinary): void {
     assert.equal(await succeeds(['logs', '--previous', 'restarts']), 'run\nbye\n');
   });
 
-  test('logs of several pods and containers, and of a part of the time', async () => {
+  test('logs of several pods and containers, and limited by time', async () => {
     const both = ['logs', '-l', 'app=talks'];
     const lines = async (...args: readonly string[]) => (await succeeds(args)).trimEnd().split('\n').sort();
     await eventually('all has been said', async () =>
@@ -194,14 +194,15 @@ function streams({ path, version }: KubectlBinary): void {
     await eventually('its status', async () => assert.match(await succeeds(['get', 'pod', 'web', '-o', state]), /^\d{4}-/));
   });
 
-  test('run -it --rm and debug -it: a terminal, and what it shows', async () => {
+  test('run -it --rm and debug -it allocate a TTY and show its output', async () => {
     const terminal = async (...args: readonly string[]) => {
       const { code, stdout } = await run('script', ['-qec', `exec ${path} ${args.join(' ')}`, '/dev/null'], {
         env: { KUBECONFIG: cluster.kubeconfig },
       });
       return { code, stdout };
     };
-    // It speaks late, so that kubectl is attached by then; where it is not, kubectl shows the log, which says the same.
+    // Output is delayed so that kubectl has attached by then. If it has not, kubectl prints the
+    // log, which has the same text.
     const script = `sh -c 'sleep 2; tty; echo bye; sleep 1'`;
     const name = `once-${version.replace('.', '-')}`;
     const once = await terminal(
@@ -242,14 +243,14 @@ function streams({ path, version }: KubectlBinary): void {
     await succeeds(['delete', 'pod', copy, debugger_]);
   });
 
-  test('top: nodes, pods and their containers, of an extension API server', async () => {
+  test('top shows nodes, pods and containers from an extension API server', async () => {
     assert.match(await succeeds(['top', 'nodes']), /^NAME +CPU\(cores\) +CPU.*\nnode-1 +250m +\d+% +100Mi +\d+% *\n$/);
     assert.match(await succeeds(['top', 'pods']), /^NAME +CPU\(cores\) +MEMORY\(bytes\) *\nweb +500m +200Mi *\n$/);
     assert.match(await succeeds(['top', 'pods', '--containers']), /\nweb +main +250m +100Mi *\nweb +other +250m +100Mi *\n$/);
     assert.match(await succeeds(['get', '--raw', '/apis/metrics.k8s.io/v1beta1/nodes']), /"kind":"NodeMetricsList"/);
   });
 
-  test('proxy: a pod and a kubelet behind it, and exec through it', async () => {
+  test('proxy reaches a pod and a kubelet, and carries exec', async () => {
     const { child, printed } = start('proxy', '--port=0', '--reject-paths=^/none');
     try {
       const url = await eventually('it serves', () => {

@@ -57,7 +57,7 @@ test('a DaemonSet has a pod on every node', async () => {
   assert.deepEqual(nodes.split(' ').sort(), ['node-1', 'node-2', 'node-3']);
 });
 
-test('an indexed Job counts its completions; a CronJob makes one of its own', async () => {
+test('an indexed Job counts its completions, and a CronJob creates a Job', async () => {
   const sums = {
     ...job(['sh', '-c', 'echo $((JOB_COMPLETION_INDEX * 2))']),
     completions: 3,
@@ -74,7 +74,7 @@ test('an indexed Job counts its completions; a CronJob makes one of its own', as
   assert.deepEqual((await kubectl('logs', '-l', 'job-name=sums')).trim().split('\n').sort(), ['0', '2', '4']);
 });
 
-test('the volume of a CSI driver is made, attached, mounted, and moves with its pod', async (t) => {
+test('a CSI volume is provisioned, attached and mounted, and moves with its pod', async (t) => {
   const { stateDir } = cluster;
   const storage = await FolderStorage.start(await cluster.client(), `${stateDir}/folders`, kubeletFolders(stateDir, 3));
   t.after(() => storage.stop());
@@ -110,7 +110,7 @@ test('the volume of a CSI driver is made, attached, mounted, and moves with its 
   await eventually('nothing stays attached', async () => assert.equal(await attached(), ''));
 });
 
-test('a claim gets the volume that suits it', async () => {
+test('a claim is bound to a matching volume', async () => {
   const common = { storageClassName: 'by-hand', accessModes: ['ReadWriteOnce'] };
   const claim = { ...common, resources: { requests: { storage: '500Mi' } } };
   const volume = { ...common, capacity: { storage: '1Gi' }, hostPath: { path: '/tmp/cellar' } };
@@ -124,7 +124,7 @@ test('a claim gets the volume that suits it', async () => {
   });
 });
 
-test('an autoscaler acts on what the metrics server says', async (t) => {
+test("a HorizontalPodAutoscaler scales on the metrics server's data", async (t) => {
   const names = ['busy-0', 'busy-1', 'busy-2'];
   t.after(await startMetricsServer(cluster, 'workloads', Object.fromEntries(names.map((name) => [name, ['c']]))));
   const busy = template('busy', { resources: { requests: { memory: '100Mi' } } });

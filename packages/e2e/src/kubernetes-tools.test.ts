@@ -50,7 +50,7 @@ metadata: {name: {{ .Release.Name }}-hook, annotations: {helm.sh/hook: "pre-inst
 spec: {backoffLimit: 0, template: {spec: {restartPolicy: Never, containers: [${container('test {{ .Values.message }} != broken')}]}}}`,
 };
 
-describe('tools that people bring along', () => {
+describe('third-party Kubernetes tools', () => {
   let cluster: TestCluster;
   let folder: string;
   let env: Record<string, string>;
@@ -98,7 +98,7 @@ describe('tools that people bring along', () => {
     assert.deepEqual(text.trim().split(/\n+/), ['up', 'up']);
   });
 
-  test('what kustomize builds is applied, and pruned', requires(program('kustomize')), async () => {
+  test('kustomize output is applied and pruned', requires(program('kustomize')), async () => {
     const build = async (value: string) => {
       const kustomization = {
         configMapGenerator: [{ name: 'conf', literals: [`a=${value}`], options: { labels: { set: 'k' } } }],
@@ -112,7 +112,7 @@ describe('tools that people bring along', () => {
     assert.match(await build('2'), /^configmap\/conf-\w+ created\nconfigmap\/conf-\w+ pruned\n$/);
   });
 
-  test('flux finds the cluster fit for it, and its objects are taken', requires(program('flux')), async () => {
+  test('flux passes its pre-check, and its manifests are accepted', requires(program('flux')), async () => {
     await output('flux', ['check', '--pre'], { env });
     const stdin = await output('flux', ['install', '--export'], { env });
     const applied = await cluster.kubectl(['apply', '--server-side', '-f', '-'], { stdin });

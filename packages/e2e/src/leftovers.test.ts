@@ -26,7 +26,7 @@ test('hundreds of pods leave no process, mount, namespace, network link or file 
     await kubectl('delete', 'deployment', 'many');
     await kubectl('wait', '--for=delete', 'pod', '-l', 'app=many', '--timeout=120s');
   };
-  await round(2); // what is made once for all pods
+  await round(2); // warm-up: creates the resources that all pods share
   const before = await belongingsOf(cluster);
   for (let i = 0; i < rounds; i++) await round(podsPerRound);
   await eventually(

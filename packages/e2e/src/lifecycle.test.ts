@@ -89,7 +89,7 @@ describe('a cluster under an unusual path, umask 077, an HTTPS proxy and an inhe
     rmSync(top, { recursive: true, force: true });
   });
 
-  test('up finishes the job of one that timed out', async () => {
+  test('up completes the setup after an earlier up timed out', async () => {
     started.add(state);
     assert.match((await cli(state, 'up', ...small, '--timeout=1')).stderr, /timed out/);
     assert.match(await up(state), /finishing its setup/);

@@ -11,14 +11,17 @@ import { machineHosts } from './harness/requirements.js';
 const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('faketime'));
 
 const virtualIp = '10.77.0.100';
-/** Of balancers that are no control planes. */
+/** The virtual IP of the dedicated load balancers. */
 const balancedIp = '10.77.0.101';
 const controlPlanes = ['cp1', 'cp2', 'cp3'] as const;
 const writesResumeMsMax = 5_000;
-/** A machine that is there, but whose API server can do nothing, keeps the address until it finds that out. */
+/**
+ * A reachable machine whose API server is unhealthy keeps the virtual IP until it detects the
+ * failure.
+ */
 const sickResumeMsMax = 10_000;
 
-/** It keeps what it has in a folder that outlives its machine. */
+/** A Deployment that keeps its data in a directory that outlives its machine. */
 const pod = (shared: string) => `apiVersion: apps/v1
 kind: Deployment
 metadata: { name: keeper }
@@ -39,9 +42,9 @@ spec:
       volumes: [{ name: data, hostPath: { path: ${shared} } }]
 `;
 
-describe('a cluster of machines outlives what happens to them', { timeout: 600_000 }, () => {
+describe('a multi-machine cluster survives machine faults', { timeout: 600_000 }, () => {
   let machines: TestMachines;
-  /** All machines see it. */
+  /** A directory shared by all machines. */
   let folder: string;
   let kubeconfig: string;
   let joinNode: readonly string[];
@@ -58,7 +61,7 @@ describe('a cluster of machines outlives what happens to them', { timeout: 600_0
     await rm(folder, { recursive: true, force: true });
   });
 
-  /** From a machine that is no part of the cluster. */
+  /** Runs kubectl on a machine outside the cluster. */
   const kubectl = (...args: readonly string[]) => machines.output('b2', 'kubectl', `--kubeconfig=${kubeconfig}`, ...args);
   const holders = async () => {
     const found = await Promise.all(controlPlanes.map((name) => machines.output(name, 'ip', '-o', 'address')));
@@ -75,7 +78,7 @@ describe('a cluster of machines outlives what happens to them', { timeout: 600_0
       },
       60_000,
     );
-  /** Has the control plane with the virtual address lead the store, too. */
+  /** Moves store leadership to the control plane that holds the virtual IP. */
   const leaderWithAddress = async () => {
     const [holder = ''] = await holders();
     const script = `eval "$(flotilla env)"
@@ -86,7 +89,7 @@ describe('a cluster of machines outlives what happens to them', { timeout: 600_0
     return holder;
   };
 
-  test('machines that join at once are all members', async () => {
+  test('machines that join concurrently all become members', async () => {
     const settings = join(folder, 'init.yaml');
     writeFileSync(
       settings,
@@ -119,14 +122,14 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     });
   });
 
-  test('a clock that is a day off is named', async () => {
+  test('a clock skew of one day is reported', async () => {
     const { stderr } = await machines.run('b1', ['faketime', '-f', '-1d', ...joinNode]);
     assert.match(stderr, /\[ERROR SystemClock\]: the clock of this machine is 24 h behind the cluster's/);
     const late = await machines.run('cp1', ['faketime', '-f', '-1d', 'flotilla', 'token', 'list']);
     assert.match(late.stderr, /certificate is not yet valid; is the clock of this machine right\?/);
   });
 
-  test('nothing sent by the leader arrives, and a node is cut off: writes go on, and pods are elsewhere', async () => {
+  test('if the leader cannot send and a node is cut off, writes continue and pods are rescheduled', async () => {
     writeFileSync(join(folder, 'pod.yaml'), pod(folder));
     await kubectl('apply', '-f', join(folder, 'pod.yaml'));
     await kubectl('rollout', 'status', 'deployment/keeper', '--timeout=60s');
@@ -148,7 +151,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     recordDuration('writes resume when the leader cannot send', resumedMs, writesResumeMsMax);
   });
 
-  test('nothing arrives at the leader: writes go on', async () => {
+  test('if the leader cannot receive, writes continue', async () => {
     const leader = await leaderWithAddress();
     const cutAtMs = Date.now();
     await machines.cutOneWay(leader, 'received');
@@ -159,7 +162,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await whole();
   });
 
-  test('the network is split: the larger part writes, the smaller one refuses and shows nothing old', async () => {
+  test('in a partition, the majority writes, and the minority rejects requests and serves no stale data', async () => {
     await kubectl('create', 'configmap', 'state', '--from-literal=is=old');
     const leader = await leaderWithAddress();
     const splitAtMs = Date.now();
@@ -185,7 +188,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     assert.match(await machines.output(leader, ...there, 'get', 'configmap', 'state', '-o=yaml'), /is: new/);
   });
 
-  test('the disk of one control plane is full: the others go on, and it comes back when there is room', async () => {
+  test("if one control plane's disk is full, the others continue, and it recovers once space is freed", async () => {
     const fullAtMs = Date.now();
     const server = `https://${machines.address('cp3')}:6443`;
     await eventually('what its store had kept for this is used up, too', async () => {
@@ -202,7 +205,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     recordDuration('writes resume when a disk is full', resumedMs, sickResumeMsMax);
   });
 
-  test('two balancers share an address in front of the control planes; one is switched off', async () => {
+  test('the virtual IP of two balancers fails over when one is powered off', async () => {
     const command = [
       'flotilla',
       'loadbalancer',
@@ -224,7 +227,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await through.stop();
   });
 
-  test('all machines boot at once, one of them at a new address: everything is there', async () => {
+  test('the cluster recovers when all machines reboot together, one with a new address', async () => {
     const example = readFileSync(`${machines.package}/packages/examples/hello.yaml`, 'utf8');
     const oneOnEach = example.replace('replicas: 3', 'replicas: 2').replace('ScheduleAnyway', 'DoNotSchedule');
     writeFileSync(join(folder, 'hello.yaml'), oneOnEach);

@@ -9,7 +9,7 @@ const { after, before, describe, test } = fileRequires(longRun, machineHosts);
 const virtualIp = '10.77.0.100';
 const kubeconfig = '--kubeconfig=/var/lib/flotilla/kubeconfig';
 
-describe('machines become a cluster, from the installed package', () => {
+describe('a cluster of machines, from the installed package', () => {
   let machines: TestMachines;
   /** What `init` prints for nodes, and for control planes. */
   let joinNode: readonly string[];
@@ -22,7 +22,7 @@ describe('machines become a cluster, from the installed package', () => {
   const saveSnapshot = () =>
     machines.output('cp1', 'sh', '-ec', 'eval "$(flotilla env)"; flotilla store snapshot save /var/lib/snapshot');
 
-  test('the first one by one command, which may be given again', async () => {
+  test('init creates the first control plane and can be rerun', async () => {
     assert.match(await machines.output('cp1', 'flotilla', 'init', `--virtual-ip=${virtualIp}`), /The control plane is up/);
     const printed = await machines.output('cp1', 'flotilla', 'init', `--virtual-ip=${virtualIp}`);
     assert.match(printed, /\[certs\] 0 certificates/);
@@ -33,7 +33,7 @@ describe('machines become a cluster, from the installed package', () => {
     assert.match(other.stderr, /already a control plane of the cluster at 10\.77\.0\.100:6443.*flotilla reset/);
   });
 
-  test('kubeadm finds what it gives a kubelet', async () => {
+  test('the ConfigMaps that kubeadm join needs are readable with the bootstrap token', async () => {
     const token = joinNode[joinNode.indexOf('--token') + 1];
     for (const [name, content] of [
       ['kubeadm-config', /kind: ClusterConfiguration/],
@@ -44,7 +44,7 @@ describe('machines become a cluster, from the installed package', () => {
     }
   });
 
-  test('who may not join is told why, and nothing is changed', async () => {
+  test('an invalid join fails with the reason and changes nothing', async () => {
     const replaced = (flag: string, value: string) => joinNode.map((word, i) => (joinNode[i - 1] === flag ? value : word));
     for (const [command, message] of [
       [replaced('--token', 'abcdef.0123456789abcdef'), /does not know the token "abcdef".*flotilla token create/],
@@ -61,7 +61,7 @@ describe('machines become a cluster, from the installed package', () => {
     assert.equal(await machines.output('n1', 'ls', '/var/lib'), '');
   });
 
-  test('a node and a further control plane join; pods run on the node, and answer everywhere', async () => {
+  test('a node and a second control plane join, and pods on the node respond through every machine', async () => {
     await Promise.all([machines.output('n1', ...joinNode), machines.output('cp2', ...joinControlPlane)]);
     assert.match(await kubectl('get', 'nodes'), /cp1 +Ready +control-plane .*\ncp2 +Ready +control-plane .*\nn1 +Ready +<none>/);
     await kubectl('apply', '-f', `${machines.package}/packages/examples/hello.yaml`);
@@ -157,7 +157,7 @@ describe('machines become a cluster, from the installed package', () => {
     }
   });
 
-  test('the virtual address moves to the control plane that is left', async () => {
+  test('the virtual IP moves to the remaining control plane', async () => {
     const holders = async () => {
       const found = await Promise.all(['cp1', 'cp2'].map((name) => machines.output(name, 'ip', '-o', 'address')));
       return ['cp1', 'cp2'].filter((_, i) => found[i]?.includes(`${virtualIp}/32`));
@@ -171,7 +171,7 @@ describe('machines become a cluster, from the installed package', () => {
     await machines.output('cp1', 'flotilla', 'start', 'loadbalancer');
   });
 
-  test('processes are replaced by those that are installed now, and pods run on', async () => {
+  test('upgrade apply replaces the daemons without restarting pods', async () => {
     const startedAt = () =>
       kubectl('get', 'pods', '-o', 'jsonpath={.items[*].status.containerStatuses[*].state.running.startedAt}');
     const before = await startedAt();
@@ -181,7 +181,7 @@ describe('machines become a cluster, from the installed package', () => {
     assert.match(await kubectl('exec', 'deploy/hello', '--', 'hostname'), /^hello-/);
   });
 
-  test('a control plane that resets leaves the others able to go on', async () => {
+  test('resetting a control plane leaves the remaining one able to write', async () => {
     await saveSnapshot();
     const { stderr } = await machines.run('cp1', ['flotilla', 'restore', '/var/lib/snapshot']);
     assert.match(stderr, /the control plane at 10\.77\.0\.12 is still running; run "flotilla down"/);
@@ -193,7 +193,7 @@ describe('machines become a cluster, from the installed package', () => {
     assert.doesNotMatch(await kubectl('get', 'nodes'), /cp2/);
   });
 
-  test('the cluster is made what it was', async () => {
+  test('restore returns the cluster to the state of the snapshot', async () => {
     await kubectl('create', 'configmap', 'before');
     await saveSnapshot();
     await kubectl('create', 'configmap', 'after');

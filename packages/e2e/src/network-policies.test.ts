@@ -6,7 +6,7 @@ import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, describe, test } = fileRequires(longRun, namespaceHosts, recentKubectl);
 
-describe('a policy that denies all denies all', () => {
+describe('a deny-all NetworkPolicy is enforced', () => {
   describe('on a machine with containerd and CNI', { skip: whyNoContainerd() ?? false }, () => {
     let machines: TestMachines;
     before(async () => {

@@ -39,7 +39,7 @@ after(async () => {
   await cluster?.wipe();
 });
 
-/** A pod that says of itself that it has metrics. */
+/** A pod with the `prometheus.io/scrape` annotation. */
 const measuredPod = {
   apiVersion: 'v1',
   kind: 'Pod',
@@ -63,7 +63,7 @@ const measuredPod = {
 
 const jobs = ['apiserver', 'controller-manager', 'kubelet', 'loadbalancer', 'pods', 'proxy', 'scheduler', 'store', 'usage'];
 
-test('Prometheus scrapes every component, and the pods that ask for it', async () => {
+test('Prometheus scrapes every component and the annotated pods', async () => {
   await eventually('every target is up', async () => {
     const targets = await prometheus.targets();
     const sick = targets.filter(({ health }) => health !== 'up').map(({ scrapeUrl, lastError }) => `${scrapeUrl}: ${lastError}`);
@@ -89,7 +89,7 @@ test('Prometheus scrapes every component, and the pods that ask for it', async (
   });
 });
 
-test('every panel of the dashboard for Grafana has something to show', async () => {
+test('every panel of the Grafana dashboard has data', async () => {
   const file = join(checkout, 'packages/examples/prometheus/grafana.json');
   const { panels } = JSON.parse(readFileSync(file, 'utf8')) as {
     readonly panels: readonly { readonly title: string; readonly targets: readonly { readonly expr: string }[] }[];

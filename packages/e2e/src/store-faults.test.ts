@@ -11,7 +11,10 @@ const { test } = fileRequires(longRun);
 
 type Faults = (cluster: StoreCluster, recorder: StoreRecorder) => Promise<void>;
 
-/** Real processes under faults while clients and watchers record, then everything that was said is checked. */
+/**
+ * Injects faults into real store processes while recording clients and watchers, then checks the
+ * history.
+ */
 async function survives(t: TestContext, faults: Faults): Promise<void> {
   const cluster = await StoreCluster.start({ cuttable: true, flags: ['--heartbeat-interval=50', '--election-timeout=500'] });
   const recorder = await StoreRecorder.start(cluster.endpoints);
@@ -29,7 +32,7 @@ async function survives(t: TestContext, faults: Faults): Promise<void> {
   t.diagnostic(summary(recorder));
 }
 
-test('kill -9, again and again, of the leader and of others', (t) =>
+test('stays consistent under repeated kill -9 of the leader and other members', (t) =>
   survives(t, async (cluster, recorder) => {
     for (let round = 0; round < 4; round++) {
       const victim = round % 2 === 0 ? await cluster.leader() : anyOf(cluster.members);
@@ -40,7 +43,7 @@ test('kill -9, again and again, of the leader and of others', (t) =>
     }
   }));
 
-test('kill -9 of all at once, in the middle of writes', (t) =>
+test('stays consistent after kill -9 of all members during writes', (t) =>
   survives(t, async (cluster, recorder) => {
     for (let round = 0; round < 2; round++) {
       await Promise.all(cluster.members.map((member) => member.kill('SIGKILL')));
@@ -49,7 +52,7 @@ test('kill -9 of all at once, in the middle of writes', (t) =>
     }
   }));
 
-test('a leader that stands still and wakes up does not believe that it still leads', (t) =>
+test('a paused leader does not act as leader after it resumes', (t) =>
   survives(t, async (cluster, recorder) => {
     for (let round = 0; round < 3; round++) {
       const victim = round % 2 === 0 ? await cluster.leader() : anyOf(cluster.members);
@@ -60,7 +63,7 @@ test('a leader that stands still and wakes up does not believe that it still lea
     }
   }));
 
-test('partitions: a leader alone, and links that work in one direction', (t) =>
+test('stays consistent with an isolated leader and with one-way partitions', (t) =>
   survives(t, async (cluster, recorder) => {
     const network = cluster.network!;
     for (const { cut, deposes } of cuts) {
@@ -88,15 +91,15 @@ interface Cut {
 const cuts: readonly Cut[] = [
   { deposes: true, cut: (network, leader) => network.isolate(leader) },
   { deposes: false, cut: (network, _leader, one) => network.isolate(one) },
-  // It hears, and is not heard.
+  // The leader can receive but not send.
   { deposes: true, cut: (network, leader, ...others) => others.forEach((other) => void network.cut(leader, other)) },
-  // It is heard, and does not hear.
+  // The leader can send but not receive.
   { deposes: true, cut: (network, leader, ...others) => others.forEach((other) => void network.cut(other, leader)) },
   { deposes: false, cut: (network, leader, one) => network.cut(leader, one) },
   { deposes: false, cut: (network, leader, one) => network.cut(one, leader) },
 ];
 
-test('everything at once, at random', (t) =>
+test('stays consistent under random combined faults', (t) =>
   survives(t, async (cluster, recorder) => {
     const network = cluster.network!;
     for (let round = 0; round < 3; round++) {
@@ -117,7 +120,7 @@ test('everything at once, at random', (t) =>
     }
   }));
 
-test('the check would notice: a lost write, a stale read, a missed event', async (t) => {
+test('the history check detects a lost write, a stale read and a missed event', async (t) => {
   const cluster = await StoreCluster.start();
   const recorder = await StoreRecorder.start(cluster.endpoints);
   t.after(async () => {

@@ -21,7 +21,7 @@ after(async () => {
   await collector.close();
 });
 
-/** What is to be told, and as part of what. */
+/** The expected spans, each with its parent span. */
 const journey = [
   ['apiserver /api/v1/namespaces/{:namespace}/pods', ''],
   ['etcd etcdserverpb.KV/Txn', 'apiserver etcdserverpb.KV/Txn'],
@@ -34,7 +34,7 @@ const journey = [
   ['kubelet waitUntilReady', 'apiserver /api/v1/namespaces/{:namespace}/pods'],
 ] as const;
 
-test('one trace, found by the uid of a pod, tells how it came to run, and leads to those who wanted it', async () => {
+test('the trace with the UID of a pod covers its startup and links to the traces of its owners', async () => {
   const kubectl = (...args: string[]) => cluster.kubectl(args);
   await kubectl('create', 'deployment', 'traced', '--image=flotilla/pause');
   await kubectl('rollout', 'status', 'deployment/traced', '--timeout=60s');
@@ -56,7 +56,7 @@ test('one trace, found by the uid of a pod, tells how it came to run, and leads 
       journey,
       told.join('\n'),
     );
-    // The store is asked for more than the pod.
+    // The store also receives requests that are not about the pod.
     for (const [first, ...more] of tellings) if (first?.[0].startsWith('etcd') === false) assert.deepEqual(more, []);
     assert.equal(new Set(spans.map(({ spanId }) => spanId)).size, spans.length);
     const ids = new Set(['', ...spans.map(({ spanId }) => spanId)]);

@@ -17,7 +17,7 @@ describe('flotilla up, status, env, down', () => {
   });
   after(() => cluster?.wipe());
 
-  test('up tells each step with its time, calls the example and ends with what to do next', () => {
+  test('up prints each step with its time, calls the example and ends with the next steps', () => {
     const lines = cluster.upOutput;
     for (const step of [
       /3 store members: quorum, store-\d is the leader/,
@@ -86,7 +86,7 @@ describe('flotilla up, status, env, down', () => {
     await allPodsRespondAt([await cluster.kubectl(['get', 'service', 'hello', '-o', 'jsonpath={.spec.clusterIP}'])]);
   });
 
-  test('a second up finds the cluster and says so', async () => {
+  test('a second up reports that the cluster is already up', async () => {
     const pids = (await cluster.processes()).map(({ pid }) => pid);
     const { code, stdout } = await cluster.up();
     assert.equal(code, 0);
@@ -114,7 +114,7 @@ describe('flotilla up, status, env, down', () => {
     assert.equal(written, 'OK\n');
   });
 
-  test('a process that dies is started again; one that is stopped stays stopped until it is started', async () => {
+  test('a crashed process is restarted, and a stopped one stays stopped until it is started', async () => {
     const victim = await cluster.process(({ name }) => name === 'proxy-2');
     process.kill(victim.pid, 'SIGKILL');
     await eventually('proxy-2 is back', async () => {
@@ -131,7 +131,7 @@ describe('flotilla up, status, env, down', () => {
     assert.deepEqual([unknown.code, unknown.stderr], [1, 'Error: no process is called "proxy-9"\n']);
   });
 
-  test('the everyday verbs work without kubectl', async () => {
+  test('the common commands work without kubectl', async () => {
     const pods = await cluster.flotilla('get', 'pods', '-o', 'wide');
     assert.match(pods.stdout, /^NAME +READY +STATUS +RESTARTS +AGE +IP +NODE/);
     assert.equal(pods.stdout.match(/hello-\S+ +1\/1 +Running/g)?.length, 3);
@@ -191,7 +191,7 @@ describe('flotilla up, status, env, down', () => {
   });
 });
 
-describe('flotilla up when it cannot', () => {
+describe('flotilla up failures', () => {
   const folders: string[] = [];
   const folder = async () => {
     const path = await mkdtemp(join(tmpdir(), 'flotilla-e2e-'));
@@ -205,7 +205,7 @@ describe('flotilla up when it cannot', () => {
     '--service-cluster-ip-range=127.242.0.0/16',
   ];
 
-  test('bad flags are one clear line', async () => {
+  test('an invalid flag produces a one-line error', async () => {
     for (const [flag, message] of [
       ['--nodes=0', 'Error: --nodes: want an integer from 1 to 200\n'],
       ['--control-planes=2', 'Error: --control-planes: want an odd number; an even number tolerates no additional failures\n'],
@@ -216,7 +216,7 @@ describe('flotilla up when it cannot', () => {
     }
   });
 
-  test('an address that somebody else holds is named before anything starts', async (t) => {
+  test('an address in use is reported before anything starts', async (t) => {
     const holder = createServer();
     await new Promise<void>((resolve) => holder.listen(0, '127.0.0.1', resolve));
     t.after(() => holder.close());
@@ -228,7 +228,7 @@ describe('flotilla up when it cannot', () => {
     assert.match((await run(flotilla, ['status', `--state-dir=${state}`])).stderr, /not running/);
   });
 
-  test('a state folder that is none is refused', async () => {
+  test('a state directory that is a file is rejected', async () => {
     const file = join(await folder(), 'file');
     await output('touch', [file]);
     const { code, stderr } = await run(flotilla, ['up', `--state-dir=${file}`]);
@@ -237,7 +237,7 @@ describe('flotilla up when it cannot', () => {
     await chmod(file, 0o600);
   });
 
-  test('Ctrl-C on the way up stops what was started', async () => {
+  test('Ctrl-C during startup stops the processes already started', async () => {
     const state = await folder();
     const child = spawn(flotilla, ['up', `--state-dir=${state}`, '--api-port=16999', '--stats-port=17999', ...ranges]);
     let printed = '';

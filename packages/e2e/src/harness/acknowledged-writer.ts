@@ -11,10 +11,10 @@ export interface Acknowledged {
   readonly atMs: number;
 }
 
-/** Writes ConfigMaps one after another, and remembers every acknowledged one. */
+/** Creates ConfigMaps sequentially and records each acknowledged write. */
 export class AcknowledgedWriter {
   readonly acknowledged: Acknowledged[] = [];
-  /** Messages of the writes that failed or whose outcome nobody knows. */
+  /** Error messages of the writes that failed or whose outcome is unknown. */
   readonly failures: string[] = [];
   readonly namespace: string;
   readonly #client: ApiClient;
@@ -54,7 +54,7 @@ export class AcknowledgedWriter {
     return this.acknowledged.filter(({ atMs }) => atMs > sinceMs).length;
   }
 
-  /** @returns the acknowledged writes that the cluster no longer has, or has otherwise: there must be none */
+  /** @returns the acknowledged writes that are missing or differ in the cluster; must be empty */
   async lost(): Promise<string[]> {
     const { items } = await this.#client.resource<ConfigMap>(kinds.configMaps).list({ namespace: this.namespace });
     const present = new Map(items.map(({ metadata }) => [metadata.name, metadata]));

@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import type { TestCluster } from './cluster.js';
 import { output } from './command.js';
 
-/** How much of the machine the nodes of a cluster hold: what pods take, and have to give back. */
+/**
+ * Counts of the host resources that a cluster's nodes hold, which pods must release when deleted.
+ */
 export interface Belongings {
   readonly mounts: number;
   readonly files: number;
@@ -12,7 +14,7 @@ export interface Belongings {
   readonly processes: number;
 }
 
-/** For a cluster whose hosts are namespaces; as root. */
+/** Requires root and a cluster whose hosts are namespaces. */
 export async function belongingsOf(cluster: TestCluster): Promise<Belongings> {
   const kubelets = (await cluster.processes()).filter(({ component }) => component === 'kubelet');
   const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
@@ -28,7 +30,9 @@ export async function belongingsOf(cluster: TestCluster): Promise<Belongings> {
   };
 }
 
-/** Processes that see the cluster's folder among their mounts, or were started with it, and the network that each is in. */
+/**
+ * The network namespace of each process that has the state directory in its mounts or command line.
+ */
 function processesOf(stateDir: string): readonly { readonly network: string }[] {
   return readdirSync('/proc').flatMap((pid) => {
     if (!/^\d+$/.test(pid)) return [];
@@ -36,7 +40,7 @@ function processesOf(stateDir: string): readonly { readonly network: string }[] 
       const isOurs = ['cmdline', 'mountinfo'].some((file) => readFileSync(`/proc/${pid}/${file}`, 'utf8').includes(stateDir));
       return isOurs ? [{ network: readlinkSync(`/proc/${pid}/ns/net`) }] : [];
     } catch {
-      return []; // ended meanwhile
+      return []; // the process has exited
     }
   });
 }

@@ -2,7 +2,10 @@ import { findProgram } from '@flotilla/testing';
 import { type Browser, chromium } from 'playwright-core';
 
 const names = ['chromium', 'chromium-browser', 'google-chrome'];
-/** Without these it talks to its maker at once, and a machine without internet answers with hundreds of failures. */
+/**
+ * Flags that disable background requests to the vendor, which fail by the hundreds without internet
+ * access.
+ */
 const quiet = [
   '--disable-gpu',
   '--no-first-run',

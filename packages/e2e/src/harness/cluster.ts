@@ -32,15 +32,15 @@ export interface ClusterOptions {
   readonly nodes?: number;
   readonly controlPlanes?: number;
   readonly bare?: boolean;
-  /** Another process to start, which few tests look at. */
+  /** Starts the dashboard, an extra process that few tests need. */
   readonly dashboard?: boolean;
   /** `controller-manager:--node-monitor-grace-period=6s` */
   readonly componentArgs?: readonly string[];
-  /** Further flags of `up`. */
+  /** Additional flags for `up`. */
   readonly upArgs?: readonly string[];
   /** `namespaces`: hosts with networks of their own, whose pods run images. Without it, hosts are loopback addresses. */
   readonly hosts?: 'namespaces';
-  /** Whose cluster it is; the test's own user's without one. */
+  /** The user who runs the cluster; defaults to the test's user. */
   readonly user?: OrdinaryUser;
 }
 
@@ -54,13 +54,13 @@ const clock: Clock = {
 };
 const random: Random = { next: () => Math.random() };
 
-/** Ranges of a test's own: a cluster that somebody runs on the same machine is not disturbed. */
+/** Test-specific addresses and ports, to avoid conflicts with another cluster on this machine. */
 interface Ranges {
   readonly octet: number;
   readonly apiPort: number;
 }
 
-/** A real cluster of real processes, in a folder and on loopback addresses of its own. */
+/** A cluster of real processes, with its own state directory and loopback addresses. */
 export class TestCluster {
   readonly stateDir: string;
   readonly kubeconfig: string;
@@ -141,7 +141,7 @@ export class TestCluster {
     return found;
   }
 
-  /** The one that leads; waits while there is none. */
+  /** The component's current leader; waits until there is one. */
   leader(component: string): Promise<ProcessStatus> {
     return eventually(`${component} has a leader`, () => this.process((p) => p.component === component && p.role === 'leader'));
   }
@@ -157,7 +157,10 @@ export class TestCluster {
     ); // a process that lost its lease exits, and restarts after a backoff
   }
 
-  /** A process of the given program version that must succeed. @returns standard output */
+  /**
+   * Runs kubectl, which must succeed.
+   * @returns standard output
+   */
   kubectl(args: readonly string[], options: CommandOptions & { readonly binary?: string } = {}): Promise<string> {
     const binary = options.binary ?? kubectlBinaries().at(-1)!.path;
     return output(binary, args, { ...options, env: { KUBECONFIG: this.kubeconfig, ...options.env } });
@@ -169,7 +172,7 @@ export class TestCluster {
     return Object.fromEntries([...stdout.matchAll(/^export (\w+)=(.*)$/gm)].map(([, name, value]) => [name!, value!]));
   }
 
-  /** Of the load balancer's API, as administrator; closed with the cluster. */
+  /** An admin API client that connects through the load balancer; closed with the cluster. */
   async client(): Promise<ApiClient> {
     const client = new ApiClient({ connection: await loadKubeconfig(this.kubeconfig), clock, random, log: silentLogger });
     this.#clients.push(client);
@@ -205,7 +208,7 @@ export class TestCluster {
     return flags;
   }
 
-  /** The ends of all log files, for a failure's message. */
+  /** The tails of all log files, for failure messages. */
   logTails(lines = 5): string {
     return logTails(join(this.stateDir, 'logs'), lines);
   }

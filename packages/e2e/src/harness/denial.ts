@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { eventually } from '@flotilla/testing';
 
 const namespace = 'walled';
-/** Kept by the policy from everybody; the others are not, so that nobody but the walled pods' own rules stops anything. */
+/**
+ * The label of the pods that the policy isolates. The other pods have no policy, so only these
+ * pods' rules can block traffic.
+ */
 const walled = { walled: 'yes' };
 const port = 8080;
 
@@ -21,7 +24,9 @@ const denyAll = {
   spec: { podSelector: { matchLabels: walled }, policyTypes: ['Ingress', 'Egress'] },
 };
 
-/** Says whether anything came through, from its first moment on, and for two seconds. */
+/**
+ * A script that tries to connect from its start for two seconds, and prints whether it got through.
+ */
 const knock = (ip: string) => `
   const { connect } = require('node:net');
   const end = Date.now() + 2000;
@@ -36,9 +41,10 @@ const knock = (ip: string) => `
   next();`;
 
 /**
- * Shows that a policy which denies all denies all: connections work before it and not after it, in both directions, and a pod that comes later
- * gets nothing out from its first packet on.
- * @param kubectl runs it where it sees this machine's temporary files @returns its output @throws when it fails
+ * Verifies that a deny-all NetworkPolicy is enforced: connections in both directions work before it
+ * is applied and fail afterwards, and a pod created later is blocked from its first packet.
+ * @param kubectl runs kubectl with access to this machine's temporary files; returns its output and
+ * throws if it fails
  */
 export async function proveDenial(kubectl: (...args: readonly string[]) => Promise<string>): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-denial-'));

@@ -1,6 +1,6 @@
 import { output } from './command.js';
 
-/** What a role of Prometheus' Kubernetes discovery finds, in the format of its discovery by files. */
+/** Targets of one Prometheus Kubernetes discovery role, in `file_sd` format. */
 export interface TargetGroup {
   readonly targets: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
@@ -34,8 +34,9 @@ interface PodObject extends ApiObject {
 }
 
 /**
- * Does by hand, as the service account that Prometheus is to be, what Debian's Prometheus was built without: it asks the API for what the
- * roles `node`, `endpoints` and `pod` discover, and gives it the addresses and labels that Prometheus documents for them.
+ * Emulates Kubernetes service discovery, which Debian's Prometheus is built without. Queries the
+ * API with Prometheus' service account for the roles `node`, `endpoints` and `pod`, and produces
+ * the addresses and labels that Prometheus documents for them.
  */
 export class Discovery {
   readonly #apiUrl: string;

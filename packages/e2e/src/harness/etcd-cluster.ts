@@ -114,7 +114,7 @@ export class EtcdCluster {
     const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
     const file = (name: string) => join(this.#folder, name);
     await output('openssl', ['req', '-x509', ...newKey, '-keyout', file('ca.key'), '-out', ca, '-subj', '/CN=etcd-ca']);
-    // Members look for each other's source address in the certificate: on loopback that is 127.0.0.1.
+    // Members verify a peer's source address against its certificate; on loopback it is 127.0.0.1.
     const names = ['127.0.0.1', ...this.#members.map(({ address }) => address)].map((address) => `IP:${address}`).join(',');
     const extensions = { member: `subjectAltName=${names}`, client: 'extendedKeyUsage=clientAuth' };
     for (const [name, extension] of Object.entries(extensions)) {

@@ -22,8 +22,8 @@ export const folderManifest: readonly object[] = [
 ];
 
 /**
- * A CSI driver whose volumes are folders that all nodes see, on every node of a cluster, and beside it what drivers bring along to the cluster
- * itself: who makes volumes for claims, and who attaches them.
+ * A CSI driver on every node whose volumes are directories shared by all nodes, with its
+ * provisioner and attacher.
  */
 export class FolderStorage {
   readonly #client: ApiClient;
@@ -35,7 +35,7 @@ export class FolderStorage {
     this.#drivers = drivers;
   }
 
-  /** @param rootDirs of the kubelets, by the names of their nodes */
+  /** @param rootDirs the kubelets' root directories, by node name */
   static async start(client: ApiClient, dataDir: string, rootDirs: ReadonlyMap<string, string>): Promise<FolderStorage> {
     mkdirSync(dataDir, { recursive: true });
     const run = process.getuid?.() === 0 ? { run: runHere } : {};
@@ -96,7 +96,7 @@ export class FolderStorage {
     else if (status?.attached !== true) await attachments.patchStatus(name, { status: { attached: true } });
   }
 
-  /** Whatever was done already, or is gone, needs nothing more. */
+  /** Ignores AlreadyExists, NotFound and Conflict errors, and any error after the stop. */
   #tolerant(work: Promise<unknown>): void {
     work.catch((error: unknown) => {
       if (!this.#stop.signal.aborted && !hasReason(error, 'AlreadyExists', 'NotFound', 'Conflict')) throw error;
@@ -104,7 +104,7 @@ export class FolderStorage {
   }
 }
 
-/** Where the kubelets of a cluster have their folders. */
+/** The kubelets' root directories, by node name. */
 export function kubeletFolders(stateDir: string, nodes: number): ReadonlyMap<string, string> {
   return new Map(Array.from({ length: nodes }, (_, i) => [`node-${i + 1}`, join(stateDir, 'data', `kubelet-${i + 1}`)]));
 }

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { eventually } from '@flotilla/testing';
 import type { TestMachines } from './machines.js';
 
-/** One object after the other; each that was acknowledged is noted, with its time in milliseconds. */
+/**
+ * Creates ConfigMaps sequentially, and logs each acknowledged one with its time in milliseconds.
+ */
 const script = `
 i=0
 while [ ! -e "$1.stop" ]; do
@@ -13,17 +15,17 @@ while [ ! -e "$1.stop" ]; do
 done`;
 
 export interface WriterOptions {
-  /** Where it runs. */
+  /** The machine that runs the writer. */
   readonly machine: string;
-  /** Starts the names of what it writes. */
+  /** The name prefix of the ConfigMaps. */
   readonly name: string;
   readonly server: string;
   readonly kubeconfig: string;
-  /** All machines see it. */
+  /** A directory shared by all machines. */
   readonly folder: string;
 }
 
-/** Writes without pause from one of the machines, and remembers every acknowledged write. */
+/** Writes continuously from one of the machines, and records every acknowledged write. */
 export class MachineWriter {
   readonly #file: string;
   readonly #running: Promise<unknown>;
@@ -45,7 +47,10 @@ export class MachineWriter {
     await this.#running;
   }
 
-  /** Waits until several writes are acknowledged that came later than `sinceMs`. @returns the longest time without any since then */
+  /**
+   * Waits until several writes after `sinceMs` are acknowledged.
+   * @returns the longest gap without an acknowledgement since then
+   */
   async writesSince(sinceMs: number): Promise<number> {
     await eventually(
       'writes are acknowledged',
@@ -56,7 +61,10 @@ export class MachineWriter {
     return Math.max(...times.map((time, i) => (time > sinceMs ? time - Math.max(times[i - 1] ?? time, sinceMs) : 0)));
   }
 
-  /** @param there names of what the cluster has @returns what it has lost */
+  /**
+   * @param there the names of the ConfigMaps in the cluster
+   * @returns the acknowledged names that are missing
+   */
   lost(there: ReadonlySet<string>): readonly string[] {
     return this.#written().flatMap(([, name]) => (there.has(name) ? [] : [name]));
   }

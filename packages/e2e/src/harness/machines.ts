@@ -16,7 +16,7 @@ interface Machine {
   readonly holder: Holder;
 }
 
-/** A process that keeps namespaces alive, and all that runs in them: it is pid 1 there. */
+/** The pause process that keeps a set of namespaces alive as their PID 1. */
 interface Holder {
   readonly launcher: ChildProcess;
   readonly pid: number;
@@ -39,8 +39,8 @@ END
 exec "$@"`;
 
 /**
- * Machines made of namespaces: each has a network, a process table, a host name, `/var/lib` and `/run` of its own, one bridge joins them, and
- * the package is installed. As root.
+ * Machines simulated with namespaces. Each has its own network, PID namespace, host name,
+ * `/var/lib` and `/run`, and has the package installed. One bridge connects them. Requires root.
  */
 export class TestMachines {
   readonly #folder: string;
@@ -79,7 +79,7 @@ export class TestMachines {
     return new TestMachines(folder, bridge, machines);
   }
 
-  /** Where the package lies on all of them. */
+  /** The path of the installed package on every machine. */
   get package(): string {
     return `${this.#folder}/installed/lib/node_modules/flotilla`;
   }
@@ -89,28 +89,32 @@ export class TestMachines {
   }
 
   /**
-   * Runs the `flotilla` of the checkout beside the machines, in their network, and with a home of its own.
-   * @param command after `flotilla`
+   * Runs the checkout's `flotilla` as from a workstation: on the machines' network, with its own
+   * home directory.
+   * @param command the arguments of `flotilla`
    */
   fromLaptop(...command: readonly string[]): Promise<CommandResult> {
     const home = join(this.#folder, 'laptop');
     const passwd = join(home, 'passwd');
     mkdirSync(home, { recursive: true });
-    // Whom ssh has met before it writes into the home that the user has, whatever HOME says.
+    // ssh writes known_hosts to the home directory in /etc/passwd, regardless of HOME.
     writeFileSync(passwd, readFileSync('/etc/passwd', 'utf8').replace(/^(root:.*:)[^:]*(:[^:]*)$/m, `$1${home}$2`));
     const script = `mount --make-rprivate /; mount --bind ${passwd} /etc/passwd; exec "$@"`;
     const inBridge = [`--target=${this.#bridge.pid}`, '--net', '--', 'unshare', '--mount', 'sh', '-ec', script, 'sh'];
     return run('nsenter', [...inBridge, flotilla, ...command], { cwd: home, env: { HOME: home }, timeoutMs: 900_000 });
   }
 
-  /** Starts a real sshd on a machine, with a `/usr/local` and an `/etc` of its own. @returns the private key that opens it */
+  /**
+   * Starts a real sshd on a machine, with a private `/usr/local` and `/etc`.
+   * @returns the path of the authorized private key
+   */
   async startSsh(name: string): Promise<string> {
     const folder = join(this.#folder, 'ssh');
     const [key, passwd] = [join(folder, 'key'), join(folder, 'passwd')];
     if (!existsSync(folder)) {
       mkdirSync(folder);
       await output('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
-      // sshd wants a user to be when nobody has logged in.
+      // sshd requires a privilege separation user.
       const users = readFileSync('/etc/passwd', 'utf8');
       writeFileSync(passwd, /^sshd:/m.test(users) ? users : `${users}sshd:x:65533:65534::/run/sshd:/usr/sbin/nologin\n`);
       const settings = {
@@ -139,8 +143,9 @@ export class TestMachines {
   }
 
   /**
-   * Starts containerd on a machine, where the kubelet finds it.
-   * @returns flags for `init` and `join`: machines share the control groups of this one, so that pods get a place of their own there
+   * Starts containerd on a machine, at the socket path that the kubelet detects.
+   * @returns flags for `init` and `join` that set a separate cgroup root for pods, since the
+   * machines share the host's cgroups
    */
   async startContainerd(name: string): Promise<readonly string[]> {
     const socket = '/run/containerd/containerd.sock';
@@ -170,7 +175,10 @@ export class TestMachines {
     return run('sh', ['-ec', inOwnCgroup, `${this.#cgroup}-${name}`, 'nsenter', ...inside, ...command], { timeoutMs });
   }
 
-  /** One that must succeed. @returns its standard output */
+  /**
+   * Runs a command that must succeed.
+   * @returns its standard output
+   */
   async output(name: string, ...command: readonly string[]): Promise<string> {
     const { code, stdout, stderr } = await this.run(name, command);
     if (code !== 0) throw new Error(`${command.join(' ')} on ${name} exited with ${code}\n${stdout}${stderr}`);
@@ -189,7 +197,10 @@ export class TestMachines {
     await shell(this.#inBridge, `ip link set ${name} ${isConnected ? 'up' : 'down'}`);
   }
 
-  /** A cable that is broken in one direction, until it is mended: what the machine sends, or what it would receive, is lost. */
+  /**
+   * Drops all packets that the machine sends, or all that it would receive, until the link is
+   * repaired.
+   */
   async cutOneWay(name: string, what: 'sent' | 'received'): Promise<void> {
     const rules = (device: string) =>
       `nft 'add table netdev cut; add chain netdev cut wire { type filter hook ingress device ${device} priority -500; policy drop; }'`;
@@ -203,7 +214,7 @@ export class TestMachines {
     await shell(this.#inBridge, script);
   }
 
-  /** Splits the network: these machines reach each other, and none of the others. None: it is whole again. */
+  /** Partitions these machines from all others. Without names, heals the partition. */
   async split(...names: readonly string[]): Promise<void> {
     const some = `{ ${names.join(', ')} }`;
     const rules = `add table bridge split; add chain bridge split wires { type filter hook forward priority 0; }
@@ -211,7 +222,7 @@ export class TestMachines {
     await shell(this.#inBridge, names.length === 0 ? 'nft delete table bridge split' : `nft '${rules}'`);
   }
 
-  /** Starts the machine anew with a small disk for `/var/lib`. */
+  /** Reboots the machine with a small disk for `/var/lib`. */
   async useSmallDisk(name: string, mebibytes: number): Promise<void> {
     const disk = join(this.#folder, name, 'lib');
     await output('mount', ['-t', 'tmpfs', '-o', `size=${mebibytes}m`, 'tmpfs', disk]);
@@ -229,7 +240,10 @@ export class TestMachines {
     await kill(this.#find(name).holder);
   }
 
-  /** Pulls the plug and switches it on again: all that ran is gone, and so is what lay in `/run`. @param address a new one */
+  /**
+   * Power-cycles the machine, which kills all its processes and clears `/run`.
+   * @param address its IP address after the reboot
+   */
   async reboot(name: string, address = this.address(name)): Promise<void> {
     const { holder } = this.#find(name);
     await kill(holder);
@@ -256,7 +270,7 @@ export class TestMachines {
   }
 }
 
-/** As a user does, from one file. */
+/** Packs the package and installs it from the tarball, as a user does. */
 async function install(folder: string): Promise<void> {
   const timeoutMs = 300_000; // compressing takes long on a busy machine
   const [{ filename }] = JSON.parse(
@@ -273,7 +287,7 @@ async function boot(folder: string, bridge: Holder, name: string, address: strin
   const logs = `mkdir -p ${folder}/${name}/log; mount --bind ${folder}/${name}/log /var/log`; // kubelets write /var/log/pods
   const script = `hostname ${name}; ${mounts}; ${logs}; exec env --ignore-signal=CHLD sleep infinity`; // reaps orphans
   const holder = await hold([...inBridge, 'unshare', ...namespaces, 'sh', '-c', script]);
-  // The kernel takes its time to clear away the network of a machine that was switched off.
+  // The kernel removes the links of a powered-off machine asynchronously, so one may still exist.
   const link = `link add ${name} type veth peer name eth0 netns ${holder.pid}`;
   await shell(inBridge, `ip link del ${name} 2>/dev/null || true; ip ${link}; ip link set ${name} master br0 up`);
   const inMachine = ['nsenter', `--target=${holder.pid}`, '--net', '--'];

@@ -5,10 +5,10 @@ const apiVersion = 'metrics.k8s.io/v1beta1';
 const root = `/apis/${apiVersion}`;
 const name = 'metrics-server';
 
-/** What every node and every container of a pod is said to use. */
+/** The usage reported for every node and container. */
 export const usage = { cpu: '250m', memory: '100Mi' };
 
-/** Answers what it was given for a path; nothing else is there. */
+/** A server with fixed responses by path. */
 const script = `
 const { readFileSync } = require('node:fs');
 const answers = JSON.parse(process.env.ANSWERS);

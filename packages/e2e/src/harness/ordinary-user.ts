@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { checkout } from './cluster.js';
 import { output, run } from './command.js';
 
-/** A user of this machine without any rights, as most who try a program are. Only root can make one. */
+/** An unprivileged user account on this machine. Creating one requires root. */
 export class OrdinaryUser {
   readonly name: string;
 
@@ -11,7 +11,7 @@ export class OrdinaryUser {
   }
 
   static async make(name: string): Promise<OrdinaryUser> {
-    await run('userdel', ['--remove', name]); // of a test that was killed
+    await run('userdel', ['--remove', name]); // left over from a killed test
     await output('useradd', ['--create-home', '--shell', '/bin/sh', name]);
     const ranges = await output('sh', ['-c', `grep -c "^${name}:" /etc/subuid /etc/subgid || true`]);
     if (!/subuid:[1-9]/.test(ranges))
@@ -19,14 +19,14 @@ export class OrdinaryUser {
     return new OrdinaryUser(name);
   }
 
-  /** Gives a folder to this user. */
+  /** Makes this user the owner of a directory, recursively. */
   async own(folder: string): Promise<void> {
     await output('chown', ['-R', `${this.name}:`, folder]);
   }
 
   /**
-   * The words that run a program of the checkout as this user. The checkout may lie in a folder that others cannot enter: it is mounted where
-   * they can.
+   * The command line that runs a program of the checkout as this user. The checkout is
+   * bind-mounted, since its parent directories may be inaccessible to other users.
    */
   command(program: string): readonly string[] {
     const script =

@@ -1,6 +1,6 @@
 import { createServer, type Server, Socket } from 'node:net';
 
-/** A member is reached at `at`, and listens itself at `to`. */
+/** Peers dial a member at the relay address `at`; the member listens at `to`. */
 interface Route {
   readonly name: string;
   readonly at: string;
@@ -10,9 +10,10 @@ interface Route {
 const peerPort = 2380;
 
 /**
- * What members of a store cluster dial instead of each other: TCP relays that can be cut, each direction by itself, because
- * a member sends on the connections that it dialled. A connection that is cut is not closed: as in a real network, what is
- * sent waits somewhere, and may arrive after it is mended. Needs no rights and leaves nothing behind.
+ * TCP relays between store members, for simulating partitions. Each direction can be cut
+ * separately, because a member sends on the connections that it dialed. A cut connection stays
+ * open: as in a real network, its data is buffered and may arrive after the partition heals. Needs
+ * no privileges and leaves nothing behind.
  */
 export class PeerNetwork {
   readonly #routes: readonly Route[];
@@ -37,7 +38,7 @@ export class PeerNetwork {
     }
   }
 
-  /** Connections say which member made them; this says what the test calls it. */
+  /** Maps the member ID that a connection announces to the member's name in the test. */
   name(id: string, name: string): void {
     this.#names.set(id, name);
   }
@@ -78,13 +79,13 @@ export class PeerNetwork {
   }
 }
 
-/** One connection through the network. */
+/** One relayed connection. */
 class Link {
   readonly #dialler: Socket;
   readonly #target = new Socket();
   readonly #route: Route;
   readonly #isCut: (from: string) => boolean;
-  /** The dialler's first bytes, until they tell who it is. */
+  /** The first bytes from the dialer, buffered until they identify the member. */
   #head = '';
   #from: string | undefined;
   #connected = false;
@@ -107,7 +108,7 @@ class Link {
     });
   }
 
-  /** Pauses or goes on, as the network says. */
+  /** Pauses or resumes relaying, depending on whether this direction is cut. */
   obey(): void {
     if (this.#from === undefined) return;
     if (this.#isCut(this.#from)) {

@@ -10,7 +10,7 @@ import { Discovery } from './discovery.js';
 
 const configFile = join(checkout, 'packages/examples/prometheus/prometheus.yml');
 
-/** What the example's configuration leaves to the reader. */
+/** The values that the example configuration leaves for the user to fill in. */
 interface PrometheusOptions {
   readonly apiUrl: string;
   /** The test cluster's addresses, by those of the default cluster that they replace. */
@@ -19,7 +19,7 @@ interface PrometheusOptions {
   readonly files: Readonly<Record<'ca.crt' | 'token', string>>;
 }
 
-/** As much of the configuration as is changed for a test. */
+/** The part of the configuration that tests change. */
 interface Config {
   readonly scrape_configs: readonly { readonly kubernetes_sd_configs?: readonly { readonly role: string }[] }[];
 }
@@ -32,7 +32,8 @@ interface Target {
 }
 
 /**
- * Debian's Prometheus on the configuration of the examples; only discovery is done for it. In a folder and on a loopback address of its own.
+ * Runs Debian's Prometheus with the example configuration, replacing only its service discovery.
+ * Uses its own directory and loopback address.
  */
 export class Prometheus {
   readonly #folder: string;
@@ -68,13 +69,13 @@ export class Prometheus {
     return new Prometheus(folder, `127.${230 + Math.floor(Math.random() * 20)}.9.1:9090`);
   }
 
-  /** What it has discovered and kept, each with how the last scrape went. */
+  /** The active targets, each with the result of its last scrape. */
   async targets(): Promise<readonly Target[]> {
     const data = (await this.#get('/api/v1/targets?state=active')) as { readonly activeTargets: readonly Target[] };
     return data.activeTargets;
   }
 
-  /** The values of an expression now, with their labels. */
+  /** Runs an instant query. */
   async query(
     expression: string,
   ): Promise<readonly { readonly metric: Readonly<Record<string, string>>; readonly value: number }[]> {

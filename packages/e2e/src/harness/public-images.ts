@@ -10,9 +10,10 @@ const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 const buildTimeoutMs = 600_000;
 
 /**
- * Fills a registry with what people name in manifests (nginx, redis, python, busybox), made of Debian's packages the way the public images
- * are made: nginx logs to /dev/stdout, and redis has an entry point that gives up root.
- * @param folder for the files; the caller deletes it
+ * Pushes stand-ins for common public images (nginx, redis, python, busybox), built from Debian
+ * packages. They behave like the originals: nginx logs to /dev/stdout, and the redis entrypoint
+ * drops root.
+ * @param folder a working directory, which the caller deletes
  */
 export async function pushPublicImages(registry: string, folder: string): Promise<void> {
   const debian = join(folder, 'debian');
@@ -45,7 +46,7 @@ async function nginxLayer(folder: string): Promise<string> {
   await symlink('/dev/stderr', join(layer, 'var/log/nginx/error.log'));
   await mkdir(join(layer, 'etc/nginx/conf.d'), { recursive: true });
   await mkdir(join(layer, 'etc/nginx/sites-enabled'));
-  await writeFile(join(layer, 'etc/nginx/sites-enabled/.wh.default'), ''); // takes Debian's own site away
+  await writeFile(join(layer, 'etc/nginx/sites-enabled/.wh.default'), ''); // a whiteout for Debian's default site
   await writeFile(join(layer, 'etc/nginx/conf.d/default.conf'), 'server { listen 80; root /usr/share/nginx/html; }\n');
   await mkdir(join(layer, 'usr/share/nginx/html'), { recursive: true });
   await writeFile(join(layer, 'usr/share/nginx/html/index.html'), '<h1>Welcome to nginx!</h1>\n');

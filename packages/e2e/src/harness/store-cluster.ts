@@ -9,7 +9,7 @@ import { Agent, request } from 'undici';
 import { checkout } from './cluster.js';
 import { PeerNetwork } from './peer-network.js';
 
-/** Ours, and the one that it is held against. Both take the same flags. */
+/** Flotilla's store, or etcd as the reference. Both take the same flags. */
 export type StoreProgram = 'flotilla' | 'etcd';
 
 export function etcdInstalled(): boolean {
@@ -20,12 +20,15 @@ export interface StoreClusterOptions {
   readonly program?: StoreProgram;
   /** 3 by default. */
   readonly members?: number;
-  /** TLS on client and peer ports, with certificates that both sides ask for. */
+  /** Mutual TLS on the client and peer ports. */
   readonly tls?: boolean;
   readonly flags?: readonly string[];
-  /** Of the members' processes, beside this process's own. */
+  /** Additional environment variables for the members. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Members reach each other through a network that can be cut; not with `tls`. */
+  /**
+   * Connects the members through a `PeerNetwork`, which can be partitioned. Incompatible with
+   * `tls`.
+   */
   readonly cuttable?: boolean;
 }
 
@@ -35,7 +38,7 @@ export class StoreCluster {
   readonly members: readonly StoreMember[];
   readonly folder: string;
   readonly tls: TestPair | undefined;
-  /** What the certificate, of clients and servers alike, is signed by. */
+  /** The CA that signs the certificate shared by clients and servers. */
   readonly ca: string | undefined;
   readonly caFile: string | undefined;
   /** With `cuttable`. */
@@ -55,7 +58,8 @@ export class StoreCluster {
     const net = `127.${40 + Math.floor(Math.random() * 50)}.${Math.floor(Math.random() * 256)}`;
     const addresses = Array.from({ length: members }, (_, i) => `${net}.${i + 1}`);
     const authority = tls ? new TestAuthority() : undefined;
-    // Peers' connections come from 127.0.0.1, and etcd asks that a certificate names where they come from.
+    // Peer connections come from 127.0.0.1, and etcd requires the source address in the
+    // certificate.
     this.tls = authority?.issue({ commonName: 'member', hosts: ['127.0.0.1', ...addresses] });
     this.ca = authority?.pair.cert;
     this.caFile = authority?.pair.certFile;
@@ -74,7 +78,7 @@ export class StoreCluster {
     });
   }
 
-  /** Starts all members and waits until each is healthy, which takes a leader. */
+  /** Starts all members and waits until each is healthy, which requires a leader. */
   static async start(options: StoreClusterOptions = {}): Promise<StoreCluster> {
     const cluster = new StoreCluster(options);
     process.once('exit', cluster.#abandon);
@@ -102,7 +106,7 @@ export class StoreCluster {
     for (const member of this.members) await eventually(`${member.name} is healthy`, () => member.healthy());
   }
 
-  /** The member that leads; waits while there is none. */
+  /** The current leader; waits until there is one. */
   leader(): Promise<StoreMember> {
     return eventually('there is a leader', async () => {
       for (const member of this.members) if (await member.leads().catch(() => false)) return member;
@@ -110,7 +114,7 @@ export class StoreCluster {
     });
   }
 
-  /** The network tells members apart by the ids that they have given themselves. */
+  /** Registers the member IDs with the peer network, which identifies connections by them. */
   async #nameMembers(): Promise<void> {
     if (this.network === undefined) return;
     const { members } = await this.members[0]!.call('/v3/cluster/member/list', {});
@@ -119,7 +123,7 @@ export class StoreCluster {
     }
   }
 
-  /** Kills what runs and deletes the folder. */
+  /** Kills all members and deletes the directory. */
   async wipe(): Promise<void> {
     process.off('exit', this.#abandon);
     await this.network?.close();
@@ -128,7 +132,7 @@ export class StoreCluster {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** This process ends early: nothing is to stay behind. */
+  /** Cleans up if this process exits before `wipe`. */
   readonly #abandon = (): void => {
     for (const pid of this.pids) process.kill(pid, 'SIGKILL');
     rmSync(this.folder, { recursive: true, force: true });
@@ -157,7 +161,7 @@ export class StoreMember {
     this.#options = options;
   }
 
-  /** Of the process, while it runs. */
+  /** undefined while the member is not running. */
   get pid(): number | undefined {
     return this.#running?.pid;
   }
@@ -167,7 +171,7 @@ export class StoreMember {
     return child === undefined || child.exitCode !== null || child.signalCode !== null ? undefined : child;
   }
 
-  /** Also again, after a kill: on the data that is there. */
+  /** Starts the member, or restarts it with its existing data. */
   start(): void {
     const { program, env } = this.#options;
     const log = openSync(this.#logFile, 'a');
@@ -188,7 +192,7 @@ export class StoreMember {
     this.#child?.kill(signal);
   }
 
-  /** Ends the process, unless it has ended, and waits until it is gone. */
+  /** Terminates the process if it is running, and waits for it to exit. */
   async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     const child = this.#running;
     if (child === undefined) return;
@@ -197,13 +201,16 @@ export class StoreMember {
     await exited;
   }
 
-  /** A call of etcd's JSON gateway. @throws Error with what was answered when it is no success */
+  /**
+   * Calls etcd's JSON gateway.
+   * @throws Error with the response if the call fails
+   */
   async call(path: string, body: object, timeoutMs = 5_000): Promise<Record<string, unknown>> {
     const text = await this.#request(path, 'POST', timeoutMs, JSON.stringify(body));
     return JSON.parse(text) as Record<string, unknown>; // the gateway answers with objects
   }
 
-  /** @throws Error unless it says that it is healthy, for which it needs a leader */
+  /** @throws Error unless the member reports healthy, which requires a leader */
   async healthy(): Promise<void> {
     const text = await this.#request('/health', 'GET', 2_000);
     if (!text.includes('"true"')) throw new Error(text);
@@ -215,7 +222,7 @@ export class StoreMember {
     return leader !== undefined && leader !== '0' && leader === header?.member_id;
   }
 
-  /** The last lines of what it wrote, for a failure's message. */
+  /** The last lines of the member's log, for failure messages. */
   logTail(lines = 10): string {
     return readFileSync(this.#logFile, 'utf8').trimEnd().split('\n').slice(-lines).join('\n');
   }

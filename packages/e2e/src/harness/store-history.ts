@@ -8,10 +8,11 @@ import type { StoreCluster } from './store-cluster.js';
 import type { StoreRecorder } from './store-recorder.js';
 
 /**
- * Holds what clients and watchers were told against the history that the members have: all members the same, every
- * answer what the model gives at its place in it, places in the order of real time, nothing acknowledged lost, nothing refused
- * or unknown executed twice, and every watch complete.
- * @throws AssertionError that names the promise that was broken
+ * Checks the recorded operations and watches for linearizability against the members' history: all
+ * members agree, every response matches the model at its position, positions respect real-time
+ * order, no acknowledged write is lost, no rejected or indeterminate one runs twice, and every
+ * watch is complete.
+ * @throws AssertionError naming the violated guarantee
  */
 export async function checkHistory(cluster: StoreCluster, recorder: StoreRecorder): Promise<void> {
   const histories = await Promise.all(cluster.endpoints.map(readHistory));
@@ -25,7 +26,7 @@ export async function checkHistory(cluster: StoreCluster, recorder: StoreRecorde
   }
 }
 
-/** All changes that a member has, from the first on, as its watch tells them. */
+/** Reads a member's full history through a watch from the first revision. */
 async function readHistory(endpoint: string): Promise<readonly WatchResponse[]> {
   const store = openNative({ endpoints: [endpoint], clock: systemClock, random: systemRandom, log: silentLogger });
   try {
@@ -42,8 +43,9 @@ async function readHistory(endpoint: string): Promise<readonly WatchResponse[]> 
 }
 
 /**
- * The log, as far as clients can see it: the command that made each revision, known by the value that it wrote; and those
- * that were answered and changed nothing, after the revision that they were answered at.
+ * Reconstructs the log as clients can observe it: the command that created each revision,
+ * identified by the value that it wrote, and the completed commands that changed nothing, each
+ * after the revision of its response.
  */
 function committedCommands(history: readonly WatchResponse[], recorder: StoreRecorder): readonly CommittedCommand[] {
   const placed = history.map(({ revision, events }) => {
@@ -57,7 +59,7 @@ function committedCommands(history: readonly WatchResponse[], recorder: StoreRec
     const { response } = outcome;
     return 'txn' in response && !response.txn.succeeded ? { revision: response.txn.revision, command: request.command } : [];
   });
-  // The sort is stable: what changed nothing comes after what made the revision.
+  // The sort is stable, so no-op commands follow the command that created their revision.
   const log = [...placed, ...unchanging].sort((a, b) => a.revision - b.revision);
   return log.map(({ command }, i) => ({ index: i + 1, command }));
 }

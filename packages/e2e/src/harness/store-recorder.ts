@@ -8,22 +8,22 @@ import { eventually } from '@flotilla/testing';
 const clientCount = 8;
 const watcherCount = 3;
 const keys = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => Buffer.from(name));
-/** Written along with deletes, whose events carry no value that tells who made them. */
+/** Written together with deletes, whose events carry no value that identifies the command. */
 const markerKey = Buffer.from('marker');
-/** All that the recorder writes. */
+/** The range of all keys that the recorder writes. */
 const everything = { key: Buffer.from('a'), rangeEnd: Buffer.from('z') };
 /** Keeps the history short enough to be checked in seconds. */
 const pauseMs = 2;
 
 /**
- * Concurrent clients that write and read a few keys through all members, and remember each call with its times and what came
- * of it; and watchers that remember what they were told. Every write carries a value that no other has, so that the store's
- * history tells which call made each revision.
+ * Runs concurrent clients that read and write a few keys through all members, and records each call
+ * with its times and outcome, as well as the events that watchers receive. Every write has a unique
+ * value, so that each revision can be traced to its call.
  */
 export class StoreRecorder {
   readonly operations: KvOperation[] = [];
   readonly watches: WatchRecord[] = [];
-  /** Of each written value, the command that carried it. */
+  /** The command that wrote each value. */
   readonly commands = new Map<string, Uint8Array>();
   readonly #endpoints: readonly string[];
   readonly #stores: KeyValueStore[] = [];
@@ -36,7 +36,7 @@ export class StoreRecorder {
     this.#endpoints = endpoints;
   }
 
-  /** Returns when all watches stand. */
+  /** Resolves once all watches are established. */
   static async start(endpoints: readonly string[]): Promise<StoreRecorder> {
     const recorder = new StoreRecorder(endpoints);
     for (let i = 0; i < watcherCount; i++) await recorder.#watch(`watcher-${i}`);
@@ -44,7 +44,7 @@ export class StoreRecorder {
     return recorder;
   }
 
-  /** Waits until so many more writes have been acknowledged. */
+  /** Waits until `writes` more writes have been acknowledged. */
   async progress(writes = 25): Promise<void> {
     const goal = this.#acknowledged + writes;
     await eventually(`${writes} writes are acknowledged`, () => {
@@ -52,7 +52,7 @@ export class StoreRecorder {
     });
   }
 
-  /** Ends the clients, each after its call under way, and the watches, once they have seen all of it. */
+  /** Stops the clients after their current calls, then the watches once they have caught up. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await Promise.all(this.#clients);
@@ -101,12 +101,12 @@ export class StoreRecorder {
   }
 }
 
-/** One client: a call at a time. */
+/** A client that makes one call at a time. */
 class Client {
   readonly #name: string;
   readonly #store: KeyValueStore;
   readonly #commands: Map<string, Uint8Array>;
-  /** Of each key, as this client last heard of it. */
+  /** The last mod revision of each key that this client saw. */
   readonly #modRevisions = new Map<Buffer, number>();
   #calls = 0;
 

@@ -1,4 +1,4 @@
-/** What a pod serves in the test below: it runs as a program of its own, as text. */
+/** The pod's web server. Its source text runs as a separate program. */
 function serve(): void {
   const { createServer } = process.getBuiltinModule('node:http');
   const { createHash } = process.getBuiltinModule('node:crypto');

@@ -14,7 +14,7 @@ function pick<T>(random: Random, choices: readonly T[]): T {
   return defined(choices[randomInt(random, 0, choices.length)], 'there is a choice');
 }
 
-/** Nodes, which run the pods, as often as control planes. */
+/** Picks nodes, which run the pods, as often as control planes. */
 function pickHost(random: Random): HostName {
   return pick<HostName>(random, random.next() < 0.5 ? nodes : controlPlanes);
 }

@@ -74,7 +74,7 @@ describe('a short soak, then a planted fault for each check', () => {
     await reports(notConverged, /the Ingress on cp1 serves "\d+", not version/);
   });
 
-  test('what pods hold is caught as a leak, and is gone after their deletion', async () => {
+  test('resources of running pods are caught as leaks, and are gone after the pods are deleted', async () => {
     const held = (await leaks(workload)).join('\n');
     for (const kind of ['process', 'directory', 'mount', 'link', 'rule', 'container'])
       assert.match(held, new RegExp(`a ${kind} is left`));
