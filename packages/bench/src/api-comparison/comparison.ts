@@ -10,21 +10,24 @@ export interface Servers {
 export interface Run<Flags> {
   readonly servers: Servers;
   readonly flags: Flags;
-  /** The same seed makes the same requests. */
+  /** The same seed generates the same requests. */
   readonly random: Random;
-  /** Different at each run, so that the other server may be used again. */
+  /** Unique per run, so that the reference server can be reused. */
   readonly name: string;
-  /** How many objects, definitions or expressions are made. */
+  /** The number of objects, CRDs or expressions to generate. */
   readonly cases: number;
   print(line: string): void;
 }
 
 /** One kind of request that is sent to both servers. */
 export interface Comparison<Flags> {
-  /** For the help: what is compared. */
+  /** A description for --help. */
   readonly what: string;
   readonly options: readonly Option[];
   readonly cases: number;
-  /** Prints each sort of difference once. @returns how many there are */
+  /**
+   * Prints each class of difference once.
+   * @returns the number of classes
+   */
   compare(run: Run<Flags>): Promise<number>;
 }

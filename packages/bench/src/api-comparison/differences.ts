@@ -1,11 +1,11 @@
-/** One place where two answers are not the same; undefined: nothing is there. */
+/** A path at which two responses differ; undefined means that the value is absent. */
 export interface Difference {
   readonly path: string;
   readonly ours: unknown;
   readonly theirs: unknown;
 }
 
-/** What every server chooses for itself. */
+/** Fields whose values each server assigns itself. */
 const ownChoice: ReadonlySet<string> = new Set([
   'uid',
   'resourceVersion',
@@ -16,27 +16,28 @@ const ownChoice: ReadonlySet<string> = new Set([
 ]);
 const recentMs = 600_000;
 
-/** Places that are different on purpose. */
+/** Paths that differ on purpose. */
 const ownPlaces: readonly RegExp[] = [
-  /columnDefinitions.*description$/, // our own sentences
-  /managedFields.*f:\w+Time(stamp)?$/, // a time that nobody has set has an owner there, for it is null
-  /^\.body\.spec\.(username|extra)$/, // who asks for a certificate: the administrators have other names
-  /rows\[0\]\.object\.metadata\.annotations$/, // that of a DaemonSet's template generation, which is no annotation yet when a table is made there
+  /columnDefinitions.*description$/, // Flotilla has its own descriptions
+  /managedFields.*f:\w+Time(stamp)?$/, // in Kubernetes, an unset time is null and so has a field manager
+  /^\.body\.spec\.(username|extra)$/, // the CSR requester: the two servers' admins have different names
+  /rows\[0\]\.object\.metadata\.annotations$/, // Kubernetes' tables lack a DaemonSet's template generation annotation
 ];
 
-/** Parts of texts that differ by chance or on purpose. */
+/** Parts of strings that are random or differ on purpose. */
 const ownWords: readonly RegExp[] = [
   /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g,
   /\b10\.96\.\d+\.\d+\b/g, // addresses of Services
   /^\d+s$/, // ages
-  /\n@@.*/s, // what an update of a pod would change: the names of JSON here, those of Go there
-  /(?<=template: Invalid value: )\{.*?\}(?=: field is immutable)/s, // the same of a job's pods
-  /(?<=\bEvent)\.events\.k8s\.io(?= ")/, // events are the core group's there, by whichever group they came
+  /\n@@.*/s, // the diff in a pod update error: JSON names in Flotilla, Go names in Kubernetes
+  /(?<=template: Invalid value: )\{.*?\}(?=: field is immutable)/s, // likewise for a Job's pod template
+  /(?<=\bEvent)\.events\.k8s\.io(?= ")/, // Kubernetes reports events under the core group, whichever group was used
 ];
 
 /**
- * Compares two JSON values, but for what a server chooses for itself, times of right now, and nulls: here they are left out.
- * A list of nothing is as good as none, for there it is null once it has been stored.
+ * Compares two JSON values, ignoring server-assigned values, current timestamps and nulls, which
+ * Flotilla omits. An empty list equals an absent one, because Kubernetes returns it as null once
+ * stored.
  */
 export function differencesOf(here: unknown, there: unknown, path = '', name = ''): Difference[] {
   const [ours, theirs] = [here, there].map((value) =>
@@ -68,7 +69,7 @@ function isRecent(value: unknown): boolean {
   return typeof value === 'string' && /^\d{4}-\d\d-\d\dT/.test(value) && Math.abs(Date.parse(value) - Date.now()) < recentMs;
 }
 
-/** A value for a report. */
+/** Formats a value for a report, truncated to 600 characters. */
 export function shown(value: unknown): string {
   const json = JSON.stringify(value) ?? 'nothing';
   return json.length > 600 ? `${json.slice(0, 600)} …` : json;

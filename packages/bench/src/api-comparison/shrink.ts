@@ -1,7 +1,7 @@
 /**
- * Takes away whatever can go while `holds` stays true of the rest, so that a person sees what matters.
- * @param value JSON; it is not changed
- * @param holds is true of `value`
+ * Minimizes a failing case by removing fields and items for as long as `holds` stays true.
+ * @param value JSON; not modified
+ * @param holds must be true of `value`
  */
 export async function shrink<T>(value: T, holds: (smaller: T) => Promise<boolean>): Promise<T> {
   let smallest = value;
@@ -19,7 +19,7 @@ export async function shrink<T>(value: T, holds: (smaller: T) => Promise<boolean
 
 type Path = readonly (string | number)[];
 
-/** Of all members and items, outer ones first, later items before earlier ones. */
+/** The paths of all fields and items: outer ones first, and later items before earlier ones. */
 function placesOf(value: unknown, path: Path = []): Path[] {
   if (typeof value !== 'object' || value === null) return [];
   const names = Array.isArray(value) ? [...value.keys()].reverse() : Object.keys(value);

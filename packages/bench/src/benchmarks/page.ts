@@ -10,7 +10,7 @@ const podCount = 10_000;
 const writers = 24;
 const rounds = 5;
 const frames = 200;
-/** Of a wheel that is turned fast. */
+/** Simulates fast scrolling with a mouse wheel. */
 const pixelsPerFrame = 300;
 
 interface Round {
@@ -57,7 +57,7 @@ async function benchList(): Promise<void> {
   }
 }
 
-/** Pods that no scheduler knows: objects, and nothing else. */
+/** Creates pods that no scheduler handles, so they exist only as API objects. */
 async function createPods(cluster: TestCluster): Promise<void> {
   const pods = (await cluster.client()).resource(kinds.pods);
   let next = 0;
@@ -76,7 +76,7 @@ async function measure(context: BrowserContext, url: string): Promise<Round> {
   const cpu = await cpuOf(context, page);
   const startMs = performance.now();
   await page.goto(url, { waitUntil: 'commit' });
-  // By style: looking for roles takes as long as drawing does.
+  // Use a CSS selector: a query by role takes as long as the rendering.
   await page.locator('.rows td a').first().waitFor();
   const firstMs = performance.now() - startMs;
   const firstCpuMs = await cpu();
@@ -87,7 +87,10 @@ async function measure(context: BrowserContext, url: string): Promise<Round> {
   return { firstMs, allMs, firstCpuMs, frameCpuMs: ((await cpu()) - beforeMs) / frames };
 }
 
-/** Time that the page's own thread has worked: other work on the machine does not count. */
+/**
+ * Returns a reader of the CPU time of the page's main thread, which excludes other load on the
+ * machine.
+ */
 async function cpuOf(context: BrowserContext, page: Page): Promise<() => Promise<number>> {
   const session = await context.newCDPSession(page);
   await session.send('Performance.enable', { timeDomain: 'threadTicks' });

@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { clusterUsage } from './measuring/cluster-usage.js';
 import { ticksPerSecond } from './measuring/process-usage.js';
 
-/** Until code is compiled and caches are as large as they get. */
+/** Time for JIT compilation and for caches to reach their full size. */
 const settleMs = 60_000;
 const idleMs = 30_000;
 

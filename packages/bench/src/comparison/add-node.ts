@@ -3,7 +3,7 @@ import type { ApiClient } from '@flotilla/client';
 
 const allocatable = { cpu: '8', memory: '16Gi', pods: '110', 'ephemeral-storage': '100Gi' };
 
-/** A node that is ready, though nothing runs there. */
+/** Creates a Ready Node object without a kubelet. */
 export async function addNode(client: ApiClient, name: string, labels: object = {}, more: object = {}): Promise<void> {
   const nodes = client.resource(kinds.nodes);
   const metadata = { name, labels: { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux', ...labels } };

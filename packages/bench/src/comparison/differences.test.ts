@@ -5,7 +5,10 @@ import { differencesOf } from './differences.js';
 
 type Looks = Parameters<typeof differencesOf>[1];
 
-/** A ReplicaSet of the given hash with pods that end as given, and an event about the first. */
+/**
+ * A ReplicaSet with the given hash, pods with the given name suffixes, and an event about the first
+ * pod.
+ */
 function telling(hash: string, ends: readonly string[], image: string): Looks {
   const metadata = (name: string, more: object = {}) => ({
     ...{ name, namespace: 'story', uid: name, resourceVersion: '1', creationTimestamp: '2026-01-01T00:00:00Z' },
@@ -31,11 +34,11 @@ function printed(theirs: Looks, ours: Looks): string {
   return lines.join('\n');
 }
 
-test('hashes and random ends of names are no difference', () => {
+test('template hashes and random name suffixes are not differences', () => {
   assert.equal(printed(telling('7c9', ['bbbbb', 'ccccc'], 'i'), telling('5d4', ['ddddd', 'fffff'], 'i')), '');
 });
 
-test('what objects say is one, and an object too many is told of by its name alone', () => {
+test('a changed field is a difference, and an extra object is reported by its name only', () => {
   assert.equal(
     printed(telling('7c9', ['bbbbb'], 'i:1'), telling('7c9', ['bbbbb'], 'i:2')),
     '\nstory, created:\n  - Pod/web-{hash1}-* .spec.containers[c].image: "i:1"\n  + Pod/web-{hash1}-* .spec.containers[c].image: "i:2"',
@@ -46,7 +49,7 @@ test('what objects say is one, and an object too many is told of by its name alo
   );
 });
 
-test('what is meant to differ is not printed, and does not count', () => {
+test('intended differences are neither printed nor counted', () => {
   const lines: string[] = [];
   const isMeant = (line: string) => /^story Pod\/.* \.spec\.containers/.test(line);
   const [theirs, ours] = [telling('7c9', ['bbbbb'], 'i:1'), telling('7c9', ['bbbbb'], 'i:2')];

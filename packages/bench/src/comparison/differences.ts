@@ -2,9 +2,9 @@ import { plainLooks } from './plain-lines.js';
 import type { Telling } from './tell-stories.js';
 
 /**
- * Prints each difference of a story once, where it is first seen.
- * @param isMeant whether a line, `STORY Pod/web .status.phase: "Running"`, may differ
- * @returns how many there are
+ * Prints each difference of a scenario once, at the first checkpoint that shows it.
+ * @param isMeant whether a line such as `STORY Pod/web .status.phase: "Running"` may differ
+ * @returns the number of differences
  */
 export function differencesOf(
   story: string,
@@ -23,7 +23,7 @@ export function differencesOf(
       if (before === after || isMeant(`${story} ${line}`)) return [];
       const [there, here] = [countOf(left, line), countOf(right, line)];
       const isOneMore = there === 0 || here === 0 || (there !== here && before > 0 && after > 0);
-      if (isOneMore && !/^Event | \.metadata\.name: /.test(line)) return []; // its name says that it is there
+      if (isOneMore && !/^Event | \.metadata\.name: /.test(line)) return []; // an extra object is reported by its name only
       return [`  ${before > after ? '-' : '+'} ${line}${before + after > 1 ? `   (${before} → ${after})` : ''}`];
     });
     const fresh = lines.filter((line) => !told.has(line));

@@ -3,10 +3,13 @@ import type { ApiClient, Informer } from '@flotilla/client';
 
 const periodMs = 10_000;
 const namespace = 'kube-node-lease';
-/** A node with this annotation gives no sign of life. */
+/** A node with this annotation sends no heartbeats. */
 export const silentAnnotation = 'silent';
 
-/** Renews the Leases of all nodes, as their kubelets would. @returns ends it */
+/**
+ * Renews the Leases of all nodes, as their kubelets would.
+ * @returns a function that stops the renewals
+ */
 export function keepAlive(client: ApiClient, nodes: Informer<Node>): () => void {
   const leases = client.resource(kinds.leases);
   const renew = async (name: string) => {
@@ -20,7 +23,7 @@ export function keepAlive(client: ApiClient, nodes: Informer<Node>): () => void 
   };
   const renewAll = () => {
     for (const { metadata } of nodes.list())
-      if (metadata.annotations?.[silentAnnotation] === undefined) renew(metadata.name).catch(() => {}); // the next one may do
+      if (metadata.annotations?.[silentAnnotation] === undefined) renew(metadata.name).catch(() => {}); // retried next period
   };
   const removeHandler = nodes.addHandler({ added: renewAll });
   const timer = setInterval(renewAll, periodMs);

@@ -18,7 +18,7 @@ const command: Command = new Command('pnpm compare-controllers')
   .option('--keep <directory>', 'save results and logs there; the next run reuses the results of Kubernetes');
 const { only, keep, ...theirs } = command.parse().opts<Programs & { only: readonly string[]; keep?: string }>();
 const print = (line: string) => void process.stdout.write(`${line}\n`);
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1)); // what was started is ended
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1)); // exit handlers clean up
 
 const chosen = Object.entries(stories).filter(([name]) => only.includes(name));
 const folder = keep ?? mkdtempSync(join(tmpdir(), 'flotilla-comparison-'));

@@ -1,7 +1,7 @@
 import { type KubernetesObject, kinds, type Node, type Persisted, type ResourceNames } from '@flotilla/api';
 import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 
-/** What stories can be told of. */
+/** The resources that scenarios observe. */
 const observed: readonly ResourceNames[] = [
   ...[kinds.pods, kinds.events, kinds.services, kinds.endpoints, kinds.endpointSlices, kinds.secrets, kinds.configMaps],
   ...[kinds.serviceAccounts, kinds.deployments, kinds.replicaSets, kinds.replicationControllers, kinds.statefulSets],
@@ -11,7 +11,7 @@ const observed: readonly ResourceNames[] = [
   ...[kinds.volumeAttachments],
 ];
 
-/** All objects as they are now, and when something last changed in a namespace. */
+/** Informer caches of all observed objects, and the time of the last change per namespace. */
 export class ObservedCluster {
   readonly client: ApiClient;
   readonly #informers: readonly Informer<KubernetesObject>[];
@@ -38,7 +38,7 @@ export class ObservedCluster {
     await this.#factory.synced(this.#stop.signal);
   }
 
-  /** Everything in a namespace, and what is named after it outside. */
+  /** A scenario's objects: those in its namespace, and cluster-scoped ones named after it. */
   objectsOf(story: string): readonly Persisted<KubernetesObject>[] {
     return this.#informers.flatMap((informer) => informer.list().filter((object) => storyOf(object) === story));
   }
@@ -47,7 +47,7 @@ export class ObservedCluster {
     return performance.now() - (this.#changedMs.get(story) ?? 0);
   }
 
-  /** Is called with each object of a story that comes or changes. */
+  /** Calls `see` with each added or updated object of the scenario. */
   follow(story: string, see: (object: Persisted<KubernetesObject>) => void): void {
     const tell = (object: Persisted<KubernetesObject>) => {
       if (storyOf(object) === story) see(object);
@@ -61,7 +61,10 @@ export class ObservedCluster {
   }
 }
 
-/** Stories are namespaces; what has none is called `STORY.something`, or is about an object of the story. */
+/**
+ * The scenario of an object: its namespace, the prefix of a name `STORY.something`, or the scenario
+ * of the object that it refers to.
+ */
 function storyOf(object: Persisted<KubernetesObject>): string {
   const { namespace, name } = object.metadata;
   const { involvedObject, spec } = object as {

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { KubernetesObject, Persisted } from '@flotilla/api';
 
 type Objects = readonly Persisted<KubernetesObject>[];
-/** Lines that say the same whenever a story is told again, and how often each is there. */
+/** Normalized lines, which are the same in every run of a scenario, with their counts. */
 export type Lines = ReadonlyMap<string, number>;
 
 const unsaid = new Set([
@@ -19,14 +19,14 @@ const unsaid = new Set([
   'ca.crt',
 ]);
 const hashLabels = ['pod-template-hash', 'controller-revision-hash', 'controller.kubernetes.io/hash'];
-/** Of names that the API server makes up. */
+/** The length of the random suffix of generated names. */
 const suffixLength = 5;
-/** What tells the items of a list apart. */
+/** Fields that identify list items. */
 const keyNames = ['type', 'name', 'key', 'ip', 'uid', 'topologyKey'];
 
 /**
- * Everything that objects say, but for times, uids, hashes and what is named by chance.
- * @param looks what was there at different times of one story, by names
+ * Converts objects to normalized lines, masking times, UIDs, hashes and generated names.
+ * @param looks the objects at each checkpoint of one scenario, by checkpoint name
  */
 export function plainLooks(looks: Readonly<Record<string, Objects>>): ReadonlyMap<string, Lines> {
   const plain = plainWords(Object.values(looks));
@@ -53,7 +53,7 @@ function eventLine(object: KubernetesObject): string {
   const by = `source=${component}@${host} by=${event['reportingComponent'] ?? ''}@${event['reportingInstance'] ?? ''}`;
   const times = ['eventTime', 'firstTimestamp', 'lastTimestamp'].filter((name) => (event[name] ?? null) !== null).join(' ');
   const related = event['related'] === undefined ? '' : ` related=${fieldsText(event['related'])}`;
-  const often = Number(event['count'] ?? 1) > 1 || event['series'] !== undefined ? 'often' : 'once'; // how often depends on the machine
+  const often = Number(event['count'] ?? 1) > 1 || event['series'] !== undefined ? 'often' : 'once'; // counts depend on timing
   const how = `action=${event['action'] ?? ''} ${often}`;
   return `Event ${event['type']} ${event['reason']} ${whom}: ${event['message']} (${by} ${how}${related} ${times})`;
 }
@@ -65,7 +65,10 @@ function fieldsText(value: unknown): string {
     .join(' ');
 }
 
-/** An empty list is as good as none: Go's nil is left out, or null. */
+/**
+ * Flattens a value to its leaf fields. An empty list equals an absent one, since Go encodes nil as
+ * omitted or null.
+ */
 function* fieldsOf(value: unknown, path: string): Generator<readonly [string, string]> {
   if (Array.isArray(value)) {
     for (const item of value) {
@@ -79,7 +82,7 @@ function* fieldsOf(value: unknown, path: string): Generator<readonly [string, st
   } else yield [path, JSON.stringify(value)];
 }
 
-/** Hashes of templates, numbered for each of their owners. */
+/** Replaces template hashes with placeholders, numbered per owner. */
 function plainHashes(objects: Objects): ReadonlyMap<string, string> {
   const counts = new Map<string, number>();
   const plain = new Map<string, string>();
@@ -94,7 +97,7 @@ function plainHashes(objects: Objects): ReadonlyMap<string, string> {
   return plain;
 }
 
-/** Names that end by chance, also those of pods that had gone before anybody looked. */
+/** Masks generated names, including those of pods deleted before any checkpoint. */
 function plainNames(objects: Objects): ReadonlyMap<string, string> {
   const plain = new Map<string, string>();
   for (const object of objects) {
@@ -108,7 +111,7 @@ function plainNames(objects: Objects): ReadonlyMap<string, string> {
   return plain;
 }
 
-/** Words of one telling become what they have in common with those of any other. */
+/** Returns a function that replaces run-specific values in a line with stable placeholders. */
 function plainWords(looks: readonly Objects[]): (line: string) => string {
   const objects = [...new Map(looks.flat().map((object) => [object.metadata.uid, object])).values()].toSorted(byAge);
   const names = [...plainNames(objects)].toSorted(([a], [b]) => b.length - a.length);
@@ -118,7 +121,7 @@ function plainWords(looks: readonly Objects[]): (line: string) => string {
     for (const [name, plain] of names) text = text.replaceAll(name, plain);
     for (const [hash, plain] of hashes) text = text.replaceAll(hash, plain);
     return text
-      .replaceAll(/(\{hash\d+\}-)[a-z0-9]{5}\b/g, '$1*') // pods that had gone before anybody looked
+      .replaceAll(/(\{hash\d+\}-)[a-z0-9]{5}\b/g, '$1*') // pods deleted before any checkpoint
       .replaceAll(/((?:Created|Deleted) pod: \S+-)[a-z0-9]{5}(?= )/g, '$1*')
       .replaceAll(/(pods \\?"\S+-)[a-z0-9]{5}(?=\\?" is forbidden)/g, '$1*')
       .replaceAll(/(kube-api-access-)[a-z0-9]{5}\b/g, '$1*')

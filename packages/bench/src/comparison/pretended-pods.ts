@@ -1,16 +1,19 @@
 import { equalJson, type KubernetesObject, kinds, type Persisted, type Pod, type PodStatus } from '@flotilla/api';
 import type { ObservedCluster } from './observed-cluster.js';
 
-/** What a story wants of a pod: `running`, `ready`, `stuck` (never starts), `nothing`, or an exit code. */
+/**
+ * The state to simulate for a pod: `running`, `ready`, `stuck` (never starts), `nothing`, or an
+ * exit code.
+ */
 export type Life = 'ready' | 'running' | 'stuck' | 'nothing' | number;
 
 let addresses = 0;
 
-/** Tells of pods that have a node what a kubelet would tell, without one; pods that are deleted end at once. */
+/** A fake kubelet that writes the status of assigned pods. Deleted pods terminate immediately. */
 export class PretendedPods {
-  /** May be replaced as the story goes on; `again` then looks at all pods. */
+  /** May be replaced during a scenario; `again` then applies it to all pods. */
   lifeOf: (pod: Persisted<Pod>) => Life | PodStatus = () => 'ready';
-  /** Deleted pods go on until this is false again. */
+  /** While true, deleted pods stay Terminating. */
   lingering = false;
   readonly #cluster: ObservedCluster;
   readonly #story: string;
@@ -30,10 +33,10 @@ export class PretendedPods {
 
   #see(object: Persisted<KubernetesObject>): void {
     if (object.kind !== 'Pod') return;
-    const pod = object as Persisted<Pod>; // of that kind
+    const pod = object as Persisted<Pod>;
     const { uid } = pod.metadata;
     const before = this.#busy.get(uid) ?? Promise.resolve();
-    const done = before.then(() => this.#tell(pod)).catch(() => {}); // gone, or changed meanwhile: then it is seen again
+    const done = before.then(() => this.#tell(pod)).catch(() => {}); // deleted, or changed and so handled again
     this.#busy.set(uid, done);
   }
 

@@ -4,7 +4,10 @@ import { addNode } from './add-node.js';
 import type { ObservedCluster } from './observed-cluster.js';
 import { PretendedPods } from './pretended-pods.js';
 
-/** Requests in a namespace of their own, with `look` wherever the outcome is to be compared. */
+/**
+ * A scenario: requests in its own namespace, with a checkpoint (`look`) wherever the outcome is
+ * compared.
+ */
 export type Story = (teller: Teller) => Promise<void>;
 
 interface NodeWishes {
@@ -17,11 +20,11 @@ const quietMs = 1_500;
 const patienceMs = 60_000;
 const pollMs = 100;
 
-/** What stories are told with. */
+/** The API with which a scenario acts on the cluster and records checkpoints. */
 export class Teller {
   readonly namespace: string;
   readonly pods: PretendedPods;
-  /** What was seen, by the names of the looks. */
+  /** The recorded objects, by checkpoint name. */
   readonly seen: Record<string, readonly Persisted<KubernetesObject>[]> = {};
   readonly cluster: ObservedCluster;
 
@@ -43,7 +46,7 @@ export class Teller {
     return this.cluster.client.resource(type).patch(name, patch, { ...this.#at(type), ...options });
   }
 
-  /** Adds a node that is ready, though nothing runs there, as `STORY.name`. */
+  /** Adds a Ready node without a kubelet, named `STORY.name`. */
   async node(name: string, { taints, labels = {}, ...status }: NodeWishes = {}): Promise<void> {
     const full = `${this.namespace}.${name}`;
     await addNode(this.cluster.client, full, { story: this.namespace, ...labels }, status);
@@ -54,12 +57,12 @@ export class Teller {
     return this.cluster.client.resource(type).delete(name, { ...this.#at(type), ...options });
   }
 
-  /** As they are known now, in the order of their creation. */
+  /** The scenario's cached objects of a kind. */
   objects<T extends KubernetesObject>(kind: string): readonly Persisted<T>[] {
     return this.cluster.objectsOf(this.namespace).filter((object) => object.kind === kind) as unknown as readonly Persisted<T>[];
   }
 
-  /** @throws Error when it does not come true */
+  /** @throws Error if the condition is not met within `withinMs` */
   async until(what: string, isSo: () => boolean, withinMs = patienceMs): Promise<void> {
     const untilMs = performance.now() + withinMs;
     while (!isSo()) {
@@ -68,13 +71,13 @@ export class Teller {
     }
   }
 
-  /** All pods of the story live like this from now on. */
+  /** Sets the simulated state of all the scenario's pods, current and future. */
   async live(lifeOf: PretendedPods['lifeOf']): Promise<void> {
     this.pods.lifeOf = lifeOf;
     await this.pods.again();
   }
 
-  /** Ends the pods that there are now with an error; others live. */
+  /** Makes all current pods exit with code 1; later pods become ready. */
   failAll(): Promise<void> {
     const failing = new Set(this.podsNow().map(({ metadata }) => metadata.uid));
     return this.live((pod) => (failing.has(pod.metadata.uid) ? 1 : 'ready'));
@@ -84,7 +87,7 @@ export class Teller {
     return this.objects<Pod>('Pod');
   }
 
-  /** Removes its pods and nodes, which others would meet. */
+  /** Removes the scenario's pods and nodes, which would affect other scenarios. */
   async leave(): Promise<void> {
     this.pods.lingering = true;
     const { client } = this.cluster;
@@ -93,11 +96,11 @@ export class Teller {
     await this.until('no pod is left', () => this.podsNow().length === 0);
   }
 
-  /** Remembers what is there once nothing has changed for a while. */
+  /** Records a checkpoint: the scenario's objects, once they have not changed for `forMs`. */
   async look(name: string, forMs = quietMs): Promise<void> {
     const began = performance.now();
     while (this.cluster.quietForMs(this.namespace) < forMs || performance.now() - began < forMs) {
-      if (performance.now() - began > patienceMs) break; // something goes on and on, which is to be seen, too
+      if (performance.now() - began > patienceMs) break; // record a scenario that never settles too
       await sleep(pollMs);
     }
     this.seen[name] = this.cluster.objectsOf(this.namespace);

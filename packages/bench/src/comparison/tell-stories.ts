@@ -14,12 +14,15 @@ import { ObservedCluster } from './observed-cluster.js';
 import { lonelyStories } from './stories/index.js';
 import { type Story, Teller } from './story.js';
 
-/** What each look of each story has seen. */
+/** The recorded objects, by scenario and checkpoint. */
 export type Telling = Readonly<Record<string, Readonly<Record<string, readonly Persisted<KubernetesObject>[]>>>>;
 
 const atOnce = 8;
 
-/** Tells stories to an API server of ours, on which the given programs act. @param folder for their logs */
+/**
+ * Runs the scenarios against a Flotilla API server with the given controller manager and scheduler.
+ * @param folder for their logs
+ */
 export async function tellStories(
   stories: Readonly<Record<string, Story>>,
   programs: Programs,
@@ -78,7 +81,10 @@ export async function tellStories(
   return telling;
 }
 
-/** Metrics are objects that stories create, instead of an extension server. */
+/**
+ * Defines metrics.k8s.io through a CRD, so that scenarios can create metrics without an extension
+ * API server.
+ */
 async function defineMetrics(client: ApiClient): Promise<void> {
   const group = 'metrics.k8s.io';
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };

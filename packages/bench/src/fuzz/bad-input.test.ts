@@ -14,7 +14,7 @@ const configMaps = '/api/v1/namespaces/default/configmaps';
 const json = { 'content-type': 'application/json' };
 const post = (body: unknown, headers: Record<string, string> = json): Call => ({ method: 'POST', body, headers });
 
-/** What is sent, and the code, reason and words that come back. */
+/** Each row has a name, a path, a request, and the expected code, reason and message. */
 const table: readonly (readonly [string, string, Call, number, string, RegExp])[] = [
   ['malformed JSON', configMaps, post('{bad'), 400, 'BadRequest', /must be of type ConfigMap.*json parse error.*\(\{bad\)$/],
   [
@@ -343,7 +343,7 @@ for (const [name, path, call, code, reason, message] of table) {
   });
 }
 
-test('items of a list that cannot be told apart are for validation to refuse', async () => {
+test('list items without their merge key fail validation with 422', async () => {
   const deployments = '/apis/apps/v1/namespaces/default/deployments';
   assert.equal((await server.call(deployments, post(deploymentSample))).code, 201);
   const { template } = deploymentSample.spec;
@@ -353,7 +353,7 @@ test('items of a list that cannot be told apart are for validation to refuse', a
   assert.match(reply.json.message, /spec\.template\.spec\.containers\[0\]\.name: Required value/);
 });
 
-test('nothing of what was refused is there', async () => {
+test('rejected requests store nothing', async () => {
   const { json: list } = await server.call(configMaps);
   assert.deepEqual(
     list.items.map((item: { metadata: { name: string } }) => item.metadata.name),
@@ -361,7 +361,7 @@ test('nothing of what was refused is there', async () => {
   );
 });
 
-test('keys named like members of Object are data', async () => {
+test('keys named like Object.prototype properties are stored as data', async () => {
   const body = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"proto"},"data":{"__proto__":"x","constructor":"y"}}';
   assert.equal((await server.call(configMaps, post(body))).code, 201);
   const { text } = await server.call(`${configMaps}/proto`);

@@ -34,7 +34,7 @@ interface SentBody {
   readonly body: string | Buffer;
 }
 
-/** As much of a request as a decoder looks at. */
+/** A minimal request with only the parts that a decoder reads. */
 function sent({ type, body }: SentBody): Exchange {
   const request = Object.assign(Readable.from([Buffer.from(body)]), { headers: { 'content-type': type }, complete: true });
   const header = (name: string) => (name === 'content-type' ? type : undefined);
@@ -81,7 +81,7 @@ function bodyOf(random: Random): SentBody {
   return { type, kind, body: mutate(JSON.stringify(sample, null, random.next() < 0.2 ? 1 : 0), random) };
 }
 
-/** A ConfigMap in Kubernetes' envelope, with bytes that may mean anything. */
+/** A ConfigMap in Kubernetes' protobuf envelope, with random content. */
 function envelope(random: Random): Buffer {
   const text = (field: number, bytes: Buffer) => Buffer.concat([Buffer.from([field * 8 + 2, bytes.length]), bytes]);
   const type = Buffer.concat([text(1, Buffer.from('v1')), text(2, Buffer.from('ConfigMap'))]);
@@ -108,7 +108,7 @@ function patchOf(random: Random): { readonly type: string; readonly patch: strin
   return { type, patch: random.next() < 0.1 ? hostileJson(random) : mutate(JSON.stringify(sample), random) };
 }
 
-/** Who changes it in place fails. */
+/** Deeply frozen, so that an in-place modification throws. */
 const untouchable = frozen(structuredClone(deploymentSample));
 
 function frozen<T extends object>(value: T): T {
@@ -155,7 +155,7 @@ const applies: Target<{ readonly config: string; readonly owners: string }> = {
   refuses,
 };
 
-/** Bodies that are not objects of a kind but text after text. */
+/** Random text as a request body, instead of a mutated object. */
 const texts: Target<SentBody> = {
   name: 'text as a body',
   input: (random) => ({

@@ -3,5 +3,5 @@ import type { Target } from './fuzz.js';
 import { kindTarget } from './kind-targets.js';
 import { textTargets } from './text-targets.js';
 
-/** Everything that turns a client's bytes into values. */
+/** All decoders of client input. */
 export const decoderTargets: readonly Target[] = [...bodyTargets, ...textTargets, kindTarget];

@@ -1,28 +1,31 @@
 import { jsonText } from '@flotilla/api';
 import { errorMessage, pick, type Random, seededRandom } from '@flotilla/base';
 
-/** One decoder under attack. */
+/** A decoder to fuzz. */
 export interface Target<Input = unknown> {
   readonly name: string;
-  /** Something to decode, made from nothing but `random`. */
+  /** Generates an input, using `random` as the only source of randomness. */
   input(random: Random): Input;
-  /** May throw what `refuses` knows. */
+  /** May throw only errors that `refuses` accepts. */
   decode(input: Input): unknown;
-  /** Whether an error is the decoder's way to say that the input is bad. */
+  /** Whether the error is the decoder's regular rejection of invalid input. */
   refuses(error: unknown): boolean;
 }
 
-/** Longer than any input of a few kilobytes may hold up everybody else, on a machine that has other work to do. */
+/**
+ * The longest that decoding a few kilobytes may block the event loop, allowing for a busy machine.
+ */
 const decodeMsMax = 5_000;
 
-/** A broken promise, with all that is needed to see it again. */
+/** A fuzzing failure, with the information needed to reproduce it. */
 export class FuzzFailure extends Error {
   override readonly name = 'FuzzFailure';
 }
 
 /**
- * Gives `cases` inputs to decoders by turns of chance. The same seed makes the same inputs.
- * @throws FuzzFailure when one fails in a way that is not the input's fault, takes too long, or changes what all objects inherit
+ * Feeds `cases` inputs to randomly chosen decoders. The same seed generates the same inputs.
+ * @throws FuzzFailure if a decoder throws an unexpected error, takes too long or pollutes a
+ * prototype
  */
 export async function attack(targets: readonly Target[], seed: number, cases: number): Promise<void> {
   const random = seededRandom(seed);

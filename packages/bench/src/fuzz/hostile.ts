@@ -1,6 +1,6 @@
 import { pick, type Random, randomInt } from '@flotilla/base';
 
-/** JSON texts of values that programs tend to stumble over. */
+/** JSON texts of edge-case values. */
 const hostileValues: readonly string[] = [
   'null',
   'true',
@@ -58,13 +58,16 @@ const hostileKeys: readonly string[] = [
   'k:{}',
 ];
 
-/** Characters that mean something in one of the languages that are parsed here, and some that mean nothing in any. */
+/**
+ * Characters that are special in one of the parsed languages, and some unusual ones that are
+ * special in none.
+ */
 const hostileCharacters: readonly string[] = [
   ...'{}[]()",:\\/ \n\r\t-&*!|>%@`#~^$?=<+.;_\'',
   ...['\u0000', '\u007f', '\u00e9', '\u2028', '\ufeff', '\ud800', '\u{1f600}', '~1', '~0', '<<', '---', '\\u', '&a', '*a', '!!'],
 ];
 
-/** A hostile JSON text, at times in itself. */
+/** An edge-case JSON text, sometimes nested. */
 export function hostileJson(random: Random): string {
   const chance = random.next();
   if (chance < 0.1) return `{${JSON.stringify(pick(random, hostileKeys))}:${hostileJson(random)}}`;
@@ -77,7 +80,7 @@ function nested(levels: number): string {
   return `${'{"a":['.repeat(levels)}1${']}'.repeat(levels)}`;
 }
 
-/** Letters, digits and characters that mean something. */
+/** Random text of letters, digits and special characters. */
 export function hostileText(random: Random, words: readonly string[] = []): string {
   const parts = Array.from({ length: randomInt(random, 0, 12) }, () => {
     const chance = random.next();
@@ -91,7 +94,7 @@ export function hostileText(random: Random, words: readonly string[] = []): stri
   return parts.join('');
 }
 
-/** Changes JSON, or any text, in one to three places: values, keys, characters, its end. */
+/** Mutates JSON or other text in one to three places: values, keys, characters or its end. */
 export function mutate(text: string, random: Random): string {
   let result = text;
   for (let times = randomInt(random, 1, 4); times > 0; times--) result = mutateOnce(result, random);

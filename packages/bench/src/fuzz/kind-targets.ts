@@ -100,7 +100,7 @@ function input(random: Random): HostileObject {
   return { kind, object: whole(random.next() * 0.3), update: whole(0.3) };
 }
 
-/** The sample with here and there a member of the other. */
+/** The sample, with random fields replaced by those of `other`. */
 function overlaid(
   sample: Record<string, unknown>,
   other: Record<string, unknown>,
@@ -128,7 +128,10 @@ function definitionAt(kind: number): Definition {
 
 const refuses = (error: unknown) => error instanceof StatusError && error.code < 500;
 
-/** The way of an object through the rules of its kind: decoded, defaulted, prepared, checked, shown, and changed into another. */
+/**
+ * Runs an object through its kind's pipeline: decoding, defaulting, preparation, validation, table
+ * conversion and update.
+ */
 export const kindTarget: Target<HostileObject> = {
   name: 'kind',
   input,
@@ -138,7 +141,7 @@ export const kindTarget: Target<HostileObject> = {
     applyDefaults(definition, created);
     prepareForCreate(definition, created);
     checkCreate(definition, created);
-    const old = cloneJson(created) as KubernetesObject; // checkCreate has made sure
+    const old = cloneJson(created) as KubernetesObject; // validated by checkCreate
     tableOf(definition, [old], Date.now());
     const changed = decodeObject(definition, update).object;
     applyDefaults(definition, changed);

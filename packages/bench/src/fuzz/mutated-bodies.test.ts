@@ -11,7 +11,7 @@ before(async () => {
 after(() => server.close());
 
 for (const seed of [1, 2, 3]) {
-  test(`whatever a body is turned into, the client is told what is wrong with it (seed ${seed})`, async () => {
+  test(`mutated bodies are accepted or rejected with a Status, never a server error (seed ${seed})`, async () => {
     await attack([serverTarget(server)], seed, 150);
     assert.equal((await server.call('/api/v1/namespaces/default/configmaps')).code, 200);
   });

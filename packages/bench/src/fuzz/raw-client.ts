@@ -2,12 +2,15 @@ import { connect } from 'node:tls';
 import { tlsOf } from '@flotilla/apiserver/internal/testing/api-servers.js';
 import type { KeyPair } from '@flotilla/apiserver/internal/testing/certificates.js';
 
-/** Long enough for any answer that comes at all; bytes that are no whole request get none until the client hangs up. */
+/**
+ * How long to wait for a response. An incomplete request gets none until the client closes its
+ * side.
+ */
 const answerMsMax = 400;
 
 /**
- * Sends bytes as they are over TLS, and hangs up its side when no answer comes.
- * @returns everything that came back until the server closed, or the answer was there
+ * Sends raw bytes over TLS, and closes its side if no response arrives.
+ * @returns all data received until the server closed the connection or the response arrived
  */
 export function sendRaw(port: number, host: string, bytes: string | Buffer, as: KeyPair | null): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -31,7 +34,7 @@ export function sendRaw(port: number, host: string, bytes: string | Buffer, as: 
   });
 }
 
-/** The codes of all answers in what came back. */
+/** The status codes of all responses in the received data. */
 export function codesOf(received: string): readonly number[] {
   return [...received.matchAll(/^HTTP\/1\.1 (\d{3}) /gm)].map(([, code]) => Number(code));
 }

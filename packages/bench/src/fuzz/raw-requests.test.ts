@@ -53,7 +53,7 @@ const frames = [
   ['half a frame', '\u0082\u00fe\u0001'],
 ] as const;
 
-/** What is sent, and the codes of all answers. */
+/** Each row has a name, the raw request, and the expected status codes of all responses. */
 const table: readonly (readonly [string, string, readonly number[]])[] = [
   ['a good request', get(configMaps), [200]],
   ['two good requests at once', get(configMaps) + get(configMaps), [200, 200]],
@@ -114,7 +114,7 @@ for (const [name, bytes, codes] of table) {
   });
 }
 
-test('clients that never finish what they say hinder nobody', async () => {
+test('clients with incomplete requests do not block other clients', async () => {
   const slow = Array.from({ length: 100 }, (_, i) => send(post('Content-Length: 1000\r\n', '{').slice(0, i + 1)));
   assert.equal((await server.call(configMaps)).code, 200);
   for (const received of await Promise.all(slow))
@@ -125,7 +125,7 @@ test('clients that never finish what they say hinder nobody', async () => {
 });
 
 for (const seed of [1, 2]) {
-  test(`whatever bytes come, no answer blames the server or shows what belongs to others (seed ${seed})`, async () => {
+  test(`mutated raw requests cause no server error and leak no other data (seed ${seed})`, async () => {
     const random = seededRandom(seed);
     const good = table.map(([, bytes]) => bytes).filter((bytes) => bytes.length < 2_000);
     const sent = Array.from({ length: 100 }, () => mutate(pick(random, good), random));

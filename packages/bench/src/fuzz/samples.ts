@@ -1,4 +1,4 @@
-/** Objects and patches that are good, to be spoilt. */
+/** Valid objects and patches, as seeds for mutation. */
 export const configMapSample = {
   apiVersion: 'v1',
   kind: 'ConfigMap',

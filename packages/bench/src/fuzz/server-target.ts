@@ -54,7 +54,10 @@ function input(random: Random): MutatedCall {
   return { method, path, type, body: random.next() < 0.15 ? text : mutate(text, random) };
 }
 
-/** A whole server: it may refuse a body with a Status, but never blames itself. */
+/**
+ * Fuzzes a whole API server, which may reject a body with a Status but must not return a server
+ * error.
+ */
 export function serverTarget(server: TestServer): Target<MutatedCall> {
   return {
     name: 'server',
@@ -62,7 +65,7 @@ export function serverTarget(server: TestServer): Target<MutatedCall> {
     async decode({ method, path, type, body }) {
       const reply = await server.call(path, { method, body, headers: { 'content-type': type } });
       assert.ok(reply.code < 500, reply.text);
-      if (reply.text === '404 page not found\n') return; // of a group that nobody has defined yet
+      if (reply.text === '404 page not found\n') return; // the API group is not defined yet
       if (reply.code >= 400) assert.equal(reply.json.kind, 'Status', reply.text);
     },
     refuses: () => false,

@@ -4,7 +4,7 @@ import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkout } from '@flotilla/e2e/harness/cluster.js';
 
-/** Who acts on a cluster: paths of Kubernetes' own programs, or ours where there is none. */
+/** Paths of the stock binaries; Flotilla's component is used for each one that is omitted. */
 export interface Programs {
   readonly controllerManager?: string;
   readonly scheduler?: string;
@@ -17,7 +17,7 @@ interface Files {
   readonly authority: string;
 }
 
-/** A controller manager and a scheduler, as processes that nobody competes with. */
+/** One controller manager process and one scheduler process, without standbys. */
 export class ControlLoops {
   readonly #children: readonly ChildProcess[];
   readonly #kill = () => {

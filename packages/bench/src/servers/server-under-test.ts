@@ -26,7 +26,7 @@ export interface ServerOptions {
 
 /** One API server and its store, as separate processes. */
 export class ServerUnderTest {
-  /** An administrator's, for clients that cannot present a certificate. */
+  /** An admin bearer token, for clients that cannot present a certificate. */
   readonly token: string = randomUUID();
   readonly #subject: Subject;
   readonly #clients: ApiClient[] = [];
@@ -66,7 +66,7 @@ export class ServerUnderTest {
     return `https://${address}:${this.#port}`;
   }
 
-  /** Of the API server, then of the store members. */
+  /** The PIDs of the API server, then of the store members. */
   get pids(): readonly number[] {
     return [...this.target.pids, ...this.#store.pids];
   }
@@ -76,7 +76,7 @@ export class ServerUnderTest {
     return this.#store.folder;
   }
 
-  /** An administrator's; closed by `wipe`. */
+  /** An admin client; closed by `wipe`. */
   client(): ApiClient {
     const { cert, key } = this.#admin;
     const connection = { servers: [this.url], ca: this.#authority.pair.cert, cert, key };
@@ -89,7 +89,7 @@ export class ServerUnderTest {
     return this.#authority.pair.certFile;
   }
 
-  /** @returns a certificate that the server, and who trusts its authority, accepts */
+  /** @returns a certificate signed by the CA that the server trusts */
   issue(subject: TestSubject): TestPair {
     return this.#authority.issue(subject);
   }
@@ -99,7 +99,7 @@ export class ServerUnderTest {
     return this.#keyFile;
   }
 
-  /** @returns milliseconds from the start of the process until it says that it is ready */
+  /** @returns milliseconds from the start of the process until it reports ready */
   async start(): Promise<number> {
     const beganMs = performance.now();
     const log = openSync(this.#logFile, 'a');

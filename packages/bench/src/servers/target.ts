@@ -7,6 +7,6 @@ export interface Target {
   readonly cert?: string;
   readonly key?: string;
   readonly token?: string;
-  /** The server's own, where it runs here: its CPU and memory are measured alongside. */
+  /** The server's PIDs if it runs locally, for measuring its CPU and memory. */
   readonly pids: readonly number[];
 }

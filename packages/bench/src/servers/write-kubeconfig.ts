@@ -2,7 +2,6 @@ import { writeFileSync } from 'node:fs';
 import { stringify } from 'yaml';
 import type { Target } from './target.js';
 
-/** For programs that take a file that says how a server is reached. */
 export function writeKubeconfig(file: string, { host, port, ca = '', cert = '', key = '' }: Target): void {
   const base64 = (text: string) => Buffer.from(text).toString('base64');
   const config = {

@@ -43,7 +43,9 @@ class DefinitionComparison {
     return this.#known.size;
   }
 
-  /** Some schemas bring the other server down, or one request to it. */
+  /**
+   * Sends a request to both servers. Some schemas crash the reference server or abort its request.
+   */
   #askBoth(path: string, request?: Parameters<Ask>[1]): Promise<[Reply, Reply]> {
     const brokenOff: Reply = {
       code: 0,
@@ -72,7 +74,7 @@ class DefinitionComparison {
     await this.#askBoth(`${crds}/things.${group}`, { method: 'DELETE' });
   }
 
-  /** It is created, replaced in three ways, shown and deleted. */
+  /** Creates a custom resource, updates it in three ways, reads it and deletes it. */
   async #compareObject(path: string, apiVersion: string, { created, replaced }: CustomLife): Promise<string[]> {
     const whole = (value: unknown) => ({ ...(value as Schema), apiVersion, kind: 'Thing', metadata: { name: 'x' } });
     const lines = compareReplies(...(await this.#askBoth(path, { method: 'POST', body: whole(created) })));
@@ -119,7 +121,7 @@ function definitionWith(group: string, schema: Schema, extra: Schema) {
   return { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata, spec };
 }
 
-/** What else a version may have. */
+/** Optional settings of a CRD version. */
 const extras: readonly Schema[] = [
   ...[{}, {}, { subresources: { status: {} } }, { selectableFields: [{ jsonPath: '.spec.a' }] }],
   {
@@ -131,7 +133,7 @@ const extras: readonly Schema[] = [
   { subresources: { status: {}, scale: { specReplicasPath: '.spec.a', statusReplicasPath: '.status.a' } } },
 ];
 
-/** Names and values do not matter. */
+/** The class of a difference: the line with names and values masked. */
 function sortOf(line: string): string {
   return line
     .replace(/\[[^\]]*\]/g, '[]')

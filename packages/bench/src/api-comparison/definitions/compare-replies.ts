@@ -6,15 +6,18 @@ interface Cause {
   readonly message: string;
 }
 
-/** What only one of the servers says, a line each; Kubernetes goes through members in another order each time, so none matters. */
+/**
+ * One line for each thing that only one server reports. Order is ignored, since Kubernetes visits
+ * fields in random order.
+ */
 export function compareReplies(ours: Reply, theirs: Reply): string[] {
-  if (theirs.code === 0) return []; // Kubernetes breaks off at selectable fields of a schema that it cannot read
+  if (theirs.code === 0) return []; // Kubernetes aborts on selectable fields of a schema that it cannot parse
   if (ours.code !== theirs.code || ours.code >= 300) {
     const [own, other] = [saidBy(ours), saidBy(theirs)];
     return [...missing(own, other).map((line) => `- ${line}`), ...missing(other, own).map((line) => `+ ${line}`)];
   }
   const [own, other] = [ours, theirs].map(({ headers, json }) => ({ warnings: sortedWarnings(headers['warning']), body: json }));
-  // Go writes lists that nobody has set as null.
+  // Go encodes unset lists as null.
   const known = differencesOf(own, other).filter(({ path }) => path !== '.body.status.conditions');
   return known.map(({ path, ours: a, theirs: b }) => `${path}: ${JSON.stringify(a)} | ${JSON.stringify(b)}`);
 }

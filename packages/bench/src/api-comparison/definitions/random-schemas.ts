@@ -30,7 +30,7 @@ const formats = [
 ];
 const patterns = ['^a+$', '^[a-z]+$', '', '(', '^(a|b)$'];
 
-/** What a schema of each type may say, with a value that makes sense and some that make none. */
+/** The schema keywords of each type, with valid and invalid values. */
 const keywords: Readonly<Record<string, Readonly<Record<string, readonly unknown[]>>>> = {
   string: {
     ...{ maxLength: [1, 3, 0, -1], minLength: [1, 2], pattern: patterns, format: formats, enum: [['a', 'b'], ['a'], [1], []] },
@@ -106,7 +106,10 @@ const nested: readonly Schema[] = [
 ];
 const names = ['a', 'b', 'c', 'd', 'a-b', 'metadata', 'apiVersion', 'kind'];
 
-/** Makes schemas of chance. @param wild how often something is said that may be wrong */
+/**
+ * Generates random schemas.
+ * @param wild the probability of a possibly invalid keyword
+ */
 export class RandomSchemas {
   readonly #random: Random;
   readonly #wild: number;
@@ -116,7 +119,7 @@ export class RandomSchemas {
     this.#wild = wild;
   }
 
-  /** Of a whole resource. */
+  /** The root schema of a resource. */
   root(): Schema {
     const schema: Schema = { type: 'object', properties: { spec: this.#object(3), status: this.#object(1) } };
     if (this.#chance(this.#wild)) this.#vary(schema, 'object');

@@ -26,7 +26,9 @@ const texts = [
 const numbers = [0, 1, 2, 3, 5, 100, -1, 1.5, 0.3, 2_147_483_648, 9_007_199_254_740_992];
 const anything = ['a', 1, 1.5, true, null, [], {}, ['a'], { a: 'a' }, { b: { c: 1 } }, [1, 'a', 1]];
 
-/** A value that a schema asks for, more or less. */
+/**
+ * A random value that mostly conforms to the schema; `odd` is the probability of an arbitrary one.
+ */
 export function randomValue(random: Random, schema: Schema, odd: number): unknown {
   if (random.next() < odd) return structuredClone(pick(random, anything));
   if (schema['x-kubernetes-int-or-string'] === true) return pick(random, [1, 'a', 80]);

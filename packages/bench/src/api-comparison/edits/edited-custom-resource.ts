@@ -1,6 +1,6 @@
 type Json = Record<string, unknown>;
 
-/** What a custom resource's schema can say of lists and maps. */
+/** A CRD that covers the list and map types of a schema. */
 export const customDefinition = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
@@ -54,7 +54,7 @@ function customSpec(): Json {
   };
 }
 
-/** One of everything that the definition knows. */
+/** An object that sets every field of the CRD. */
 export const customObject = {
   spec: {
     replicas: 1,

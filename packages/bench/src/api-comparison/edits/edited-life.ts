@@ -19,7 +19,10 @@ const contentTypes = {
   replace: 'application/json',
 } as const;
 
-/** Writes to one object in turn, on both servers. @returns what the first write that they answer differently shows; nothing is left of the object */
+/**
+ * Applies the edits to one object on both servers, then deletes it.
+ * @returns the differences at the first write whose responses differ
+ */
 export async function compareEdits(
   servers: Servers,
   kind: EditedKind,
@@ -35,7 +38,7 @@ export async function compareEdits(
         ask(servers.ours, kind, name, edit),
         ask(servers.theirs, kind, name, edit).catch(() => undefined), // it has crashed
       ]);
-      if (theirs === undefined || theirs.code >= 500) return []; // the other one blames itself for what its client has done wrong
+      if (theirs === undefined || theirs.code >= 500) return []; // the reference server returns 5xx for some client errors
       const written = { ours: versionOf(ours) !== versions.ours, theirs: versionOf(theirs) !== versions.theirs };
       const found = differencesOf(outcomeOf(ours), outcomeOf(theirs));
       if (found.length === 0 && ours.code < 300) {
@@ -71,7 +74,7 @@ async function ask(server: Ask, kind: EditedKind, name: string, edit: Edit): Pro
   return server(url, { method: 'PUT', body: merged(json, body) });
 }
 
-/** As a client changes what it has read. */
+/** Merges a change into an object, as a client does in a read-modify-write. */
 function merged(target: unknown, change: unknown): unknown {
   if (!isObject(change)) return change;
   const result: Json = isObject(target) ? { ...target } : {};
@@ -83,7 +86,7 @@ function merged(target: unknown, change: unknown): unknown {
 }
 
 function outcomeOf({ code, json }: Reply): string {
-  // A patched object is shown with its members in whatever order.
+  // The message quotes the patched object with its fields in arbitrary order.
   return json?.kind === 'Status'
     ? (`${code} ${json.message}`.replace(/"\{\\".*\}":/s, '…').split('\n@@')[0] ?? '')
     : String(code);
@@ -93,15 +96,18 @@ function versionOf({ json }: Reply): string {
   return json?.metadata?.resourceVersion ?? '';
 }
 
-/** The object, and its owners by who they are: their order depends on the second in which each has written. */
+/**
+ * The object, with its managedFields keyed by manager, since their order depends on the second of
+ * each write.
+ */
 function stateOf({ json }: Reply, pauseMs: number): Json {
   const { managedFields = [], ...metadata } = (json?.metadata ?? {}) as Json & { managedFields?: readonly Json[] };
   const owners = managedFields.map(({ manager, operation, subresource, apiVersion, time, ...rest }) => {
-    if (subresource === 'scale') return [`${manager} scale`, rest]; // Kubernetes does not say since when
+    if (subresource === 'scale') return [`${manager} scale`, rest]; // Kubernetes records no time for these
     const seconds = pauseMs > 0 && typeof time === 'string' ? Math.round((Date.now() - Date.parse(time)) / pauseMs) : typeof time;
     return [[manager, operation, subresource, apiVersion].join(' '), { ...rest, time: seconds }];
   });
-  const object = JSON.parse(JSON.stringify(json), (_, value) => value ?? undefined); // the other comparison sees to nulls
+  const object = JSON.parse(JSON.stringify(json), (_, value) => value ?? undefined); // the object comparison covers nulls
   return { ...object, metadata, owners: { ...Object.fromEntries(owners), count: managedFields.length } };
 }
 

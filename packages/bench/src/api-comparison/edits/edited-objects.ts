@@ -2,14 +2,14 @@ import { customObject } from './edited-custom-resource.js';
 
 type Json = Record<string, unknown>;
 
-/** One kind whose objects are edited: a valid object with as many sorts of fields as possible, and what can be put beside them. */
+/** A kind to edit, with a valid object that has as many field types as possible. */
 export interface EditedKind {
-  /** Above the name. */
+  /** The collection path. */
   readonly path: string;
   readonly apiVersion: string;
   readonly kind: string;
   readonly whole: Json;
-  /** Members without which no object is valid, wherever they are. */
+  /** Names of required fields, at any depth. */
   readonly needed: ReadonlySet<string>;
   readonly subresources: readonly ('status' | 'scale')[];
   /** Strategic merge patches are for built-in kinds. */

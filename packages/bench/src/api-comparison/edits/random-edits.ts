@@ -5,7 +5,7 @@ type Json = Record<string, unknown>;
 
 export const editSorts = ['apply', 'replace', 'merge', 'strategic', 'json'] as const;
 
-/** One write to an object, in JSON so that it can be made smaller. */
+/** One write to an object, as JSON so that it can be shrunk. */
 export interface Edit {
   readonly how: (typeof editSorts)[number];
   readonly manager: string;
@@ -17,7 +17,7 @@ export interface Edit {
   readonly body: unknown;
 }
 
-/** Members by which the items of some list are told apart: without them most lists are not valid. */
+/** Fields that serve as list merge keys; most lists are invalid without them. */
 const keys = new Set([
   ...['name', 'port', 'containerPort', 'type', 'key', 'topologyKey', 'whenUnsatisfiable', 'mountPath'],
   ...['ip', 'uid', 'kind', 'apiVersion'],
@@ -35,7 +35,8 @@ export class RandomEdits {
     const random = this.#random;
     const possible = sorts.filter((sort) => sort !== 'strategic' || kind.strategic);
     const how = pick(random, possible.length === 0 ? (['merge'] as const) : possible);
-    // Kubernetes forgets what updaters own when a Scale is applied: it then has two entries for one of them, and reads the last.
+    // Applying a Scale makes Kubernetes lose field ownership from updates: it then has two entries
+    // for one manager and reads the last.
     const subresources = kind.subresources.filter((name) => how !== 'apply' || name !== 'scale');
     const subresource = subresources.length > 0 && random.next() < 0.25 ? pick(random, subresources) : undefined;
     const portion = subresource === 'scale' ? { spec: { replicas: randomInt(random, 1, 4) } } : this.#portion(kind.whole, 0.6);
@@ -49,7 +50,7 @@ export class RandomEdits {
     };
   }
 
-  /** A valid object of the kind, smaller than the whole. */
+  /** An edit that creates a valid object with a subset of the fields. */
   first(kind: EditedKind): Edit {
     const body = this.#part(kind.whole, kind.needed);
     return { how: pick(this.#random, ['apply', 'replace']), manager: 'one', body };
@@ -62,7 +63,7 @@ export class RandomEdits {
     return Object.fromEntries(kept.map(([name, member]) => [name, this.#part(member, needed)]));
   }
 
-  /** Some of the members of `value`, some of them changed. */
+  /** A random subset of the fields of `value`, some of them changed. */
   #portion(value: unknown, likely: number): unknown {
     const random = this.#random;
     if (random.next() < 0.01) return pick(random, [null, {}, []]);
@@ -81,7 +82,7 @@ export class RandomEdits {
     return typeof value === 'boolean' ? !value : pick(random, words);
   }
 
-  /** A strategic merge patch: with directives here and there. */
+  /** Adds random strategic merge patch directives. */
   #directed(value: unknown): unknown {
     const random = this.#random;
     if (Array.isArray(value)) {
@@ -109,7 +110,7 @@ export class RandomEdits {
     return result;
   }
 
-  /** A JSON patch that puts or takes a few members of `value`. */
+  /** A JSON patch that sets or removes a few fields of `value`. */
   #operations(value: Json): Json[] {
     const random = this.#random;
     return Array.from({ length: randomInt(random, 1, 4) }, () => {

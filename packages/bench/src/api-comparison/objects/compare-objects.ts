@@ -49,7 +49,7 @@ async function prepareNamespace(servers: Servers, enforce: string | undefined): 
   }
 }
 
-/** Makes objects by the schemas that the other server publishes. */
+/** Returns a generator of objects from the reference server's OpenAPI schemas. */
 async function lifeMaker({ theirs }: Servers, random: Random, run: string): Promise<(definition: Definition) => ObjectLife> {
   const schemas = new PublishedSchemas((await theirs('/openapi/v2')).json as OpenApiV2, random);
   let names = 0;
@@ -61,17 +61,18 @@ async function lifeMaker({ theirs }: Servers, random: Random, run: string): Prom
       return value;
     };
     const created = vary(structuredClone({ metadata: {}, ...sampleObjects[`${group}/${plural}`] }) as Json);
-    // It is not the creator's to say, though there are ways to slip something in: a pod's quality of service.
+    // Clients do not set status on create, although some of it can slip through, such as a pod's
+    // QoS class.
     if (definition.statusOnCreate !== true) delete created['status'];
     const newName = () => sampleNames[`${group}/${plural}`] ?? `${run}-${++names}`;
     const replaced = vary(structuredClone(created));
-    // Some kinds judge it again as a name, most do not, and nobody changes it.
+    // Only some kinds revalidate generateName on update, and real clients never change it.
     delete (replaced['metadata'] as Json | undefined)?.['generateName'];
     return { definition, newName, created, replaced };
   };
 }
 
-/** @returns the smallest objects that still show a difference, and how they show it */
+/** @returns the smallest objects that still show the difference, and that difference */
 async function smallest(servers: Servers, life: ObjectLife, disagreement: Disagreement): Promise<[ObjectLife, Disagreement]> {
   const { step } = disagreement;
   const sort = sortOf(life, disagreement);
@@ -87,8 +88,8 @@ async function smallest(servers: Servers, life: ObjectLife, disagreement: Disagr
 }
 
 /**
- * Of the same sort are differences of one kind and place, at whichever step; numbers, quoted values and what the names of objects are do not
- * matter. All kinds share their metadata.
+ * The class of a difference: its kind and path, regardless of the step, numbers, quoted values and
+ * object names. Metadata differences are shared by all kinds.
  */
 function sortOf({ definition }: ObjectLife, { path, ours, theirs }: Disagreement): string {
   const place = path.replace('.body.rows[0].object', '.body').replace(/(k:\{|v:).*/, '*');

@@ -6,10 +6,10 @@ import { type Difference, differencesOf, withoutOwnWords } from '../differences.
 
 type Json = Record<string, unknown>;
 
-/** What is done with one object: it is created, shown, replaced, told its status, and deleted. */
+/** The inputs for one object's lifecycle: create, read, replace, update status and delete. */
 export interface ObjectLife {
   readonly definition: Definition;
-  /** Another one at each call, where the kind allows it. */
+  /** Returns a new name on each call, if the kind allows it. */
   readonly newName: () => string;
   readonly created: Json;
   readonly replaced: Json;
@@ -19,15 +19,16 @@ export interface Disagreement extends Difference {
   readonly step: string;
 }
 
-/** Its name, the path, and the request. */
+/** The step's name, path and request. */
 type Step = readonly [string, string, Omit<HttpsRequest, 'tls'>];
 
 const asTable = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
 const namespace = 'compared';
 
 /**
- * @param last the only step that is of interest: what it does not need is left out
- * @returns everything that the servers answer differently, until they no longer agree whether a request is good; nothing is left of the object
+ * Runs an object's lifecycle on both servers and deletes the object.
+ * @param last the only step of interest; steps that it does not need are skipped
+ * @returns all differences up to the first request that only one server accepts
  */
 export async function compareLife(servers: Servers, life: ObjectLife, last?: string): Promise<Disagreement[]> {
   const { definition, created, replaced } = life;
@@ -59,7 +60,10 @@ export async function compareLife(servers: Servers, life: ObjectLife, last?: str
   }
 }
 
-/** Where already the codes or messages differ, the rest says nothing new; and where the other one fails, ours need not. */
+/**
+ * If the codes or messages differ, only that is reported. A 5xx from the reference server alone is
+ * not a difference.
+ */
 function compareReplies(ours: Reply, theirs: Reply): Difference[] {
   if (theirs.code >= 500 && ours.code < 500) return [];
   const [here, there] = [mistakesOf(ours), mistakesOf(theirs)];
@@ -73,14 +77,20 @@ interface Cause {
   readonly message: string;
 }
 
-/** Each once, though Kubernetes tells of one each time that it comes across it, in one order, and without what it trips over itself. */
+/**
+ * The validation errors, sorted and without internal errors. Duplicates, which Kubernetes may
+ * report, are removed.
+ */
 function mistakesOf({ json }: Reply): readonly string[] {
   const causes: readonly Cause[] = json?.kind === 'Status' ? (json.details?.causes ?? []) : [];
   const mistakes = causes.filter(({ reason }) => reason !== 'InternalError').map(({ field, message }) => `${field}: ${message}`);
   return [...new Set(mistakes)].sort();
 }
 
-/** Of its mistakes only those that the other one does not know. */
+/**
+ * The status code and message. Of validation errors, only those that the other server did not
+ * report are included.
+ */
 function outcomeOf({ code, json }: Reply, mistakes: readonly string[], known: readonly string[]): string {
   if (json?.kind !== 'Status') return String(code);
   const plain = known.map(withoutOwnWords);
@@ -96,7 +106,10 @@ function answerOf({ headers, json, text }: Reply): Json {
 const removeTriesMax = 20;
 const removeRetryMs = 50;
 
-/** Tries for a second: namespaces need a controller to go, but no other one is ever called the same. */
+/**
+ * Deletes an object, retrying for a second. Namespaces are not awaited: they need a controller, and
+ * their names are never reused.
+ */
 async function remove(ask: Ask, path: string): Promise<void> {
   for (let tries = 0; tries < removeTriesMax; tries++) {
     const { code, json } = await ask(path, { method: 'DELETE', body: { gracePeriodSeconds: 0 } });

@@ -1,6 +1,6 @@
 import { pick, type Random, randomInt } from '@flotilla/base';
 
-/** One schema of `/openapi/v2`, as far as values are made from it. */
+/** The parts of an `/openapi/v2` schema that value generation uses. */
 interface PublishedSchema {
   readonly $ref?: string;
   readonly type?: string;
@@ -53,7 +53,7 @@ const integers = [0, 1, 2, 5, 10, 80, 100, 101, 443, 8_080, 65_535, 65_536, -1, 
 const quantities = ['1', '2', '100m', '1Gi', '0', '-1', '1.5', '1e3', '10Gi', 'x'];
 const times = ['2024-01-01T00:00:00Z', '2030-01-01T00:00:00Z', null];
 
-/** Values of the published definitions that stand for what is no object on the wire. */
+/** Sample values for definitions that are not objects on the wire. */
 const scalars: Readonly<Record<string, readonly unknown[]>> = {
   'io.k8s.apimachinery.pkg.api.resource.Quantity': quantities,
   'io.k8s.apimachinery.pkg.util.intstr.IntOrString': [0, 1, 80, 65_536, -1, 'http', '50%', '101%', '', 'a b'],
@@ -63,7 +63,10 @@ const scalars: Readonly<Record<string, readonly unknown[]>> = {
   'io.k8s.apimachinery.pkg.apis.meta.v1.FieldsV1': [{}],
 };
 
-/** Changes objects by chance, guided by the schemas that a server publishes: mostly of the right type, often not valid. */
+/**
+ * Mutates objects randomly, guided by a server's OpenAPI schemas. Values mostly have the right type
+ * but are often invalid.
+ */
 export class PublishedSchemas {
   readonly #definitions: OpenApiV2['definitions'];
   readonly #random: Random;
@@ -82,7 +85,7 @@ export class PublishedSchemas {
     );
   }
 
-  /** Changes or adds one member somewhere in `value`, more often deep inside than at its top. */
+  /** Changes or adds one field of `value`, more often a nested than a top-level one. */
   change(value: Json, name: string, depth = 0): void {
     const fields = Object.entries(this.#definitions[name]?.properties ?? {}).filter(
       ([field]) => depth > 0 || !['apiVersion', 'kind'].includes(field),
@@ -128,7 +131,7 @@ export class PublishedSchemas {
     }
   }
 
-  /** Mostly a word that the description names: what is allowed there often stands in it. */
+  /** Often picks a word from the field's description, which tends to list the allowed values. */
   #text(description: string): string {
     const words = [...description.matchAll(/["'`]([\w.:/-]+)["'`]|\b([A-Z][a-z]+(?:[A-Z][a-z]+)*)\b/g)].map(
       ([, quoted, word]) => quoted ?? word ?? '',

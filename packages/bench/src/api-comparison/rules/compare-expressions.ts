@@ -16,7 +16,7 @@ interface Cause {
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
-/** @param group of the definition that is made for them, and deleted again */
+/** @param group the API group of the temporary CRD that holds the expressions */
 export async function compareExpressions(
   servers: Servers,
   group: string,
@@ -33,7 +33,7 @@ export async function compareExpressions(
   ];
 }
 
-/** @returns undefined when a server breaks off, or refuses them together */
+/** @returns undefined if a server aborts the request or rejects the batch */
 async function compareTogether(
   { ours, theirs }: Servers,
   group: string,
@@ -56,7 +56,7 @@ function told(expression: string, ours = 'nothing', theirs = 'nothing'): ToldApa
   return ours === theirs ? [] : [{ expression, ours, theirs }];
 }
 
-/** A rule that no value keeps, and whose message tells the value. */
+/** A rule that always fails, and whose message contains the expression's value. */
 function ruleOf(expression: string, index: number) {
   const value = `"%s".format([${expression}])`;
   return { rule: `${value} == "\\x00"`, message: `#${index}#`, messageExpression: value, fieldPath: `.${memberOfRule(index)}` };

@@ -4,7 +4,7 @@ import type { Comparison, Run } from '../comparison.js';
 import { compareExpressions } from './compare-expressions.js';
 import { RandomExpressions } from './random-expressions.js';
 
-/** Of one definition: Kubernetes bounds what all its rules may cost together. */
+/** Rules per CRD, since Kubernetes limits their total cost. */
 const rulesAtOnce = 50;
 
 type Flags = { readonly file?: string };

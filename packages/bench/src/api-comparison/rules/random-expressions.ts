@@ -6,7 +6,10 @@ const freeTypes = ['int', 'string', 'bool', 'double', 'uint', 'bytes', 'timestam
 const keyTypes = ['string', 'int', 'uint', 'bool'];
 const unprintable = /authorizer|Format|optional|type\(/;
 
-/** Makes expressions of chance over the members of `self` that rule-schema has: mostly well typed, sometimes nearly. */
+/**
+ * Generates random CEL expressions over the fields of `self` in `rule-schema.ts`. Most are well
+ * typed; some are slightly wrong.
+ */
 export class RandomExpressions {
   readonly #random: Random;
   readonly #overloads = [...functions].filter(
@@ -17,7 +20,7 @@ export class RandomExpressions {
     this.#random = random;
   }
 
-  /** Of a type that `%s` can print. */
+  /** An expression of a type that `%s` can format. */
   printable(): string {
     return this.of(
       parseTypeText(pick(this.#random, [...freeTypes, 'bool', 'bool', 'list(string)', 'list(int)', 'map(string, string)'])),
@@ -107,7 +110,10 @@ export class RandomExpressions {
   }
 }
 
-/** Whether what an overload results in can be of the wanted type, with its parameters bound so that it is. */
+/**
+ * Whether an overload's result type unifies with the wanted type. Records type parameter bindings
+ * in `bound`.
+ */
 function unify(declared: CelType, wanted: CelType, bound: Map<string, CelType>): boolean {
   if (declared.kind === 'param') {
     const known = bound.get(declared.name);
@@ -125,7 +131,10 @@ function unify(declared: CelType, wanted: CelType, bound: Map<string, CelType>):
   return typeText(declared) === typeText(wanted);
 }
 
-/** @param anything what a parameter is that nothing has bound, and whether it has to be the key of a map */
+/**
+ * @param anything supplies a type for an unbound type parameter; `asKey` requires a valid map key
+ * type
+ */
 function substitute(type: CelType, bound: Map<string, CelType>, anything: (asKey: boolean) => CelType, asKey = false): CelType {
   switch (type.kind) {
     case 'param': {

@@ -2,7 +2,7 @@ type Json = Record<string, unknown>;
 
 const bounded = { type: 'string', maxLength: 40 } as const;
 
-/** A member of every sort that rules may look at; `self` is an object of this schema. */
+/** One field of every type that rules can access; `self` is an object of this schema. */
 const properties = {
   i: { type: 'integer' },
   n: { type: 'number' },
@@ -40,7 +40,7 @@ export const sample: Json = {
   free: { any: 1 },
 };
 
-/** The member that a rule blames, so that its message can be told from those of others. */
+/** The field in a rule's `fieldPath`, which identifies the rule's message. */
 export function memberOfRule(index: number): string {
   return `rule${index}`;
 }
@@ -50,7 +50,7 @@ export function indexOfMember(field: string): number | undefined {
   return index === undefined ? undefined : Number(index);
 }
 
-/** @param group one of its own, so that definitions do not meet */
+/** @param group must be unique, so that CRDs do not collide */
 export function definitionWith(group: string, rules: readonly Json[]): Json {
   const blamed = Object.fromEntries(rules.map((_, index) => [memberOfRule(index), { type: 'boolean' }]));
   const spec = { type: 'object', properties: { ...properties, ...blamed }, 'x-kubernetes-validations': rules };

@@ -1,4 +1,7 @@
-/** Values of each type, as expressions: ordinary ones, ends of ranges, and what is nearly of another type. */
+/**
+ * Sample expressions of each type: ordinary values, boundary values and values close to another
+ * type.
+ */
 export const sampleExpressions: Readonly<Record<string, readonly string[]>> = {
   bool: ['true', 'false', 'self.b', 'has(self.s)', 'has(self.absent)', 'self.o.x == "x"'],
   int: [

@@ -9,10 +9,10 @@ import { Report } from '../measuring/report.js';
 import { mebibyte } from '../measuring/units.js';
 import { HollowProcess } from './hollow-process.js';
 
-/** Pods come in Deployments of this size: a namespace of a thousand web servers is rare. */
+/** Pods are created in Deployments of this size. */
 const podsPerDeployment = 1_000;
 const pollMs = 250;
-/** Until what the last pods set off has ended. */
+/** Time for the work triggered by the last pods to finish. */
 const settleMs = 60_000;
 const restMs = 60_000;
 const timeoutMs = 1_200_000;
@@ -45,7 +45,7 @@ interface HollowCluster {
 }
 
 async function withNodes(nodes: number, measure: (cluster: HollowCluster) => Promise<void>): Promise<void> {
-  const componentArgs = ['controller-manager:--node-cidr-mask-size=28']; // else only 256 nodes get a range
+  const componentArgs = ['controller-manager:--node-cidr-mask-size=28']; // otherwise only 256 nodes get a pod CIDR
   const cluster = await TestCluster.start({ controlPlanes: 1, nodes: 1, bare: true, componentArgs });
   let hollow: HollowProcess | undefined;
   try {
@@ -95,7 +95,7 @@ async function benchRest(cluster: HollowCluster, pods: number, report: Report): 
   report.add({ measure: 'memory, MiB', subject, figures: Object.fromEntries(sizes) });
 }
 
-/** Until every pod is Running and ready, as the Deployment's own status tells. */
+/** Creates a Deployment and waits until its status reports all pods ready. */
 async function deploy(cluster: HollowCluster, name: string, replicas: number): Promise<void> {
   const deployments = cluster.client.resource(kinds.deployments);
   await deployments.create(hollowDeployment(name, replicas));

@@ -6,19 +6,22 @@ import { loadKubeconfig } from '@flotilla/client';
 import { runHollowNode } from '@flotilla/kubelet/testing';
 import { TestAuthority } from '@flotilla/process/testing';
 
-/** What the process of hollow nodes is told. */
+/** The argument of the hollow nodes process. */
 export interface HollowNodesSpec {
   readonly kubeconfig: string;
-  /** The API server itself: no load balancer is between. */
+  /** The API server's own URL, bypassing the load balancer. */
   readonly server: string;
   readonly count: number;
 }
 
 const address = '127.0.0.1';
-/** So many join at once: each opens some ten connections, and a busy machine would be busy with connections that come too late. */
+/**
+ * Nodes that register concurrently. Each opens about ten connections, and more would time out on a
+ * busy machine.
+ */
 const joiningMax = 10;
 
-/** Many kubelets in one process, until it is told to end. */
+/** This program runs many hollow kubelets in one process until it is stopped. */
 const spec = JSON.parse(process.argv[2] ?? '') as HollowNodesSpec;
 const stop = new AbortController();
 const folder = mkdtempSync(join(tmpdir(), 'flotilla-hollow-'));
@@ -37,6 +40,6 @@ for (let i = 0; i < spec.count; i++) {
   joining.add(joined);
   if (joining.size >= joiningMax) await Promise.race([asked, ...joining]);
 }
-await Promise.race([asked, ...nodes]); // a node that fails ends them all
+await Promise.race([asked, ...nodes]); // one failing node stops them all
 stop.abort();
 process.exit(0); // hundreds of connections need not be closed one by one

@@ -6,7 +6,10 @@ import type { HollowNodesSpec } from './hollow-nodes.js';
 
 const script = fileURLToPath(new URL('./hollow-nodes.js', import.meta.url));
 
-/** Hollow nodes as a process of their own, so that what the cluster needs is counted apart from what they do. */
+/**
+ * Runs hollow nodes in a separate process, so that their resource usage is not counted as the
+ * cluster's.
+ */
 export class HollowProcess {
   readonly #child: ChildProcess;
 
@@ -19,7 +22,7 @@ export class HollowProcess {
     return defined(this.#child.pid, 'it was started');
   }
 
-  /** Who waits for its nodes would wait in vain. */
+  /** Whether the process has exited, so that callers stop waiting for its nodes. */
   get hasEnded(): boolean {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }

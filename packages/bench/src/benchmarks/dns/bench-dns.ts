@@ -14,7 +14,7 @@ import { serveUpstream } from './upstream.js';
 const generator = new URL('./generator.js', import.meta.url);
 const addresses = { upstream: '127.200.0.1', ours: '127.200.0.2', coredns: '127.200.0.3' };
 const upstreamPort = 5_300;
-/** Of the headless Service. */
+/** The number of endpoints of the headless Service. */
 const endpoints = 20;
 
 type Load = Pick<LoadSpec, 'names' | 'type' | 'code' | 'clients'> & { readonly measure: string };

@@ -8,10 +8,10 @@ import type { DnsLoadResult, LoadSpec } from './specs.js';
 
 /** Clients share sockets, as the threads of a process share its port; a server may spread load by port. */
 const clientsPerSocket = 16;
-/** A datagram that is lost would end its closed loop. */
+/** Query timeout, without which a lost datagram would stall its closed loop. */
 const lostAfterMs = 1_000;
 
-/** Asks as fast as answers come. */
+/** Generates closed-loop DNS load: each client sends its next query when the response arrives. */
 export async function generateLoad(spec: LoadSpec): Promise<DnsLoadResult> {
   const loops = new Loops(spec);
   const sockets: Socket[] = [];
@@ -59,7 +59,7 @@ class Loops {
     for (const timer of this.#timers) clearInterval(timer);
   }
 
-  /** The id of a message is that of its loop. */
+  /** Starts the clients of one socket. The DNS message ID identifies the client. */
   start(socket: Socket, clients: number): void {
     const sentAtMs = new Float64Array(clients);
     const ask = (client: number) => {
@@ -88,7 +88,7 @@ class Loops {
   }
 }
 
-/** A query with the recursion-desired flag; its id is written over. */
+/** A query with the recursion-desired flag; the caller sets the ID. */
 function encodeQuestion(name: string, type: number): Buffer {
   const labels = name.split('.').flatMap((label) => [Buffer.from([label.length]), Buffer.from(label)]);
   return Buffer.concat([Buffer.from([0, 0, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0]), ...labels, Buffer.from([0, 0, type, 0, 1])]);

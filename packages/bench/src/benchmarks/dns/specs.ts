@@ -10,12 +10,12 @@ export interface Target {
   readonly pids: readonly number[];
 }
 
-/** What a generator is told: closed loops, each with one question under way. */
+/** The generator's argument. Each client is a closed loop with one query in flight. */
 export interface LoadSpec extends Target {
-  /** Asked for in turns. */
+  /** Queried round-robin. */
   readonly names: readonly string[];
   readonly type: number;
-  /** The response code that is right; all others are failures. */
+  /** The expected response code; all others count as failures. */
   readonly code: number;
   readonly clients: number;
   readonly warmUpMs: number;

@@ -20,7 +20,7 @@ export interface Peer {
 
 export const hasNginx = spawnSync('nginx', ['-v']).status === 0;
 
-/** The pod behind both: nginx with a page of 200 bytes, and one of 64 KiB. */
+/** The backend of both proxies: nginx with a page of 200 bytes and one of 64 KiB. */
 export async function startBackend(folder: string): Promise<void> {
   writeFileSync(join(folder, 'small'), 'x'.repeat(200));
   writeFileSync(join(folder, 'large'), 'x'.repeat(65_536));
@@ -41,7 +41,7 @@ export async function startProxy(folder: string, { certFile, keyFile }: TestPair
   };
 }
 
-/** `flotilla gateway` with an API server of this process's own, which has the one Ingress. */
+/** Starts `flotilla gateway` against an in-process API server with one Ingress. */
 export async function startGateway(folder: string, { certFile, keyFile }: TestPair): Promise<Peer> {
   const cluster = await FakeCluster.start();
   const { storage } = cluster;
@@ -65,7 +65,7 @@ export async function startGateway(folder: string, { certFile, keyFile }: TestPa
   return { name: 'flotilla', host, port, pids: [child.pid ?? 0] };
 }
 
-/** @returns its workers */
+/** @returns the PIDs of the nginx workers */
 async function startNginx(folder: string, name: string, http: string, host: string, at: number): Promise<readonly number[]> {
   const own = join(folder, name);
   mkdirSync(own);

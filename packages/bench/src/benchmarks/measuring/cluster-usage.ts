@@ -6,7 +6,7 @@ export interface ClusterProcess {
   readonly name: string;
   readonly ticks: number;
   readonly rssBytes: number;
-  /** Its own memory, and its part of what it shares: these can be added up. */
+  /** Proportional set size (PSS), which can be summed across processes. */
   readonly pssBytes: number;
 }
 
@@ -41,7 +41,7 @@ export function clusterUsage(stateDir: string): Map<number, ClusterProcess> {
         pssBytes: pssBytes(pid),
       });
     } catch {
-      // Ended while it was looked at.
+      // The process exited while it was being read.
     }
   }
   return found;

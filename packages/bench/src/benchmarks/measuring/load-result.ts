@@ -1,7 +1,7 @@
 import type { Latencies } from './statistics.js';
 import { type Cost, costBetween, type Stock } from './stock.js';
 
-/** What closed loops came to. Milliseconds, microseconds, bytes. */
+/** The result of a closed-loop load run. */
 export interface LoadResult extends Cost {
   readonly operations: number;
   readonly failures: number;
@@ -11,7 +11,7 @@ export interface LoadResult extends Cost {
   readonly p999Ms: number;
 }
 
-/** @param before, after what was used around the operations whose latencies these are */
+/** `before` and `after` are the resource usage at the start and end of the measured operations. */
 export function loadResult(latencies: Latencies, failures: number, before: Stock, after: Stock): LoadResult {
   return {
     ...{ operations: latencies.count, failures },

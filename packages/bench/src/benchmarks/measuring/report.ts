@@ -1,11 +1,11 @@
-/** One line of the table: what was measured, on whom, and the figures by their names. */
+/** One row of the table: the measure, its subject and the named figures. */
 export interface Row {
   readonly measure: string;
   readonly subject: string;
   readonly figures: Readonly<Record<string, number>>;
 }
 
-/** Collects rows, and shows each as it comes: a run takes minutes. */
+/** Collects rows and prints each immediately, since a run takes minutes. */
 export class Report {
   readonly rows: Row[] = [];
   readonly #json: boolean;
@@ -43,7 +43,7 @@ function width(column: string): number {
 }
 
 function shown(value: number): string {
-  if (!Number.isFinite(value)) return '–'; // of nothing: so busy was the machine
+  if (!Number.isFinite(value)) return '–'; // no samples, as on an overloaded machine
   if (Number.isInteger(value)) return String(value);
   return value.toFixed(value >= 1_000 ? 0 : value >= 10 ? 1 : 2);
 }

@@ -2,12 +2,15 @@ export function median(values: readonly number[]): number {
   return quantile(Float64Array.from(values).sort(), 0.5);
 }
 
-/** @param sorted ascending @returns the value that `share` of all are not above; NaN of nothing */
+/**
+ * @param sorted in ascending order
+ * @returns the nearest-rank quantile, or NaN if there are no values
+ */
 function quantile(sorted: Float64Array, share: number): number {
   return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? Number.NaN;
 }
 
-/** Collects latencies without making an object of each. */
+/** Collects latencies in a typed array, without an allocation per sample. */
 export class Latencies {
   #values = new Float64Array(65_536);
   #count = 0;

@@ -9,7 +9,7 @@ export interface Cost {
   readonly rssBytes: number;
 }
 
-/** What servers and this process have used up to now. */
+/** The cumulative resource usage of the servers and this process at one moment. */
 export interface Stock {
   readonly atMs: number;
   readonly serverCpuMs: number;

@@ -19,9 +19,12 @@ import { ProxyUnderTest } from './proxy-under-test.js';
 
 const fewServices = 10;
 const connections = 5_000;
-/** A lost SYN is sent again after a second: whoever waits for it learns late that a Service answers. */
+/**
+ * Connect timeout. A lost SYN is retransmitted only after a second, which would delay noticing that
+ * a Service works.
+ */
 const attemptMs = 100;
-/** The proxy gathers what comes within 100 ms, and each change is to be seen by itself. */
+/** The proxy batches changes within 100 ms, and each change must be measured separately. */
 const changePauseMs = 150;
 const insideVariable = 'FLOTILLA_BENCH_NETWORK';
 
@@ -140,9 +143,9 @@ async function benchPolicies(
   const resource = client.resource(kinds.networkPolicies);
   await each(policies, (i) => resource.create(objects.benchPolicy(i)));
   await inForce;
-  await sleep(2_000); // the last of them are in force, and nothing else is under way
+  await sleep(2_000); // let the last policies take effect and the proxy become idle
   const subject = `${policies} over ${pods} pods`;
-  // Those of even numbers are for a pod of this node.
+  // Even-numbered policies select a pod on this node.
   const change = (i: number) => resource.update(objects.benchPolicy((i * 2) % policies, 9_000 + i));
   const figures = await timeChanges(changes, change, kernel);
   report.add({
@@ -152,7 +155,7 @@ async function benchPolicies(
   });
 }
 
-/** From the moment when the API server is asked to change something until the kernel does it. */
+/** Measures the time from each API request until the kernel has applied the change. */
 async function timeChanges(
   changes: number,
   change: (index: number) => Promise<unknown>,
@@ -171,8 +174,9 @@ async function timeChanges(
 }
 
 /**
- * One connection after the other, in turns to one of the same few Services and straight to one of their pods: only a connection's first packet
- * is looked up, and what the machine does besides meets both alike.
+ * Times sequential connections, alternating between a few Services and their pods directly. Only a
+ * connection's first packet needs the Service lookup, and alternating exposes both to the same
+ * background load.
  */
 async function firstPackets(services: number) {
   const [toService, toPod] = [new Latencies(), new Latencies()];

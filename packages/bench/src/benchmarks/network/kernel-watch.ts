@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
-/** Hears of every nftables transaction of this network namespace the moment it is in force. */
+/** Observes each nftables transaction in this network namespace as it commits. */
 export class KernelWatch {
   readonly #monitor: ChildProcess;
   readonly #waiting = new Set<(atMs: number) => void>();

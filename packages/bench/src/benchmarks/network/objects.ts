@@ -3,12 +3,12 @@ import { benchNamespace as namespace } from '../apiserver/bench-pod.js';
 
 export const endpointsPerService = 10;
 export const podPort = 8080;
-/** All endpoints are addresses of this range, and all of it is local to the network of the bench. */
+/** The CIDR of all endpoints; all of it is local in the benchmark's network namespace. */
 export const podRange = '10.244.0.0/15';
 export const nodeName = 'node-1';
 const podsPerPolicy = 5;
 
-/** The address `10.<second>.0.0` and so many more. */
+/** The address `10.<second>.0.0` plus `offset`. */
 function address(second: number, offset: number): string {
   return `10.${second + Math.floor(offset / 65_536)}.${Math.floor(offset / 256) % 256}.${offset % 256}`;
 }
@@ -27,7 +27,7 @@ export function benchService(index: number): Service {
   return { apiVersion: 'v1', kind: 'Service', metadata: { namespace, name: `web-${index}` }, spec };
 }
 
-/** @param version another one has another first endpoint */
+/** @param version changing it changes the first endpoint */
 export function benchSlice(index: number, version = 0): EndpointSlice {
   const first = index * endpointsPerService;
   return {
@@ -60,7 +60,10 @@ export function peerStatus(index: number): PodStatus {
   return { phase: 'Running', podIP: ip, podIPs: [{ ip }] };
 }
 
-/** Pods of a group may be called by those of the next one. @param port another one is a change */
+/**
+ * A policy that allows ingress to one pod group from the next.
+ * @param port vary it to update the policy
+ */
 export function benchPolicy(index: number, port = podPort): NetworkPolicy {
   const group = (of: number) => ({ matchLabels: { group: `g${of}` } });
   return {

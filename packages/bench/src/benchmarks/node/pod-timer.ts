@@ -4,7 +4,7 @@ import { eventually } from '@flotilla/testing';
 
 const timeoutMs = 180_000;
 
-/** Makes pods that only wait, and takes them away again. */
+/** Creates and deletes idle pods, and times their startup. */
 export class PodTimer {
   readonly #client: ApiClient;
   readonly #image: string;
@@ -37,7 +37,10 @@ export class PodTimer {
     this.#stop.abort();
   }
 
-  /** Makes so many pods at once, and takes them away again. @returns how long each took, in milliseconds */
+  /**
+   * Creates `count` pods concurrently, then deletes them.
+   * @returns each pod's time until Running, in milliseconds
+   */
   async run(count: number): Promise<number[]> {
     const { names, beganMs } = await this.#create(count);
     const tookMs = names.map((name) => (this.#running.get(name) ?? Number.NaN) - beganMs);

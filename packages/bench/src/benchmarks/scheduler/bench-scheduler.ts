@@ -15,7 +15,7 @@ interface Flags extends Readonly<Record<'nodes' | 'pods' | 'serverNodes' | 'serv
 
 interface Result {
   readonly perSecond: number;
-  /** Of all threads of this process, for one pod: what a busy machine does not change much. */
+  /** CPU time of all threads per pod, which depends little on other load on the machine. */
   readonly cpuUs: number;
 }
 
@@ -35,7 +35,7 @@ async function bench({ only, runs, nodes, pods, serverNodes, serverPods, peer, o
   const report = new Report(output === 'json');
   for (const [measure, spec] of Object.entries(workloads)) {
     if (nodes === 0 || !only.includes(measure)) continue;
-    await placeAll(nodes, pods, spec); // until code is compiled
+    await placeAll(nodes, pods, spec); // JIT warm-up
     const results: Result[] = [];
     for (let run = 0; run < runs; run++) results.push(await placeAll(nodes, pods, spec));
     const rates = results.map(({ perSecond }) => perSecond);
@@ -49,7 +49,7 @@ async function bench({ only, runs, nodes, pods, serverNodes, serverPods, peer, o
   report.end();
 }
 
-/** From the moment when all pods are there until the last is bound. */
+/** Measures from when all pods are queued until the last is bound. */
 async function placeAll(nodes: number, count: number, workload: Workload): Promise<Result> {
   const cluster = new SimulatedCluster();
   for (let i = 0; i < nodes; i++) {

@@ -34,10 +34,13 @@ interface Result {
 const pollMs = 20;
 const timeoutMs = 300_000;
 
-/** Pods created and bound, with an API server between: our scheduler, and another one on the same server, in turns. */
+/**
+ * Creates and binds pods through an API server, alternating between Flotilla's scheduler and a
+ * kube-scheduler.
+ */
 export async function benchEndToEnd(options: EndToEndOptions, report: Report): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-scheduling-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true })); // whoever interrupts it leaves nothing either
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true })); // also cleans up after an interrupt
   const server = await ServerUnderTest.start();
   const kubeconfig = join(folder, 'kubeconfig');
   writeKubeconfig(kubeconfig, server.target);
@@ -57,7 +60,7 @@ export async function benchEndToEnd(options: EndToEndOptions, report: Report): P
           const scheduler = new SchedulerProcess(kubeconfig, peer);
           const result = await schedule(client, bound, options.pods, workload, [scheduler.pid, serverPid]);
           await scheduler.stop();
-          if (run > 0) results.get(subject)?.push(result); // the first is for caches and compilers of the server
+          if (run > 0) results.get(subject)?.push(result); // the first run warms up the server
         }
       }
       for (const [subject, all] of results) {
@@ -103,7 +106,7 @@ async function schedule(
     return client.resource(kinds.pods).create({ apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, ...spec } });
   };
   await create(0, 'first');
-  await bound.reach(1); // the scheduler is there, and has its caches
+  await bound.reach(1); // the scheduler is running and its caches are synced
   const used = () => pids.map((pid) => processUsage(pid).cpuMs);
   const before = used();
   const beganMs = performance.now();

@@ -4,19 +4,19 @@ import { join } from 'node:path';
 import { defined } from '@flotilla/base';
 import { checkout } from '@flotilla/e2e/harness/cluster.js';
 
-/** A scheduler as a process of its own: ours, or a kube-scheduler that somebody has built. */
+/** A scheduler process: Flotilla's, or a given kube-scheduler binary. */
 export class SchedulerProcess {
   readonly #child: ChildProcess;
   readonly #kill = () => void this.#child.kill('SIGKILL');
-  /** Nobody would bind the pods that the bench waits for. */
+  /** Fails on an unexpected exit, since the benchmark would otherwise wait forever for bindings. */
   readonly #ended = (code: number | null) => {
     throw new Error(`${this.#child.spawnfile} exited unexpectedly with ${code}`);
   };
 
-  /** @param peer path of a kube-scheduler; undefined: ours */
+  /** @param peer the path of a kube-scheduler; undefined for Flotilla's scheduler */
   constructor(kubeconfig: string, peer: string | undefined) {
     const common = [`--kubeconfig=${kubeconfig}`, '--leader-elect=false'];
-    // It limits its own requests to 50 a second otherwise.
+    // kube-scheduler limits itself to 50 requests per second by default.
     const limits = ['--kube-api-qps=5000', '--kube-api-burst=5000', ...(peer === undefined ? [] : flagsOfOld(peer))];
     const ours = [join(checkout, 'packages/cli/bundle/main.js'), 'scheduler', ...common, '--secure-port=0', '--log-level=warn'];
     const args = peer === undefined ? ours : [...common, ...limits, '--secure-port=0'];
@@ -41,7 +41,10 @@ export class SchedulerProcess {
   }
 }
 
-/** Those before 1.23 also serve without TLS, and the oldest look for disruption budgets where they are no more. */
+/**
+ * Flags for kube-scheduler before 1.23, which also serves without TLS. The oldest versions list
+ * disruption budgets in a removed API version.
+ */
 function flagsOfOld(peer: string): readonly string[] {
   const minor = Number(/v1\.(\d+)/.exec(execFileSync(peer, ['--version'], { encoding: 'utf8' }))?.[1]);
   return minor < 23 ? ['--feature-gates=PodDisruptionBudget=false', '--port=0'] : [];

@@ -1,13 +1,13 @@
 import type { PodSpec } from '@flotilla/api';
 
-/** Pods that keep away from one another are that many to a group: a Deployment's replicas. */
+/** The size of a group of pods that spread or repel each other, like a Deployment's replicas. */
 const podsPerGroup = 50;
 export const zones = 3;
 export const zoneLabel = 'topology.kubernetes.io/zone';
 
 export type Workload = (group: number) => Partial<PodSpec>;
 
-/** What the pods ask for beside CPU and memory, by the number of their group. */
+/** The scheduling constraints of each workload, as a function of the pod's group number. */
 export const workloads: Readonly<Record<string, Workload>> = {
   plain: () => ({}),
   spreading: (group) => ({
@@ -29,7 +29,7 @@ export const workloads: Readonly<Record<string, Workload>> = {
 export const requests = { cpu: '100m', memory: '100Mi' };
 export const allocatable = { cpu: '32', memory: '64Gi', pods: '110' };
 
-/** @returns labels of a pod, and what its workload says of it */
+/** @returns a pod's labels and the spec fields from its workload */
 export function shapeOf(index: number, workload: Workload): { labels: Record<string, string>; spec: Partial<PodSpec> } {
   const group = Math.floor(index / podsPerGroup);
   return { labels: { group: `g${group}` }, spec: workload(group) };

@@ -8,7 +8,7 @@ const { test } = fileRequires(longRun);
 
 const main = fileURLToPath(new URL('../main.js', import.meta.url));
 
-test('bench store runs through, and each face does work without a failure', async () => {
+test('bench store completes operations over each protocol without failures', async () => {
   const args = [
     'store',
     '--quick',

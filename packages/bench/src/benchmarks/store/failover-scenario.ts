@@ -12,7 +12,10 @@ const killAfterMs = 2_000;
 const durationMs = 8_000;
 const clients = 64;
 
-/** The leader is killed with SIGKILL under load: for how long is nothing acknowledged, and is all that was still there? */
+/**
+ * Kills the leader with SIGKILL under load. Measures the gap in acknowledgements, and counts lost
+ * acknowledged writes.
+ */
 export async function benchFailover(options: BenchOptions, report: Report): Promise<void> {
   const subjects = options.programs.flatMap((program) =>
     options.faces

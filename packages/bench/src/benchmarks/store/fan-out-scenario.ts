@@ -7,12 +7,17 @@ import { roomyFlags, runGenerator, targetOf } from './running.js';
 import type { FanOutResult, FanOutSpec } from './specs.js';
 
 const connections = 10;
-/** For each event that is measured. Without, the few slowest of a thousand would be those that met code not yet compiled. */
+/**
+ * Warm-up events per measured event. Without them, tail latency would reflect code that is not yet
+ * JIT-compiled.
+ */
 const warmUpShare = 0.1;
-/** One by one tells how fast an event arrives, many at once how many arrive in a second. */
+/** Events in flight: one measures latency, many measure throughput. */
 const windows = [1, 16];
 
-/** Watchers of one prefix, a hundred a connection, and puts that all of them have to hear of. */
+/**
+ * Measures the delivery of puts to all watchers of one prefix, with 100 watchers per connection.
+ */
 export async function benchFanOut(options: BenchOptions, report: Report): Promise<void> {
   const { programs, tls } = options;
   for (const window of windows) {

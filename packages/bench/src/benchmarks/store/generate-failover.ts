@@ -3,7 +3,7 @@ import type { Face } from './faces/face.js';
 import type { FailoverResult, FailoverSpec } from './specs.js';
 
 export const failoverPrefix = '/bench-failover/';
-/** Somebody who was refused tries again after this. */
+/** Delay before a client's next put after a failure. */
 const retryPauseMs = 10;
 
 export async function generateFailover(

@@ -4,7 +4,7 @@ import type { Face } from './faces/face.js';
 import type { FanOutResult, FanOutSpec } from './specs.js';
 
 const prefix = Buffer.from('/bench-watch/');
-/** The event's number, big endian, then nothing of interest. */
+/** A value holds the event's number, big-endian, followed by padding. */
 const valueBytes = 256;
 
 export async function generateFanOut(face: Face, spec: FanOutSpec): Promise<FanOutResult> {

@@ -6,11 +6,14 @@ import { takeStock } from '../measuring/stock.js';
 import type { Face } from './faces/face.js';
 import { benchKey, type LoadSpec } from './specs.js';
 
-/** Different values, made ahead: making one takes longer than sending it. */
+/** Values are generated in advance, because generating one takes longer than sending it. */
 const valueCount = 64;
-/** A server that has run for a while has its code compiled: one client alone would measure the compiler for minutes. */
+/**
+ * Minimum clients during warm-up. With a single client, JIT compilation would take minutes and
+ * distort the results.
+ */
 const warmUpClientsMin = 64;
-/** A refused request must not spin. */
+/** Prevents a busy loop when requests fail. */
 const failurePauseMs = 10;
 
 interface Run {
@@ -79,7 +82,7 @@ function operation(face: Face, spec: LoadSpec, run: Run): (client: number) => Pr
   }
   const revisions: number[] = [];
   return async (client) => {
-    // A key of the client's own: what is measured is the transaction, not how often two collide.
+    // Each client has its own key, to measure transactions without contention.
     const key = Buffer.from(`/bench-txn/${spec.face}-${process.pid}-${client}`);
     revisions[client] = await face.compareAndSwap(client, key, revisions[client] ?? 0, any(values));
   };

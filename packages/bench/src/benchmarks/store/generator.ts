@@ -10,10 +10,11 @@ import type { GeneratorSpec } from './specs.js';
 const faces = { native: openNativeFace, grpc: openGrpcFace, json: openJsonFace } as const;
 
 /**
- * The load generator: a process of its own, so that its work and its pauses are not the benchmark's, and its CPU can be told.
- * Started with a GeneratorSpec as its one argument; prints its result as JSON.
+ * The load generator. It is a separate process, so that its work and pauses do not affect the
+ * benchmark process and its CPU time can be measured. Takes a GeneratorSpec as its only argument
+ * and prints its result as JSON.
  */
-const spec = JSON.parse(defined(process.argv[2], 'a specification is given')) as GeneratorSpec; // ours
+const spec = JSON.parse(defined(process.argv[2], 'a specification is given')) as GeneratorSpec; // written by the benchmark
 const options: FaceOptions = {
   endpoints: spec.endpoints,
   // HTTP/1.1 carries one request at a time.

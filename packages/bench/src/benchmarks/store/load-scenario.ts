@@ -14,8 +14,8 @@ interface Subject {
 }
 
 /**
- * One operation in closed loops, on all faces of all clusters in turn, round by round, so that whatever else the machine does
- * hits all of them alike. Clusters are new for each size of values.
+ * Measures one operation under closed-loop load. Each round covers every protocol and cluster in
+ * turn, so that background load affects all alike. Each value size gets new clusters.
  */
 export async function benchLoad(operation: LoadOperation, options: BenchOptions, report: Report): Promise<void> {
   for (const valueBytes of options.valueBytes) {

@@ -11,10 +11,13 @@ import { fill, roomyFlags } from './running.js';
 import { benchKey } from './specs.js';
 
 const valueBytes = 1_024;
-/** Garbage is collected, and logs are compacted, meanwhile. */
+/** Time for garbage collection and log compaction. */
 const settleMs = 10_000;
 
-/** What members need with nothing and with many keys in them, and how soon they answer after a `kill -9`. */
+/**
+ * Measures the members' memory when empty and with many keys, and their restart time after `kill
+ * -9`.
+ */
 export async function benchMemory(options: BenchOptions, report: Report): Promise<void> {
   const { programs, memoryKeys: keys } = options;
   for (const program of programs) {

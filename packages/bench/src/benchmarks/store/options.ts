@@ -2,7 +2,7 @@ import type { StoreProgram } from '@flotilla/e2e/harness/store-cluster.js';
 import type { FaceName } from './faces/face.js';
 
 export interface BenchOptions {
-  /** Ours, and etcd where it is installed. */
+  /** Flotilla's store, and etcd if it is installed. */
   readonly programs: readonly StoreProgram[];
   readonly faces: readonly FaceName[];
   readonly clients: readonly number[];
@@ -12,7 +12,7 @@ export interface BenchOptions {
   readonly rounds: number;
   readonly seconds: number;
   readonly warmUpSeconds: number;
-  /** And as many events. */
+  /** Also the number of events. */
   readonly watchers: number;
   readonly memoryKeys: number;
   /** Wait for memory to settle before it is measured. */

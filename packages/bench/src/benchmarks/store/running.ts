@@ -5,7 +5,7 @@ import { mebibyte } from '../measuring/units.js';
 import type { FaceName } from './faces/face.js';
 import type { GeneratorSpec } from './specs.js';
 
-/** A member's data may grow to this: a benchmark is not to be stopped by the quota. */
+/** Raises the backend quota so that it does not stop a benchmark. */
 export const roomyFlags = [`--quota-backend-bytes=${8 * 1_024 * mebibyte}`];
 
 const generator = new URL('./generator.js', import.meta.url);
@@ -14,7 +14,10 @@ export function runGenerator<Result>(spec: GeneratorSpec): Promise<Result> {
   return runGeneratorOf(generator, spec);
 }
 
-/** Whom a generator talks to, and how: the leader first, so that the one connection of one client goes the same way in every cluster. */
+/**
+ * The generator's connection settings. The leader comes first, so that a single connection goes to
+ * the leader in every cluster.
+ */
 export async function targetOf(cluster: StoreCluster, face: FaceName, connections: number) {
   const { pids, tls, ca } = cluster;
   const { clientUrl: leader } = await cluster.leader();
@@ -23,7 +26,7 @@ export async function targetOf(cluster: StoreCluster, face: FaceName, connection
   return { face, endpoints, pids, connections, ...secured };
 }
 
-/** Puts every key once, through the same face of both. */
+/** Puts every key once, using the same protocol for both stores. */
 export async function fill(cluster: StoreCluster, keys: number, valueBytes: number): Promise<void> {
   const times = { warmUpMs: 0, measureMs: 0 };
   const shape = { clients: 128, keys, valueBytes };

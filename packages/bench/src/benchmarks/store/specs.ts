@@ -1,22 +1,22 @@
 import type { LoadResult } from '../measuring/load-result.js';
 import type { Credentials, FaceName } from './faces/face.js';
 
-/** What a generator process is told. */
+/** The argument of a generator process. */
 export type GeneratorSpec = LoadSpec | FanOutSpec | FailoverSpec;
 
 interface Target {
   readonly face: FaceName;
   readonly endpoints: readonly string[];
   readonly credentials?: Credentials;
-  /** Shared by all that it does. */
+  /** The number of connections, shared by all clients or watchers. */
   readonly connections: number;
-  /** The members', whose CPU and memory are measured alongside. */
+  /** The members' PIDs, for measuring their CPU and memory. */
   readonly pids: readonly number[];
 }
 
 export type LoadOperation = 'put' | 'range' | 'txn' | 'fill';
 
-/** Closed loops, each with one request under way at any time. */
+/** Closed-loop load: each client has one request in flight. */
 export interface LoadSpec extends Target {
   readonly kind: 'load';
   /** `fill` puts each key once, in order, and is done then. */
@@ -24,16 +24,16 @@ export interface LoadSpec extends Target {
   readonly clients: number;
   readonly keys: number;
   readonly valueBytes: number;
-  /** Before what is measured, so that compilers and connections have settled. */
+  /** Unmeasured time for JIT compilation and connection setup. */
   readonly warmUpMs: number;
   readonly measureMs: number;
 }
 
-/** Many watchers of one prefix, and somebody who puts keys in it. */
+/** Many watchers of one prefix, and one writer. */
 export interface FanOutSpec extends Target {
   readonly kind: 'fan-out';
   readonly watchers: number;
-  /** Before what is measured, so that compilers and connections have settled. */
+  /** Unmeasured events, for JIT compilation and connection setup. */
   readonly warmUpEvents: number;
   readonly events: number;
   /** Events under way at once: 1 waits until all watchers have one before the next is put. */
@@ -43,7 +43,7 @@ export interface FanOutSpec extends Target {
 /** An operation is an event that reached a watcher; its latency counts from before the put. */
 export type FanOutResult = Omit<LoadResult, 'failures'>;
 
-/** Puts of ever new keys, while members are killed by somebody else. */
+/** Puts of unique keys while the benchmark kills members. */
 export interface FailoverSpec extends Target {
   readonly kind: 'failover';
   readonly clients: number;
@@ -58,7 +58,7 @@ export interface FailoverResult {
   readonly longestGapMs: number;
 }
 
-/** Keys have one length, and lie in one range. */
+/** Keys have equal length and a common prefix. */
 export function benchKey(i: number): Buffer {
   return Buffer.from(`/bench/${String(i).padStart(9, '0')}`);
 }

@@ -6,7 +6,7 @@ import { containerdConfiguration } from '@flotilla/kubelet/testing';
 import type { OwnMachine } from './own-machine.js';
 
 export const nodeName = 'node-1';
-/** Pods' addresses are taken from here. */
+/** The pod CIDR. */
 export const podRange = '10.9.1.0/24';
 
 export interface NodeFiles {
@@ -14,18 +14,21 @@ export interface NodeFiles {
   readonly kubeconfig: string;
   /** For logs. */
   readonly folder: string;
-  /** Of clients. */
+  /** The CA for client certificates. */
   readonly authority: string;
   readonly certificate: { readonly certFile: string; readonly keyFile: string };
   readonly pauseImage: string;
 }
 
-/** A kubelet with its container runtime, as processes: Kubernetes' own on containerd, or ours with the runtime that is built in. */
+/**
+ * A kubelet process and its runtime: the stock kubelet with containerd, or Flotilla's with the
+ * built-in runtime.
+ */
 export class NodeUnderTest {
   readonly #files: NodeFiles;
   readonly #children: ChildProcess[] = [];
 
-  /** @param kubelet path of Kubernetes' own; ours without one */
+  /** @param kubelet the path of the stock kubelet; undefined for Flotilla's */
   constructor(kubelet: string | undefined, files: NodeFiles) {
     this.#files = files;
     const { machine, kubeconfig } = files;
@@ -48,12 +51,12 @@ export class NodeUnderTest {
     this.#start('kubelet', kubelet, [...common, '--v=2']);
   }
 
-  /** The folder of its static pods. */
+  /** The static pod manifest directory. */
   get manifests(): string {
     return join(this.#files.machine.folder, 'manifests');
   }
 
-  /** @throws Error with the end of its log when one of them has ended */
+  /** @throws Error with the tail of the kubelet log if one of the processes has exited */
   check(): void {
     const ended = this.#children.find(({ exitCode, signalCode }) => exitCode !== null || signalCode !== null);
     if (ended === undefined) return;

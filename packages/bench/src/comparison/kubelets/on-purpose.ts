@@ -1,4 +1,7 @@
-/** Where our kubelet says something else than Kubernetes' because it is better for whoever reads it, by story and object. */
+/**
+ * Intended differences from the stock kubelet, where Flotilla's output is more useful, by scenario
+ * and object.
+ */
 const onPurpose: readonly (readonly [what: RegExp, why: string])[] = [
   [/^deletion\S* Log\//, 'logs of a deleted pod can be read until it is gone'],
   [/^deletion Pod\/over .*observedGeneration/, 'observedGeneration of a terminated pod reflects its deletion'],
@@ -39,7 +42,7 @@ const onPurpose: readonly (readonly [what: RegExp, why: string])[] = [
   [/^inside-view Answer\/terminal:limits:Max_realtime_timeout/, 'RLIMIT_RTTIME marks the processes of a container on a terminal'],
 ];
 
-/** Sorts out differences that are meant, and knows in the end why. */
+/** Recognizes intended differences and counts them by reason. */
 export class Meant {
   readonly #counts = new Map<string, number>();
 

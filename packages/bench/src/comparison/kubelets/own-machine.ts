@@ -4,9 +4,12 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpath
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Where kubelets, container runtimes and plugins write, whatever they are told. */
+/** Directories that kubelets, runtimes and plugins write to regardless of their configuration. */
 const writtenFolders = ['run', 'var/lib', 'var/log'];
-/** Kubernetes' kubelet sets these for the whole kernel. It is shown them as set, and the machine's own values stay. */
+/**
+ * Sysctls that the stock kubelet sets kernel-wide. It sees them as already set, so the host's
+ * values stay unchanged.
+ */
 const kernelSettings = {
   'vm/overcommit_memory': 1,
   'vm/panic_on_oom': 0,
@@ -18,18 +21,19 @@ const kernelSettings = {
 const signals = ['SIGINT', 'SIGTERM'] as const;
 const hostInterface = 'host0';
 
-/** A machine as its programs see it. */
+/** A sandboxed machine, as seen from inside. */
 export interface OwnMachine {
   readonly address: string;
-  /** For files that need not outlive it. */
+  /** A directory for temporary files. */
   readonly folder: string;
-  /** The control group that everything is in, by its path in each hierarchy. */
+  /** The cgroup of all its processes, as a path in each hierarchy. */
   readonly cgroup: string;
 }
 
 /**
- * Runs a module with processes, a network and mounts of its own, so that nothing is left of it, however it ends. Needs root.
- * @param args what it gets after the machine, which is its first argument, as JSON
+ * Runs a module in its own PID, network and mount namespaces, so that it leaves nothing behind
+ * however it exits. Requires root.
+ * @param args the arguments after the first, which is the `OwnMachine` as JSON
  * @returns its exit code
  */
 export async function runInOwnMachine(module: string, args: readonly string[]): Promise<number> {
@@ -40,7 +44,7 @@ export async function runInOwnMachine(module: string, args: readonly string[]): 
   const prepared = preparation(machine, groups);
   const command = [process.execPath, module, JSON.stringify(machine), ...args];
   const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
-  // The shell stays, to bury the processes whose parents have gone.
+  // The shell stays as PID 1 to reap orphans.
   const child = spawn('unshare', [...namespaces, 'sh', '-ec', `${prepared}\n"$@" || exit $?`, 'sh', ...command], {
     stdio: 'inherit',
   });
@@ -53,7 +57,7 @@ export async function runInOwnMachine(module: string, args: readonly string[]): 
   return typeof code === 'number' ? code : 1;
 }
 
-/** Where container runtimes make groups: in each hierarchy of cgroup v1, or in the only one of v2. */
+/** The cgroup roots: each hierarchy of cgroup v1, or the single one of v2. */
 function hierarchies(root = '/sys/fs/cgroup'): readonly string[] {
   if (existsSync(join(root, 'cgroup.procs'))) return [root];
   return [...new Set(readdirSync(root).map((name) => realpathSync(join(root, name))))];
@@ -79,7 +83,7 @@ function preparation({ address, folder, cgroup }: OwnMachine, groups: readonly s
     bind(name, `/${name}`);
   }
   mkdirSync(join(folder, 'tmp'));
-  // What the cluster writes is in memory: a busy disk would only slow down what is compared.
+  // Use tmpfs for the cluster's data, since a busy disk would only slow the comparison down.
   lines.push(`export TMPDIR=${join(folder, 'tmp')}`, 'mount -t tmpfs tmpfs "$TMPDIR"');
   writeFileSync(join(folder, 'resolv.conf'), 'nameserver 127.0.0.1\n');
   bind('resolv.conf', '/etc/resolv.conf');

@@ -6,7 +6,7 @@ import { plainPods } from './plain-pods.js';
 const look = (...objects: readonly object[]) =>
   plainPods({ ended: objects as unknown as readonly Persisted<KubernetesObject>[] })['ended'];
 
-test('what others say of pods, and ids, are left out', () => {
+test('omits container IDs and events that do not come from the kubelet', () => {
   const id = 'a'.repeat(64);
   const status = { containerStatuses: [{ name: 'c', containerID: `containerd://${id}` }] };
   const metadata = { name: 'web' };
@@ -22,7 +22,7 @@ test('what others say of pods, and ids, are left out', () => {
   );
 });
 
-test('whose runtime it is, and how busy the machine was, makes no difference', () => {
+test('normalizes runtime-specific error text and event counts', () => {
   const event = (message: string, count: number) => ({
     ...{ kind: 'Event', metadata: { name: 'e' }, source: { component: 'kubelet' } },
     ...{ message, count },
@@ -38,7 +38,7 @@ test('whose runtime it is, and how busy the machine was, makes no difference', (
   assert.deepEqual(look(event(pulled('1.05s', 7), 1)), look(event(pulled('86ms', 9), 1)));
 });
 
-test('whether the network of an ended pod is still there is not told', () => {
+test('omits PodReadyToStartContainers for terminated pods', () => {
   const pod = (phase: string) => ({
     ...{ kind: 'Pod', metadata: { name: 'web' } },
     status: { phase, conditions: [{ type: 'PodReadyToStartContainers', status: 'True' }] },

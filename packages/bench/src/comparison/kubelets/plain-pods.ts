@@ -3,7 +3,7 @@ import type { Telling } from '../tell-stories.js';
 
 type Looks = Telling[string];
 type Seen = Persisted<KubernetesObject>;
-/** Of which some are there, by the kind. */
+/** The fields read here; which are present depends on the kind. */
 interface Fields {
   readonly source?: { readonly component?: string };
   readonly status?: PodStatus;
@@ -11,7 +11,7 @@ interface Fields {
 
 const kinds = new Set(['Pod', 'Event', 'Log', 'Answer']);
 
-/** What a kubelet has said of pods: their statuses, events and logs; no ids, nothing that others have said. */
+/** Keeps only the kubelet's output (pod statuses, its events and logs), with IDs masked. */
 export function plainPods(looks: Looks): Looks {
   return Object.fromEntries(Object.entries(looks).map(([look, objects]) => [look, objects.filter(isTold).map(plain)]));
 }
@@ -26,17 +26,23 @@ function plain(object: Seen): Seen {
   const { name, uid, deletionGracePeriodSeconds, annotations } = metadata;
   const about = { name, uid, deletionGracePeriodSeconds, annotations };
   const said = kind === 'Pod' ? { kind, metadata: about, status: settled(status) } : object;
-  return JSON.parse(plainText(JSON.stringify(said))) as Seen; // as it was, but for words
+  return JSON.parse(plainText(JSON.stringify(said))) as Seen; // only strings have changed
 }
 
-/** When the network of a pod that has ended is taken down is chance. */
+/**
+ * Drops PodReadyToStartContainers from terminated pods, since the timing of network teardown
+ * varies.
+ */
 function settled(status: PodStatus = {}): PodStatus {
   if (status.phase !== 'Succeeded' && status.phase !== 'Failed') return status;
   const conditions = (status.conditions ?? []).filter(({ type }) => type !== 'PodReadyToStartContainers');
   return { ...status, conditions };
 }
 
-/** Without what differs by nature: ids, times, how often one looked, how others run on this machine, and whose runtime tells of an error. */
+/**
+ * Masks what varies between runs: IDs, times, event counts, other pods' resource usage and
+ * runtime-specific error text.
+ */
 function plainText(text: string): string {
   return text
     .replaceAll(/"count":\d+/g, '"count":1')

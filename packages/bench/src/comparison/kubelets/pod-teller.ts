@@ -17,39 +17,39 @@ import type { ObservedCluster } from '../observed-cluster.js';
 import { Teller } from '../story.js';
 import { nodeName } from './node-under-test.js';
 
-/** A pod after which all events have come. */
+/** The name of a sentinel pod, whose event shows that all earlier events have arrived. */
 const lastPod = /^last-\d+$/;
 
 export type PodStory = (teller: PodTeller) => Promise<void>;
 
 type Seen = Persisted<KubernetesObject>;
 
-/** Where stories are told. */
+/** The environment in which scenarios run. */
 export interface PodPlace {
-  /** `127.0.0.1:40123`: where images come from. */
+  /** The image registry, such as `127.0.0.1:40123`. */
   readonly registry: string;
   readonly kubeconfig: string;
-  /** Of static pods. */
+  /** The static pod manifest directory. */
   readonly manifests: string;
 }
 
-/** Tells of pods that a kubelet runs. */
+/** Drives a scenario whose pods run on a real kubelet. */
 export class PodTeller extends Teller {
   readonly #place: PodPlace;
   #answers: object[] = [];
   #lastPods = 0;
-  /** All that pods were since the last look. */
+  /** Every pod state observed since the last checkpoint (`look`). */
   #states: Persisted<Pod>[] = [];
-  /** Pods as they were when something had come true that passes again. */
+  /** Pods captured in a transient state, for the next checkpoint. */
   readonly #kept = new Map<string, Seen>();
 
   constructor(cluster: ObservedCluster, namespace: string, place: PodPlace) {
     super(cluster, namespace);
     this.#place = place;
-    this.pods.lifeOf = () => 'nothing'; // the kubelet tells
+    this.pods.lifeOf = () => 'nothing'; // the real kubelet reports the status
     this.pods.lingering = true;
     cluster.follow(namespace, (object) => {
-      if (object.kind === 'Pod') this.#states.push(object as Persisted<Pod>); // of that kind
+      if (object.kind === 'Pod') this.#states.push(object as Persisted<Pod>);
     });
   }
 
@@ -62,7 +62,7 @@ export class PodTeller extends Teller {
     return { name: 'c', image: `${this.registry}/busybox:1`, command: ['sh', '-c', script], ...more };
   }
 
-  /** Creates a pod that is the node's from the beginning, and that ends soon when it is deleted. */
+  /** Creates a pod that is already bound to the node, with a grace period of 1 s. */
   async pod(name: string, spec: PodSpec, metadata: object = {}): Promise<void> {
     await this.create(kinds.pods, name, { metadata, spec: { nodeName, terminationGracePeriodSeconds: 1, ...spec } });
     await this.until(`${name} is seen`, () => this.podsNow().some((pod) => pod.metadata.name === name));
@@ -83,14 +83,17 @@ export class PodTeller extends Teller {
     renameSync(hidden, file);
   }
 
-  /** Runs kubectl, whose answer the next look has as well. */
+  /** Runs kubectl and adds its result to the next checkpoint. */
   async kubectl(args: readonly string[], stdin = ''): Promise<void> {
     const { kubeconfig } = this.#place;
     const answer = await run('kubectl', [`--kubeconfig=${kubeconfig}`, `--namespace=${this.namespace}`, ...args], { stdin });
     this.#answers.push({ kind: 'Answer', metadata: { name: `kubectl:${args.join('_').replaceAll(' ', '_')}` }, ...answer });
   }
 
-  /** Adds each line of a text to the next look as an object of its own, so that a difference shows just that line. */
+  /**
+   * Adds each line of a text to the next checkpoint as a separate object, so that a difference
+   * shows just that line.
+   */
   lines(subject: string, text: string): void {
     for (const line of new Set(text.trim().split('\n')))
       this.#answers.push({ kind: 'Answer', metadata: { name: `${subject}:${line.trim().replaceAll(/\s+/g, '_')}` } });
@@ -112,12 +115,12 @@ export class PodTeller extends Teller {
     return this.podsNow().find((pod) => pod.metadata.name === name)?.status ?? {};
   }
 
-  /** Waits for what is to become of a pod; if it does not, that is to be seen in what comes. */
+  /** Waits for a pod status. A timeout is ignored, because it shows up as a difference later. */
   async when(name: string, isSo: (status: PodStatus) => boolean, withinMs = 40_000): Promise<void> {
     await this.until(name, () => isSo(this.statusOf(name)), withinMs).catch(() => {});
   }
 
-  /** Waits until each of these pods, or all, has ended. */
+  /** Waits until the named pods, or all pods, have terminated. */
   async ended(...names: readonly string[]): Promise<void> {
     const all = names.length > 0 ? names : this.podsNow().map(({ metadata }) => metadata.name);
     for (const name of all) await this.when(name, ({ phase }) => phase === 'Succeeded' || phase === 'Failed');
@@ -130,12 +133,18 @@ export class PodTeller extends Teller {
     );
   }
 
-  /** Waits until a container that was restarted so often waits for such a reason; the next look has the pod as it was then. */
+  /**
+   * Waits until a container with at least `restarts` restarts is waiting for `reason`. The next
+   * checkpoint records the pod in that state.
+   */
   waits(name: string, reason: RegExp, restarts = 0): Promise<void> {
     return this.passes(name, ({ state, restartCount }) => restartCount >= restarts && reason.test(state?.waiting?.reason ?? ''));
   }
 
-  /** Waits until this is so of a container, if only for a moment; the next look has the pod as it was then. */
+  /**
+   * Waits until a container satisfies `isSo`, however briefly. The next checkpoint records the pod
+   * in that state.
+   */
   async passes(name: string, isSo: (container: ContainerStatus) => boolean): Promise<void> {
     const find = () =>
       [...this.#states, ...this.podsNow()].find(
@@ -147,14 +156,14 @@ export class PodTeller extends Teller {
     if (pod !== undefined) this.#kept.set(name, pod);
   }
 
-  /** Also lets go of pods that a finalizer holds. */
+  /** Also removes the pods' finalizers. */
   override async leave(): Promise<void> {
     for (const { metadata } of this.podsNow())
       if (metadata.finalizers !== undefined) await this.patch(kinds.pods, metadata.name, { metadata: { finalizers: null } });
     await super.leave();
   }
 
-  /** Also remembers what containers wrote. */
+  /** Also records the containers' logs. */
   override async look(name: string, forMs = 3_000): Promise<void> {
     await super.look(name, forMs);
     await this.#allEvents();
@@ -169,7 +178,10 @@ export class PodTeller extends Teller {
     this.#kept.clear();
   }
 
-  /** Kubelets send events one after the other: once there is one about a later pod, which is refused, all before it are there. */
+  /**
+   * Waits for all pending events. Kubelets send events in order, so the rejection event of a new
+   * sentinel pod follows all earlier ones.
+   */
   async #allEvents(): Promise<void> {
     const name = `last-${++this.#lastPods}`;
     await this.pod(name, { nodeSelector: { no: 'such-node' }, containers: [this.sh('')] });

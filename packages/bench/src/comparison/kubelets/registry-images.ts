@@ -6,8 +6,9 @@ import { pushImage } from '@flotilla/images/testing';
 const Env = ['PATH=/bin'];
 
 /**
- * Fills a registry with what the stories' containers run: `busybox:1`, the same for an ordinary user as `user:1` and `named:1`,
- * `fresh:1` for a story that pulls it, `greets:1` with defaults of its own, `waits:1` for the benchmark, and `pause:1`.
+ * Pushes the scenarios' images: `busybox:1`, its non-root variants `user:1` and `named:1`,
+ * `fresh:1` for the pull scenario, `greets:1` with its own defaults, `waits:1` for the benchmark,
+ * and `pause:1`.
  */
 export async function pushImages(registry: string, folder: string): Promise<void> {
   const layer = join(folder, 'busybox');

@@ -42,7 +42,7 @@ export function tellPods(
   });
 }
 
-/** Otherwise, which story's pod pulls an image would be chance. */
+/** Pre-pulls the images; otherwise a random scenario's pod would pull each one. */
 async function pullAll(story: PodTeller): Promise<void> {
   for (const name of ['busybox', 'user', 'named', 'greets']) {
     const containers = [story.sh('exit 0', { image: `${story.registry}/${name}:1` })];

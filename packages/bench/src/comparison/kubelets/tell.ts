@@ -3,7 +3,10 @@ import type { OwnMachine } from './own-machine.js';
 import { podStories } from './stories/index.js';
 import { tellPods } from './tell-pods.js';
 
-/** Runs in a machine of its own: `tell.js MACHINE KUBELET FOLDER STORY…`, with an empty KUBELET for ours. What was seen is in `FOLDER.json` then. */
+/**
+ * Runs in a sandboxed machine: `tell.js MACHINE KUBELET FOLDER STORY…`, with an empty KUBELET for
+ * Flotilla's. Writes the observations to `FOLDER.json`.
+ */
 const [, , machine = '', kubelet = '', folder = '', ...names] = process.argv;
 const stories = Object.fromEntries(Object.entries(podStories).filter(([name]) => names.includes(name)));
 const place = { machine: JSON.parse(machine) as OwnMachine, kubelet: kubelet === '' ? undefined : kubelet, folder };

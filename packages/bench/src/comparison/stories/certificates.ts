@@ -4,7 +4,7 @@ import type { Teller } from '../story.js';
 
 const requests = kinds.certificateSigningRequests;
 
-/** A request for a certificate of a node, as a kubelet makes it. */
+/** A node's certificate signing request, as a kubelet creates it. */
 async function requestOf(subject: string): Promise<string> {
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-keyout', '/dev/null'];
   return Buffer.from(await output('openssl', ['req', '-new', ...key, '-subj', subject])).toString('base64');

@@ -3,7 +3,7 @@ import type { Teller } from '../story.js';
 import { image, template } from './pod-templates.js';
 
 const sets = kinds.daemonSets;
-/** On nodes of the story alone. */
+/** A DaemonSet restricted to the scenario's nodes. */
 const agent = (story: Teller, more: object = {}) => ({
   spec: {
     selector: { matchLabels: { app: 'agent' } },

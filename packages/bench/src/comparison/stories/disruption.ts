@@ -6,7 +6,7 @@ import { template } from './pod-templates.js';
 const app = { app: 'web' };
 const budgets = kinds.podDisruptionBudgets;
 const selector = { matchLabels: app };
-/** Keeps the pods of other stories away. */
+/** A taint that keeps the pods of other scenarios away. */
 const own = [{ key: 'own', effect: 'NoSchedule' }];
 
 export const disruptions = {

@@ -13,10 +13,10 @@ import { serviceStories, topology } from './services.js';
 import { statefulSets } from './statefulset.js';
 import { volumes } from './volumes.js';
 
-/** Told one after the other, each on nodes that only it has. */
+/** Scenarios that run one at a time, with only their own nodes in the cluster. */
 export const lonelyStories: ReadonlySet<string> = new Set(Object.keys({ ...scheduling, ...topology }));
 
-/** Each in a namespace of its name, many at once. This is the list to add stories to. */
+/** All scenarios, each in a namespace of its name. Most run concurrently. Add new ones here. */
 export const stories: Readonly<Record<string, Story>> = {
   ...scheduling,
   ...topology,

@@ -3,7 +3,7 @@ export function template(labels: Readonly<Record<string, string>>, spec: object 
   return { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'i:1' }], ...spec } };
 }
 
-/** A patch of whatever has a pod template. */
+/** A patch that sets the image in a workload's pod template. */
 export function image(name: string): object {
   return { spec: { template: { spec: { containers: [{ name: 'c', image: name }] } } } };
 }

@@ -13,7 +13,7 @@ const labelled = (labels: Readonly<Record<string, string>>, spec: object = {}) =
   metadata: { labels },
 });
 
-/** Each with a cluster of its own: messages count the nodes. */
+/** These scenarios need the cluster to themselves, because scheduler messages count the nodes. */
 export const scheduling = {
   'scheduling-nowhere': async (story: Teller) => {
     await story.create(pods, 'first', template({}));

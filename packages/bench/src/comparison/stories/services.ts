@@ -59,7 +59,7 @@ export const serviceStories = {
   },
 };
 
-/** With nodes of its own: zones are counted. */
+/** Needs the cluster to itself, because topology hints depend on the nodes of all zones. */
 export const topology = {
   'service-topology': async (story: Teller) => {
     for (const n of [1, 2]) await story.node(`n${n}`, { labels: { 'topology.kubernetes.io/zone': `z${n}` } });

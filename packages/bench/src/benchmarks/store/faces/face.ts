@@ -1,4 +1,4 @@
-/** Of a client, PEM. */
+/** Client TLS credentials, in PEM. */
 export interface Credentials {
   readonly ca: string;
   readonly cert: string;
@@ -10,11 +10,14 @@ export interface FaceOptions {
   /** Connections, spread over the endpoints. */
   readonly connections: number;
   readonly credentials: Credentials | undefined;
-  /** True: each connection goes on at another endpoint when its own is lost. */
+  /** Whether each connection fails over to another endpoint when its own is lost. */
   readonly failOver?: boolean;
 }
 
-/** What the load generator asks of a store, through whichever of its faces. Every call rejects when it was not acknowledged. */
+/**
+ * The store operations that the load generator uses, over any protocol. A call rejects unless it is
+ * acknowledged.
+ */
 export interface Face {
   /** @param client picks the connection */
   put(client: number, key: Uint8Array, value: Uint8Array): Promise<void>;
@@ -25,7 +28,10 @@ export interface Face {
    * @returns the mod_revision that the key has now
    */
   compareAndSwap(client: number, key: Uint8Array, modRevision: number, value: Uint8Array): Promise<number>;
-  /** Watches all keys with the prefix. @param onValue is called for each put @returns once the watch stands */
+  /**
+   * Watches all keys with the prefix, and resolves once the watch is established.
+   * @param onValue is called for each put
+   */
   watch(client: number, prefix: Uint8Array, onValue: (value: Uint8Array) => void): Promise<void>;
   close(): Promise<void>;
 }

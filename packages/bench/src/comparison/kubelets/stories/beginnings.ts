@@ -1,7 +1,7 @@
 import { kinds } from '@flotilla/api';
 import type { PodTeller } from '../pod-teller.js';
 
-/** What keeps containers from starting. */
+/** Scenarios in which containers fail to start. */
 export const beginnings = {
   images: async (story: PodTeller) => {
     const runs = (name: string, image: string, more: object = {}) =>

@@ -1,7 +1,7 @@
 import { kinds } from '@flotilla/api';
 import type { PodTeller } from '../pod-teller.js';
 
-/** What changes while a pod runs. */
+/** Scenarios with changes while a pod runs. */
 export const changes = {
   'readiness-gates': async (story: PodTeller) => {
     await story.pod('gated', {

@@ -3,7 +3,7 @@ import type { PodTeller } from '../pod-teller.js';
 
 const stays = { finalizers: ['example.com/stays'] };
 
-/** Pods that are deleted before they have begun, or in no time. */
+/** Scenarios in which pods are deleted before they start, or without a grace period. */
 export const deletions = {
   'deletion-before-the-start': async (story: PodTeller) => {
     const containers = [story.sh('exec sleep 1000')];

@@ -1,7 +1,7 @@
 import { kinds } from '@flotilla/api';
 import type { PodTeller } from '../pod-teller.js';
 
-/** How containers end, and what becomes of their pods. */
+/** Scenarios for container termination and the resulting pod status. */
 export const endings = {
   'exit-codes': async (story: PodTeller) => {
     const never = (name: string, script: string) => story.pod(name, { restartPolicy: 'Never', containers: [story.sh(script)] });

@@ -11,7 +11,9 @@ import { staticPods } from './static-pods.js';
 import { surroundings } from './surroundings.js';
 import { volumes } from './volumes.js';
 
-/** Each in a namespace of its name, many at once. This is the list to add stories to. */
+/**
+ * All kubelet scenarios. They run concurrently, each in a namespace of its name. Add new ones here.
+ */
 export const podStories: Readonly<Record<string, PodStory>> = {
   ...endings,
   ...beginnings,

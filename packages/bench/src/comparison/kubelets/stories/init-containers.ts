@@ -3,7 +3,7 @@ import type { PodTeller } from '../pod-teller.js';
 
 const sidecar = { restartPolicy: 'Always' };
 
-/** Containers that run before others, or beside them. */
+/** Scenarios for init containers and sidecars. */
 export const initContainers = {
   'init-containers': async (story: PodTeller) => {
     const init = (name: string, script: string) => story.sh(script, { name });

@@ -1,6 +1,6 @@
 import type { PodTeller } from '../pod-teller.js';
 
-/** What containers have written, and commands that are run in them. */
+/** Scenarios for container logs and exec. */
 export const logs = {
   'log-options': async (story: PodTeller) => {
     const script = 'for i in 1 2 3 4 5; do echo line $i; done; echo error >&2; printf unfinished; exec sleep 1000';

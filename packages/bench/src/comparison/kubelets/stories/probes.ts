@@ -4,7 +4,7 @@ import type { PodTeller } from '../pod-teller.js';
 const fast = { periodSeconds: 1, failureThreshold: 2, timeoutSeconds: 5 };
 const exec = (...command: readonly string[]) => ({ exec: { command: [...command] }, ...fast });
 
-/** Questions that the kubelet asks containers, and hooks that it runs in them. */
+/** Scenarios for probes and lifecycle hooks. */
 export const probes = {
   readiness: async (story: PodTeller) => {
     const asks = (name: string, readinessProbe: object, script = 'exec sleep 1000') =>

@@ -1,6 +1,6 @@
 import type { PodTeller } from '../pod-teller.js';
 
-/** Pods of the node's own files. */
+/** Scenarios for static pods. */
 export const staticPods = {
   'static-pods': async (story: PodTeller) => {
     const containers = [story.sh('echo here; exec sleep 1000')];

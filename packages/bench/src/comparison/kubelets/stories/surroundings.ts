@@ -1,7 +1,7 @@
 import { kinds } from '@flotilla/api';
 import type { PodTeller } from '../pod-teller.js';
 
-/** What containers find around them. */
+/** Scenarios for the container environment, such as host names and DNS configuration. */
 export const surroundings = {
   names: async (story: PodTeller) => {
     const script = 'hostname; tail -n +2 /etc/hosts; cat /etc/resolv.conf';

@@ -4,7 +4,7 @@ import type { PodTeller } from '../pod-teller.js';
 const list =
   'ls -lLn /v | grep -v total | tr -s " " | cut -d " " -f 1,3-5,9; for f in /v/*; do test -f $f && echo "$f: $(cat $f)"; done; true';
 
-/** What containers find in volumes, and what keeps volumes from being there. */
+/** Scenarios for volume contents and mount failures. */
 export const volumes = {
   'volumes-missing': async (story: PodTeller) => {
     await story.create(kinds.configMaps, 'map', { data: { here: 'yes' } });
