@@ -37,7 +37,7 @@ describe('a cluster of machines, from the installed package', () => {
     const token = joinNode[joinNode.indexOf('--token') + 1];
     for (const [name, content] of [
       ['kubeadm-config', /kind: ClusterConfiguration/],
-      ['kubelet-config', /kind: KubeletConfiguration\\n.*clusterDNS:\\n +- 10\.96\.0\.10\\n/],
+      ['kubelet-config', /clusterDNS:\\n- 10\.96\.0\.10\\n.*kind: KubeletConfiguration\\n/],
     ] as const) {
       const url = `https://${virtualIp}:6443/api/v1/namespaces/kube-system/configmaps/${name}`;
       assert.match(await machines.output('n1', 'curl', '-sSk', '-H', `Authorization: Bearer ${token}`, url), content);

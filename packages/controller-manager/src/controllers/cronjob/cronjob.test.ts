@@ -99,7 +99,6 @@ test('deletes finished Jobs once ttlSecondsAfterFinished expires', async () => {
     ['gone', 60],
     ['later', 7_200],
   ] as const) {
-    // prettier-ignore
     finish(storage, storage.create(kinds.jobs, namespace, { metadata: { name }, spec: { template, ttlSecondsAfterFinished } }));
   }
   storage.create(kinds.jobs, namespace, { metadata: { name: 'runs' }, spec: { template, ttlSecondsAfterFinished: 0 } });

@@ -60,7 +60,7 @@ test('parses, formats and combines completion indexes as intervals', () => {
     [3, 5],
     [7, 8],
     [12, 19],
-  ]); // prettier-ignore
+  ]);
   assert.equal(indexesText(some), '1,3-5,7,8,12-19');
   assert.equal(countIndexes(some), 14);
   assert.deepEqual(
