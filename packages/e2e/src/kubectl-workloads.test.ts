@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import type { TestCluster } from './harness/cluster.js';
-import { FolderStorage, folderDriver, folderManifest, kubeletFolders } from './harness/folder-storage.js';
+import { FolderStorage, folderDriver, folderManifest } from './harness/folder-storage.js';
 import { startMetricsServer } from './harness/metrics-server.js';
 import { recentKubectl } from './harness/requirements.js';
 import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
@@ -75,8 +75,7 @@ test('an indexed Job counts its completions, and a CronJob creates a Job', async
 });
 
 test('a CSI volume is provisioned, attached and mounted, and moves with its pod', async (t) => {
-  const { stateDir } = cluster;
-  const storage = await FolderStorage.start(await cluster.client(), `${stateDir}/folders`, kubeletFolders(stateDir, 3));
+  const storage = await FolderStorage.start(cluster);
   t.after(() => storage.stop());
   const claim = { accessModes: ['ReadWriteOnce'], storageClassName: 'folders', resources: { requests: { storage: '1Gi' } } };
   const writer = (nodeName: string) => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { hasReason, kinds, type Persisted, type PersistentVolumeClaim, type VolumeAttachment } from '@flotilla/api';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
 import { FolderDriver, runHere } from '@flotilla/kubelet/testing';
+import type { TestCluster } from './cluster.js';
 
 const accessibleFrom = 'kubernetes.io/hostname';
 const finalizer = 'external-attacher/folders';
@@ -35,13 +36,22 @@ export class FolderStorage {
     this.#drivers = drivers;
   }
 
-  /** @param rootDirs the kubelets' root directories, by node name */
-  static async start(client: ApiClient, dataDir: string, rootDirs: ReadonlyMap<string, string>): Promise<FolderStorage> {
+  static async start(cluster: TestCluster): Promise<FolderStorage> {
+    const dataDir = join(cluster.stateDir, 'folders');
     mkdirSync(dataDir, { recursive: true });
-    const run = process.getuid?.() === 0 ? { run: runHere } : {};
-    const drivers = [...rootDirs].map(
-      ([nodeId, rootDir]) => new FolderDriver({ name: folderDriver, nodeId, rootDir, dataDir, ...run }),
-    );
+    const kubelets = (await cluster.processes()).filter(({ component }) => component === 'kubelet');
+    const drivers = kubelets.map(({ name, pid }) => {
+      // The kubelet must see the driver's mounts, as it does with a driver pod's bidirectional propagation.
+      const run = (command: readonly string[]) => runHere(['nsenter', `--target=${pid}`, '--mount', '--pid', '--', ...command]);
+      return new FolderDriver({
+        name: folderDriver,
+        nodeId: name.replace('kubelet', 'node'),
+        rootDir: join(cluster.stateDir, 'data', name),
+        dataDir,
+        ...(process.getuid?.() === 0 && { run }),
+      });
+    });
+    const client = await cluster.client();
     const storage = new FolderStorage(client, drivers);
     for (const driver of drivers) await driver.start();
     storage.#watch();
@@ -102,9 +112,4 @@ export class FolderStorage {
       if (!this.#stop.signal.aborted && !hasReason(error, 'AlreadyExists', 'NotFound', 'Conflict')) throw error;
     });
   }
-}
-
-/** The kubelets' root directories, by node name. */
-export function kubeletFolders(stateDir: string, nodes: number): ReadonlyMap<string, string> {
-  return new Map(Array.from({ length: nodes }, (_, i) => [`node-${i + 1}`, join(stateDir, 'data', `kubelet-${i + 1}`)]));
 }
