@@ -38,7 +38,7 @@ interface SentBody {
 function sent({ type, body }: SentBody): Exchange {
   const request = Object.assign(Readable.from([Buffer.from(body)]), { headers: { 'content-type': type }, complete: true });
   const header = (name: string) => (name === 'content-type' ? type : undefined);
-  return { request, header, throwIfClientGone() {} } as unknown as Exchange;
+  return { request, header, signal: new AbortController().signal, throwIfClientGone() {} } as unknown as Exchange;
 }
 
 const yamlPieces = [
