@@ -14,6 +14,8 @@ import { realClock } from '../testing/real-clock.js';
 import { runInUserNamespace, subordinateIds } from '../testing/user-namespace.js';
 import { ImageStore } from './image-store.js';
 
+const mappedIds = await subordinateIds();
+
 /** A layer of two large files, so that a download can stall between them. */
 const layer = gzipSync(
   writeTar(['first', 'second'].map((name) => ({ name, type: '0', data: randomBytes(500_000).toString('hex') }))),
@@ -67,7 +69,7 @@ test('a new process completes a pull that was killed midway', async (t) => {
 });
 
 test('a pull on a full disk fails with ResourceExhausted, cleans up, and succeeds once there is space', {
-  ...requires(await subordinateIds()),
+  ...requires(mappedIds),
 }, async (t) => {
   const { dir, registry, name } = await start(t);
   const script = `
