@@ -4,6 +4,13 @@ settings:
   autoInstallPeers: true
   excludeLinksFromLockfile: false
 
+overrides:
+  '@kubernetes/client-node@2>@types/node': '-'
+  '@kubernetes/client-node@2>js-yaml': '-'
+  '@kubernetes/client-node@2>socks-proxy-agent': '-'
+  '@kubernetes/client-node@2>tar-fs': '-'
+  '@kubernetes/client-node@2>undici': '-'
+
 packageExtensionsChecksum: sha256-3MGTjzmjlgnhjcqVqzjDdnL5Y1xWwi2kaTEc0nFiVqM=
 
 patchedDependencies:
@@ -44,8 +51,8 @@ importers:
         version: 2.10.0
     devDependencies:
       '@kubernetes/client-node':
-        specifier: 1.4.0
-        version: 1.4.0(bare-buffer@3.7.1)
+        specifier: 2.0.2
+        version: 2.0.2
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -1778,6 +1785,9 @@ packages:
 
   '@kubernetes/client-node@1.4.0':
     resolution: {integrity: sha512-Zge3YvF7DJi264dU1b3wb/GmzR99JhUpqTvp+VGHfwZT+g7EOOYNScDJNZwXy9cszyIGPIs0VHr+kk8e95qqrA==}
+
+  '@kubernetes/client-node@2.0.2':
+    resolution: {integrity: sha512-AvVq87luFXIoo95dkBsNnzU6pIwKGJM5CZD/iLfxMPXPzVa4w8isIMvXmYly+4TkodQFf3fQzX3KDysVy1OYng==}
 
   '@leichtgewicht/ip-codec@2.0.5':
     resolution: {integrity: sha512-Vo+PSpZG2/fmgmiNzYK9qWRh8h/CHrwD0mo1h1DzL4yzHNSfWYujGTYsWGreD000gcgmZ7K4Ys6Tx9TxtsKdDw==}
@@ -3571,6 +3581,23 @@ snapshots:
       - encoding
       - react-native-b4a
       - supports-color
+      - utf-8-validate
+
+  '@kubernetes/client-node@2.0.2':
+    dependencies:
+      '@types/js-yaml': 4.0.9
+      '@types/stream-buffers': 3.0.8
+      form-data: 4.0.6
+      hpagent: 1.2.0
+      isomorphic-ws: 5.0.0(ws@8.23.0)
+      jsonpath-plus: 10.4.0
+      openid-client: 6.8.9
+      rfc4648: 1.5.4
+      socks: 2.8.10
+      stream-buffers: 3.0.3
+      ws: 8.23.0
+    transitivePeerDependencies:
+      - bufferutil
       - utf-8-validate
 
   '@leichtgewicht/ip-codec@2.0.5': {}

@@ -20,3 +20,10 @@ patchedDependencies:
   # Importing undici must not load Node.js's own copy of it too.
   # A connection that ends while a slow reader has paused the response must not crash the process.
   undici@7.30.2: packages/http/patches/undici.patch
+# The type generator only reads this package's files, and some of its dependencies need Node.js 22.
+overrides:
+  "@kubernetes/client-node@2>@types/node": "-"
+  "@kubernetes/client-node@2>js-yaml": "-"
+  "@kubernetes/client-node@2>socks-proxy-agent": "-"
+  "@kubernetes/client-node@2>tar-fs": "-"
+  "@kubernetes/client-node@2>undici": "-"

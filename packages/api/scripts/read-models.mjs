@@ -14,8 +14,8 @@ const plainNames = {
   CoreV1ResourceClaim: 'ContainerResourceClaim',
 };
 
-/** Of an older release: its files are there, but nothing refers to it, and its name is another model's now. */
-const leftOver = new Set(['V1ResourceClaim']);
+/** Models of older releases: their files are there, but nothing refers to them. */
+const leftOver = new Set(['V1ResourceClaim', 'V1WorkloadReference']);
 
 /** Maps of quantities: the models have lost the name of their value type. */
 const quantityMaps = new Set([
@@ -42,6 +42,7 @@ const quantityMaps = new Set([
   'PodSpec.overhead',
   'CapacityRequirements.requests',
   'DeviceRequestAllocationResult.consumedCapacity',
+  'NodeAllocatableResourceClaimStatus.resources',
 ]);
 
 /** Single quantities whose description does not say so. */
@@ -56,6 +57,7 @@ const quantities = new Set([
   'CSIStorageCapacity.capacity',
   'CSIStorageCapacity.maximumVolumeSize',
   'EmptyDirVolumeSource.sizeLimit',
+  'NodeAllocatableResourceMapping.allocationMultiplier',
   'ResourceFieldSelector.divisor',
   'V2HPAScalingRules.tolerance',
   'V2MetricTarget.averageValue',

@@ -26,12 +26,31 @@ export function renderTypes(models) {
   return header + interfaces.join('');
 }
 
+/** Fields whose presence in a stored object differs from what OpenAPI's `required` says. */
+const presence = new Map([
+  ['EndpointSlice.endpoints', true],
+  ['PodDisruptionBudgetStatus.currentHealthy', true],
+  ['PodDisruptionBudgetStatus.desiredHealthy', true],
+  ['PodDisruptionBudgetStatus.disruptionsAllowed', true],
+  ['PodDisruptionBudgetStatus.expectedPods', true],
+  ['PodFailurePolicyOnPodConditionsPattern.status', true],
+  ['PriorityClass.value', true],
+  ['RoleRef.apiGroup', true],
+  ['TokenRequestSpec.audiences', true],
+  ['TokenRequestStatus.expirationTimestamp', true],
+  ['TokenRequestStatus.token', true],
+  ['TokenReviewSpec.token', false],
+  ['ValidatingAdmissionPolicyBindingSpec.policyName', false],
+  ['ValidatingAdmissionPolicyBindingSpec.validationActions', false],
+]);
+
 /** What a stored object always has: Go writes these structs even when they are empty. */
 function present(model, field) {
   const names = new Map(model.fields.map(({ name, type }) => [name, type]));
   const isKind =
     names.get('apiVersion') === 'string' && names.get('kind') === 'string' && /^#(Object|List)Meta$/.test(names.get('metadata'));
-  return field.required || (isKind && ['apiVersion', 'kind', 'metadata', 'spec'].includes(field.name));
+  const isTopLevel = isKind && ['apiVersion', 'kind', 'metadata', 'spec'].includes(field.name);
+  return presence.get(`${model.name}.${field.name}`) ?? (field.required || isTopLevel);
 }
 
 function typescript(type) {

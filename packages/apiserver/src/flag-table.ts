@@ -1,4 +1,4 @@
-import { componentFlagRules, type FlagTable, ignoredFlags, rejectedFlags } from '@flotilla/process';
+import { componentFlagRules, type FlagTable, ignoredFlags, kubernetesRelease, rejectedFlags } from '@flotilla/process';
 
 /** The flags of kube-apiserver that the API server does not implement. */
 export const flagTable: FlagTable = [
@@ -43,7 +43,7 @@ export const flagTable: FlagTable = [
   ignoredFlags('the API server has no cloud provider code', 'cloud-provider=external cloud-config'),
   ignoredFlags('API servers find each other with leases', 'apiserver-count'),
   ignoredFlags(
-    'only Kubernetes 1.34 is emulated',
+    `only Kubernetes ${kubernetesRelease.series} is implemented`,
     'emulation-forward-compatible=false runtime-config-emulation-forward-compatible=false',
   ),
   ignoredFlags(

@@ -1,4 +1,4 @@
-import { kubernetesVersion } from '@flotilla/process';
+import { kubernetesRelease, kubernetesVersion } from '@flotilla/process';
 
 /** Build metadata that the bundler substitutes for `flotillaBuild`. Absent in unbundled builds. */
 interface Build {
@@ -15,11 +15,11 @@ const build = (globalThis as { readonly flotillaBuild?: Build }).flotillaBuild;
  */
 export const versionInfo = {
   major: '1',
-  minor: '34',
+  minor: String(kubernetesRelease.minor),
   emulationMajor: '1',
-  emulationMinor: '34',
+  emulationMinor: String(kubernetesRelease.minor),
   minCompatibilityMajor: '1',
-  minCompatibilityMinor: '33',
+  minCompatibilityMinor: String(kubernetesRelease.minor - 1),
   gitVersion: kubernetesVersion,
   gitCommit: build?.gitCommit ?? '',
   gitTreeState: build?.gitTreeState ?? '',

@@ -17,7 +17,7 @@ import { cloudControllers } from '@flotilla/cloud-provider';
 import { absentByReason, controllers } from '@flotilla/controller-manager/controllers';
 import { daemon as controllerManager } from '@flotilla/controller-manager/main';
 import { daemon as kubelet } from '@flotilla/kubelet/main';
-import { type Daemon, daemonCommand } from '@flotilla/process';
+import { type Daemon, daemonCommand, kubernetesRelease } from '@flotilla/process';
 import { daemon as proxy } from '@flotilla/proxy/main';
 import { daemon as scheduler } from '@flotilla/scheduler/main';
 import { supportedPluginArgs } from '@flotilla/scheduler/plugin-args';
@@ -148,7 +148,7 @@ ${schedulerPlugins()}
 
 ## Unsupported flags
 
-These flags of Kubernetes 1.34 and etcd are [ignored or rejected](flags.md). \`flotilla DAEMON --help\` lists the implemented flags, and gives for each flag below
+These flags of Kubernetes ${kubernetesRelease.series} and etcd are [ignored or rejected](flags.md). \`flotilla DAEMON --help\` lists the implemented flags, and gives for each flag below
 the reason and the values that are accepted because they describe what the daemon does anyway.
 
 ${[store, apiserver, controllerManager, cloudControllerManager, scheduler, kubelet, proxy].map(flags).join('\n\n')}

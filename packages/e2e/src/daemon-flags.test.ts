@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { kubernetesVersion } from '@flotilla/process';
 import { fileRequires, longRun } from '@flotilla/testing';
 import { flotilla } from './harness/cluster.js';
 import { output, run } from './harness/command.js';
@@ -7,7 +8,7 @@ import { upstreamFlags } from './harness/upstream-flags.js';
 const { test } = fileRequires(longRun);
 
 for (const [daemon, flags] of Object.entries(upstreamFlags)) {
-  test(`the ${daemon} implements, ignores or rejects every flag of Kubernetes 1.34`, async () => {
+  test(`the ${daemon} implements, ignores or rejects every flag of its Kubernetes counterpart`, async () => {
     const known = new Set((await output(flotilla, [daemon, '--help'])).match(/(?<=^ {2,4}(-., )?--)[a-z0-9-]+/gm));
     const unknown = flags.match(/\S+/g)?.filter((flag) => !known.has(flag));
     assert.deepEqual(unknown, []);
@@ -15,7 +16,7 @@ for (const [daemon, flags] of Object.entries(upstreamFlags)) {
 }
 
 test('--version needs no other flag', async () => {
-  assert.equal(await output(flotilla, ['kubelet', '--version']), 'Kubernetes v1.34.0+flotilla\n');
+  assert.equal(await output(flotilla, ['kubelet', '--version']), `Kubernetes ${kubernetesVersion}\n`);
   assert.match(await output(flotilla, ['store', '--version']), /^etcd Version: 3\./);
 });
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { kubernetesRelease } from '@flotilla/process';
 import { eventually, fileRequires, longRun } from '@flotilla/testing';
 import { checkout, type TestCluster } from './harness/cluster.js';
 import { run } from './harness/command.js';
@@ -42,7 +43,7 @@ function verbs({ path }: KubectlBinary): void {
     );
 
   test('version, cluster-info, api-resources', async () => {
-    assert.match(await kubectl('version'), /Server Version: .*v1\.34\.\d+/);
+    assert.equal(/Server Version: .*?(v1\.\d+\.\d+)/.exec(await kubectl('version'))?.[1], kubernetesRelease.tag);
     assert.match(await kubectl('cluster-info'), new RegExp(`Kubernetes control plane.* is running at .*${cluster.apiUrl}`));
     const resources = await kubectl('api-resources');
     for (const line of [

@@ -3,6 +3,7 @@ import {
   defineDaemon,
   durationFlag,
   integerFlag,
+  kubernetesRelease,
   listFlag,
   restClientMetrics,
   systemClock,
@@ -113,7 +114,7 @@ export const daemon = defineDaemon<KubeletFlags>({
       clock,
       random,
       log,
-      userAgent: 'kubelet/v1.34.0 (flotilla)',
+      userAgent: `kubelet/${kubernetesRelease.tag} (flotilla)`,
       onAttempt: restClientMetrics(metrics),
       moreHeaders: tracer && ((method) => (method === 'GET' ? tracer.headersOfRead() : tracer.headers())),
     });

@@ -1,4 +1,7 @@
 import { type FlagTable, ignoredFlags, rejectedFlags } from './flag-table.js';
+import { kubernetesRelease } from './kubernetes-release.js';
+
+const { series } = kubernetesRelease;
 
 /** For every Kubernetes component: logging, metrics, profiling and the API client. */
 export const componentFlagRules: FlagTable = [
@@ -14,7 +17,7 @@ export const componentFlagRules: FlagTable = [
   ignoredFlags('there are no Go profiling endpoints', 'profiling=false contention-profiling=false'),
   ignoredFlags('requests are limited by the API server, not by the client', 'kube-api-qps kube-api-burst'),
   ignoredFlags('requests and responses use JSON', 'kube-api-content-type=application/json'),
-  rejectedFlags('only Kubernetes 1.34 is emulated; remove the flag', 'emulated-version=1.34|kube=1.34'),
+  ignoredFlags(`only Kubernetes ${series} is implemented`, `emulated-version=${series}|kube=${series} min-compatibility-version`),
 ];
 
 /** For components that use `addServingFlags` and `addLeaderElectionFlags`. Includes `componentFlagRules`. */

@@ -7,6 +7,7 @@ import { checkFeatureGates, type FeatureGates, parseFeatureGates } from './featu
 import { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting } from './flag-table.js';
 import { listFlag } from './flags.js';
 import { collectWhenQuiet } from './idle-gc.js';
+import { kubernetesRelease } from './kubernetes-release.js';
 import { addLogFlags, logOptions } from './log-flags.js';
 import { createLogger } from './logging.js';
 import { createMetrics, type Metrics } from './metrics.js';
@@ -77,7 +78,7 @@ export function daemonCommand(daemon: Daemon): Command {
   addLogFlags(command);
   addVersionFlag(command, daemon.version);
   if (daemon.featureGates !== undefined)
-    listFlag(command, 'feature-gates', 'Name=true or Name=false for gates of Kubernetes 1.34');
+    listFlag(command, 'feature-gates', `Name=true or Name=false for gates of Kubernetes ${kubernetesRelease.series}`);
   daemon.options(command);
   addFlagTable(command, daemon.flagTable ?? []);
   return command;

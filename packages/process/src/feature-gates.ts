@@ -1,6 +1,13 @@
 import { ConfigError } from '@flotilla/base';
 import type { IgnoredSetting } from './flag-table.js';
-import { gatesOffByDefault, gatesOnByDefault, missingFeatures, restrictingGates } from './known-feature-gates.js';
+import {
+  gatesOffByDefault,
+  gatesOnByDefault,
+  kubernetesRelease,
+  missingFeatures,
+  removedGates,
+  restrictingSettings,
+} from './kubernetes-release.js';
 
 /** The gates that were set, by name. */
 export type FeatureGates = ReadonlyMap<string, boolean>;
@@ -19,9 +26,14 @@ export function parseFeatureGates(entries: readonly string[]): FeatureGates {
   );
 }
 
-/** Whether Kubernetes 1.34 has this gate. */
+/** Whether the implemented Kubernetes release has this gate. */
 export function isFeatureGate(name: string): boolean {
   return gatesOnByDefault.has(name) || gatesOffByDefault.has(name);
+}
+
+/** Whether Kubernetes enables this gate by default and Flotilla implements its feature. */
+export function isGateEnabled(name: string): boolean {
+  return gatesOnByDefault.has(name) && !missingFeatures.has(name);
 }
 
 /**
@@ -32,13 +44,15 @@ export function isFeatureGate(name: string): boolean {
  */
 export function checkFeatureGates(gates: FeatureGates, switchable: readonly string[] = []): readonly IgnoredSetting[] {
   return [...gates].flatMap(([name, wanted]) => {
-    if (!isFeatureGate(name) && !switchable.includes(name))
-      throw new ConfigError(`unrecognized feature gate: ${name}; Kubernetes 1.34 does not have it, so remove it`);
-    const actual = gatesOnByDefault.has(name) && !missingFeatures.has(name);
-    if (wanted === actual || switchable.includes(name)) return [];
+    if (switchable.includes(name)) return [];
     const setting = `feature gate ${name}=${wanted}`;
+    const unknown = `Kubernetes ${kubernetesRelease.series} does not have it, so remove it`;
+    if (removedGates.has(name)) return [{ setting, reason: unknown }];
+    if (!isFeatureGate(name)) throw new ConfigError(`unrecognized feature gate: ${name}; ${unknown}`);
+    if (wanted === isGateEnabled(name)) return [];
     const reason = wanted ? 'this component does not implement the feature' : 'this component cannot disable the feature';
-    if (restrictingGates.has(name)) throw new ConfigError(`${setting} is not supported: ${reason}; remove the gate`);
+    if (restrictingSettings.has(`${name}=${wanted}`))
+      throw new ConfigError(`${setting} is not supported: ${reason}; remove the gate`);
     return [{ setting, reason }];
   });
 }

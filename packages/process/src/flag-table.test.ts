@@ -24,6 +24,7 @@ import {
   servingOptions,
   tlsPolicy,
 } from './index.js';
+import { kubernetesRelease } from './kubernetes-release.js';
 import { logOptions } from './log-flags.js';
 
 const daemon = defineDaemon({
@@ -66,7 +67,10 @@ test('an ignored flag warns once, unless its value matches the actual behavior',
     '--profiling',
     '--workers',
   ]);
-  assert.deepEqual((await read('--profiling=False', '--open', '--acl-file=', '--emulated-version=kube=1.34')).ignored, []);
+  assert.deepEqual(
+    (await read('--profiling=False', '--open', '--acl-file=', `--emulated-version=kube=${kubernetesRelease.series}`)).ignored,
+    [],
+  );
 });
 
 test('every rejected flag is named with its reason, wherever it was set', async () => {
@@ -96,11 +100,24 @@ acl:`);
 });
 
 test('a feature gate is accepted if it matches or is switchable, and otherwise warns or is rejected', async () => {
-  const gates = '--feature-gates=SidecarContainers=true, kube:WatchList=false,ImageVolume=true,DynamicResourceAllocation=true';
-  assert.deepEqual((await read(gates)).ignored, ['feature gate ImageVolume=true', 'feature gate DynamicResourceAllocation=true']);
+  const gates = '--feature-gates=SidecarContainers=true, kube:WatchList=false,HPAScaleToZero=true,DynamicResourceAllocation=true';
+  assert.deepEqual((await read(gates)).ignored, [
+    'feature gate HPAScaleToZero=true',
+    'feature gate DynamicResourceAllocation=true',
+  ]);
   await assert.rejects(read('--feature-gates=Nonsense=true'), /unrecognized feature gate: Nonsense/);
   await assert.rejects(read('--feature-gates=WatchList'), /invalid entry "WatchList"/);
   await assert.rejects(read('--feature-gates=UserNamespacesSupport=false'), /is not supported/);
+});
+
+test('gates and an emulated version that earlier releases accepted only warn', async () => {
+  const gates = '--feature-gates=SizeMemoryBackedVolumes=true,UserNamespacesPodSecurityStandards=false';
+  assert.deepEqual((await read(gates, '--emulated-version=1.34')).ignored, [
+    '--emulated-version',
+    'feature gate SizeMemoryBackedVolumes=true',
+    'feature gate UserNamespacesPodSecurityStandards=false',
+  ]);
+  await read('--feature-gates=StrictIPCIDRValidation=false,MutatingAdmissionPolicy=false,KubeletEnsureSecretPulledImages=false');
 });
 
 test('--v sets the log level unless --log-level does', async () => {

@@ -13,11 +13,12 @@ export {
   warnIgnored,
 } from './daemon.js';
 export { parseDuration } from './duration.js';
-export { checkFeatureGates, type FeatureGates, isFeatureGate, parseFeatureGates } from './feature-gates.js';
+export { checkFeatureGates, type FeatureGates, isFeatureGate, isGateEnabled, parseFeatureGates } from './feature-gates.js';
 export { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting, ignoredFlags, rejectedFlags } from './flag-table.js';
 export { booleanFlag, durationFlag, hasCloudController, integerFlag, listFlag, parseInteger, requiredFlag } from './flags.js';
 export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './health.js';
 export { collectWhenQuiet } from './idle-gc.js';
+export { kubernetesRelease, kubernetesVersion } from './kubernetes-release.js';
 export {
   addLeaderElectionFlags,
   electionOf,
@@ -53,5 +54,4 @@ export { abortSocket, connectTcp, type Relayed, relaySockets } from './socket-re
 export { systemClock, systemRandom } from './system-clock.js';
 export { type ReloadingTls, reloadingTls, type TlsMaterial, type TlsPaths } from './tls.js';
 export { addTlsPolicyFlags, type TlsPolicy, type TlsPolicyFlags, tlsPolicy } from './tls-policy.js';
-export { kubernetesVersion } from './version.js';
 export { workQueueMetrics } from './work-queue-metrics.js';

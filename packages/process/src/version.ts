@@ -1,7 +1,5 @@
 import { type Command, CommanderError, InvalidArgumentError } from 'commander';
-
-/** The Kubernetes release that Flotilla is compatible with, as components report it. */
-export const kubernetesVersion = 'v1.34.0+flotilla';
+import { kubernetesVersion } from './kubernetes-release.js';
 
 /** `--version` prints and exits while the command line is parsed, so it works without any other flag. */
 export function addVersionFlag(command: Command, text: string = `Kubernetes ${kubernetesVersion}`): void {

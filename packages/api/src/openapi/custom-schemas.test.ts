@@ -4,7 +4,7 @@ import { customDefinition } from '../custom/custom-definition.js';
 import type { StructuralSchema } from '../structural/structural-schema.js';
 import { openApiV2, openApiV3 } from './index.js';
 
-const info = { title: 'Kubernetes', version: 'v1.34.0' };
+const info = { title: 'Kubernetes', version: 'v1.2.3' };
 const parts = {
   rulesOf: () => () => ({ errors: [], forgiven: [] }),
   conversionOf: () => ({}) as never, // nothing is converted

@@ -22,6 +22,7 @@ const metaModels = [
   'OwnerReference',
   'Preconditions',
   'ServerAddressByClientCIDR',
+  'ShardInfo',
   'Status',
   'StatusCause',
   'StatusDetails',

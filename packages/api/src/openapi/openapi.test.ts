@@ -4,7 +4,7 @@ import { isRecord } from '../json.js';
 import { definitions } from '../kinds/kinds.js';
 import { encodeOpenApiV2, openApiV2, openApiV3 } from './index.js';
 
-const info = { title: 'Kubernetes', version: 'v1.34.0' };
+const info = { title: 'Kubernetes', version: 'v1.2.3' };
 const core = openApiV3({ group: '', version: 'v1' }, definitions, info);
 const apps = openApiV3({ group: 'apps', version: 'v1' }, definitions, info);
 const all = openApiV2(definitions, info);
@@ -154,7 +154,7 @@ const first = (bytes: Uint8Array | undefined, field: number) => contents(bytes ?
 test('the protobuf encoding matches the JSON document', () => {
   const document = encodeOpenApiV2(all);
   assert.equal(text(first(document, 1)), '2.0');
-  assert.equal(text(first(first(document, 2), 2)), 'v1.34.0');
+  assert.equal(text(first(first(document, 2), 2)), 'v1.2.3');
   const paths = contents(first(document, 8) ?? new Uint8Array(), 2);
   assert.deepEqual(
     paths.map((path) => text(first(path, 1))),

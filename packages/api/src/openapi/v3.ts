@@ -10,7 +10,7 @@ import { schemasOf } from './schemas.js';
 /** The `info` section of an OpenAPI document. */
 export interface ApiInfo {
   readonly title: string;
-  /** The Kubernetes version that the server reports, such as `1.34`. */
+  /** The Kubernetes version that the server reports, such as `1.30`. */
   readonly version: string;
 }
 

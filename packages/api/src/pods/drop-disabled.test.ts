@@ -112,12 +112,16 @@ test('drops restartPolicy and restartPolicyRules from ephemeral containers', () 
 test('drops the pod status fields of disabled feature gates', () => {
   const pod = created(kinds.pods, { spec: { containers: [container] } });
   const running = { name: 'c', ready: true, restartCount: 0, image: '', imageID: '', state: {}, lastState: {} };
+  const mounted = { name: 'v', mountPath: '/v' };
   const status = {
-    containerStatuses: [{ ...running, allocatedResourcesStatus: [{ name: 'cpu' }] }],
+    containerStatuses: [
+      { ...running, allocatedResourcesStatus: [{ name: 'cpu' }], volumeMounts: [{ ...mounted, volumeStatus: {} }] },
+    ],
+    nodeAllocatableResourceClaimStatuses: [{ resourceClaimName: 'x', resources: { cpu: '1' } }],
     extendedResourceClaimStatus: { resourceClaimName: 'x', requestMappings: [] },
   };
   const now = Reflect.get(updated(kinds.pods, pod, { status }, 'status'), 'status');
-  assert.deepEqual(now, { containerStatuses: [running], qosClass: 'BestEffort' });
+  assert.deepEqual(now, { containerStatuses: [{ ...running, volumeMounts: [mounted] }], qosClass: 'BestEffort' });
 });
 
 test('drops the legacy init container annotations from pods and templates', () => {

@@ -3,8 +3,8 @@ import type { Draft } from '../objects.js';
 import { containersOf } from './visit-containers.js';
 
 /**
- * Drops the fields of feature gates that are off by default in Kubernetes 1.34, instead of
- * rejecting the request. Applies to pods and pod templates.
+ * Drops the fields of disabled feature gates, instead of rejecting the request. Applies to pods and
+ * pod templates.
  */
 export function dropDisabledFields(spec: Draft<PodSpec>): void {
   delete spec.hostnameOverride;
@@ -15,6 +15,7 @@ export function dropDisabledFields(spec: Draft<PodSpec>): void {
       delete source.podCertificate;
     }
   }
+  delete spec.schedulingGroup;
   const sidecars = new Set((spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always'));
   for (const container of containersOf(spec)) {
     if (!sidecars.has(container)) delete container.restartPolicy;

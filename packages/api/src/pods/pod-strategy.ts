@@ -52,8 +52,7 @@ export function preparePodForCreate(pod: Draft<Pod>): void {
 
 /**
  * Prepares a pod status update. An omitted qosClass or observedGeneration keeps its old value, and
- * the update cannot set deletionTimestamp. Drops the fields of feature gates that are off in
- * Kubernetes 1.34.
+ * the update cannot set deletionTimestamp. Drops the fields of disabled feature gates.
  */
 export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): void {
   if (old.metadata.deletionTimestamp === undefined) delete metadata?.deletionTimestamp;
@@ -67,8 +66,12 @@ export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): vo
     if (before?.observedGeneration !== undefined) condition.observedGeneration ||= before.observedGeneration;
   }
   delete status.extendedResourceClaimStatus;
+  delete status.nodeAllocatableResourceClaimStatuses;
   for (const name of statusLists) {
-    for (const container of status[name] ?? []) delete container.allocatedResourcesStatus;
+    for (const container of status[name] ?? []) {
+      delete container.allocatedResourcesStatus;
+      for (const mount of container.volumeMounts ?? []) delete mount.volumeStatus;
+    }
   }
 }
 

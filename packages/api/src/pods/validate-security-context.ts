@@ -23,7 +23,7 @@ const sysctlSegment = '[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
 const sysctlName = `^(${sysctlSegment}[\\./])*${sysctlSegment}$`;
 const changePolicies = ['Always', 'OnRootMismatch'];
 const groupsPolicies = ['Merge', 'Strict'];
-/** MountOption needs a feature gate that is off in Kubernetes 1.34. */
+/** MountOption needs a feature gate that is off by default. */
 const seLinuxPolicies = ['Recursive'];
 const goProfile = { Type: '', LocalhostProfile: null } as const;
 const goContext: GoShape = {

@@ -14,7 +14,7 @@ export const keptZeros: Readonly<Record<string, string>> = {
   AzureDiskVolumeSource: 'cachingMode fsType kind readOnly',
   AzureFilePersistentVolumeSource: 'secretNamespace',
   CSIDriverSpec:
-    'attachRequired fsGroupPolicy nodeAllocatableUpdatePeriodSeconds podInfoOnMount requiresRepublish seLinuxMount storageCapacity',
+    'attachRequired fsGroupPolicy nodeAllocatableUpdatePeriodSeconds podInfoOnMount preventPodSchedulingIfMissing requiresRepublish seLinuxMount serviceAccountTokenInSecrets storageCapacity',
   CSIVolumeSource: 'fsType readOnly',
   CertificateSigningRequestSpec: 'expirationSeconds',
   ClientIPConfig: 'timeoutSeconds',
@@ -75,9 +75,11 @@ export const keptZeros: Readonly<Record<string, string>> = {
   LoadBalancerIngress: 'ipMode',
   LocalVolumeSource: 'fsType',
   MatchResources: 'matchPolicy',
+  MutatingAdmissionPolicySpec: 'failurePolicy',
   MutatingWebhook: 'failurePolicy matchPolicy reinvocationPolicy timeoutSeconds',
   NamedRuleWithOperations: 'scope',
   NetworkPolicyPort: 'endPort protocol',
+  NodeAllocatableResourceMapping: 'capacityKey',
   NodeFeatures: 'supplementalGroupsPolicy',
   NodeRuntimeHandlerFeatures: 'recursiveReadOnlyMounts userNamespaces',
   NodeSwapStatus: 'capacity',
@@ -93,6 +95,7 @@ export const keptZeros: Readonly<Record<string, string>> = {
   PodFailurePolicyOnExitCodesRequirement: 'containerName',
   PodResourceClaim: 'resourceClaimName resourceClaimTemplateName',
   PodResourceClaimStatus: 'resourceClaimName',
+  PodSchedulingGroup: 'podGroupName',
   PodSecurityContext:
     'fsGroup fsGroupChangePolicy runAsGroup runAsNonRoot runAsUser seLinuxChangePolicy supplementalGroupsPolicy',
   PodSpec:
@@ -105,6 +108,7 @@ export const keptZeros: Readonly<Record<string, string>> = {
   ReplicaSetSpec: 'replicas',
   ReplicaSetStatus: 'terminatingReplicas',
   ReplicationControllerSpec: 'replicas',
+  ResourceHealth: 'message',
   ResourceSliceSpec: 'allNodes nodeName perDeviceNodeSelection',
   RollingUpdateStatefulSetStrategy: 'partition',
   RuleWithOperations: 'scope',

@@ -119,6 +119,8 @@ export const listRules: Readonly<Record<string, Readonly<Record<string, ListRule
   UncountedTerminatedPods: { failed: appliedSet, succeeded: appliedSet },
   ValidatingAdmissionPolicyBindingSpec: { validationActions: appliedSet },
   ValidatingAdmissionPolicyStatus: { conditions: appliedByKey('type') },
+  MutatingAdmissionPolicySpec: { matchConditions: byKey('name') },
+  NodeAllocatableResourceClaimStatus: { containers: appliedSet },
   ValidatingAdmissionPolicySpec: { matchConditions: byKey('name'), variables: byKey('name') },
 };
 

@@ -38,5 +38,6 @@ export function warnOfDisabledFields(model: string, object: unknown): string[] {
     for (const [i, { valueFrom }] of (container.env ?? []).entries())
       check(valueFrom?.fileKeyRef, `${path}.env[${i}].valueFrom.fileKeyRef`, 'EnvFiles');
   }
+  check(spec.schedulingGroup, `${at}.schedulingGroup`, 'GenericWorkload');
   return warnings;
 }

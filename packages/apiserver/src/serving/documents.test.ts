@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { kubernetesRelease, kubernetesVersion } from '@flotilla/process';
 import { configMap, TestServer } from '../testing/api-servers.js';
 import type { Loose } from '../testing/registries.js';
 
@@ -74,7 +75,7 @@ test('serves OpenAPI v3 at immutable hashed URLs, and v2 as JSON and protobuf', 
 
 test('serves /version, the path index, health checks and metrics', async () => {
   const { json: version } = await server.call('/version');
-  assert.deepEqual([version.major, version.minor, version.gitVersion], ['1', '34', 'v1.34.0+flotilla']);
+  assert.deepEqual([version.major, version.minor, version.gitVersion], ['1', String(kubernetesRelease.minor), kubernetesVersion]);
   const { json: root } = await server.call('/');
   assert.ok(root.paths.includes('/apis/apps/v1'));
   assert.equal((await server.call('/readyz')).text, 'ok');
@@ -88,7 +89,7 @@ test('serves /version, the path index, health checks and metrics', async () => {
   );
   assert.match(text, /apiserver_request_duration_seconds_bucket/);
   assert.match(text, /apiserver_storage_objects\{resource="clusterroles\.rbac\.authorization\.k8s\.io"\} [1-9]/);
-  assert.match(text, /kubernetes_build_info\{major="1",minor="34",/);
+  assert.ok(text.includes(`kubernetes_build_info{major="1",minor="${kubernetesRelease.minor}",`));
 });
 
 test('renders an object as a Table, PartialObjectMetadata, YAML and pretty JSON', async () => {

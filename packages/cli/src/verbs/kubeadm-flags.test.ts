@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readKubeadmFlags } from '@flotilla/machine';
+import { kubernetesRelease } from '@flotilla/process';
 import { Command } from 'commander';
 import { init } from './init/index.js';
 import { join } from './join/index.js';
@@ -22,8 +23,7 @@ test("kubeadm's flags without an effect get one warning each", () => {
 });
 
 test('supported kubeadm flags get no warning', () => {
-  const forInit =
-    '--kubernetes-version=1.34.3 --apiserver-bind-port=7443 --service-dns-domain=a --skip-token-print --skip-certificate-key-print';
+  const forInit = `--kubernetes-version=${kubernetesRelease.series}.3 --apiserver-bind-port=7443 --service-dns-domain=a --skip-token-print --skip-certificate-key-print`;
   assert.deepEqual(read('init', `${forInit} --dry-run --skip-phases=preflight`, { skipPhases: ['upload-certs'] }), {
     ...{ dryRun: true, skipped: ['preflight', 'upload-certs'], warnings: [] },
   });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { flotillaCommand } from '@flotilla/cluster';
+import { kubernetesVersion } from '@flotilla/process';
 import { longRun, program, requires } from '@flotilla/testing';
 import { daemonNames } from '../daemons.js';
 import { verbs } from './index.js';
@@ -37,7 +38,8 @@ test('help is grouped by task, and the version is printed', () => {
     flotilla('--help'),
     /^Run a local cluster:\n {2}up .*^Run a cluster of machines:\n {2}init .*^Other:\n {2}version/ms,
   );
-  for (const word of ['version', '--version']) assert.match(flotilla(word), /^flotilla \d+\.\d+\.\d+.*, Kubernetes v1\.34\./);
+  for (const word of ['version', '--version'])
+    assert.equal(/^flotilla \d+\.\d+\.\d+.*, Kubernetes (\S+),/.exec(flotilla(word))?.[1], kubernetesVersion);
 });
 
 test('bash completes commands, subcommands and flags', requires(program('bash')), () => {

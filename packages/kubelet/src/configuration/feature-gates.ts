@@ -1,5 +1,5 @@
 import { ConfigError } from '@flotilla/base';
-import { checkFeatureGates, type IgnoredSetting, isFeatureGate } from '@flotilla/process';
+import { checkFeatureGates, type IgnoredSetting, isFeatureGate, kubernetesRelease } from '@flotilla/process';
 
 /** `crashLoopBackOff` is applied without its gate. */
 export const alwaysEnabledGates: readonly string[] = ['KubeletCrashLoopBackOffMax'];
@@ -11,7 +11,8 @@ export const alwaysEnabledGates: readonly string[] = ['KubeletCrashLoopBackOffMa
 export function checkGatesOfFile(field: Readonly<Record<string, unknown>> = {}): readonly IgnoredSetting[] {
   return Object.entries(field).flatMap(([name, value]) => {
     if (typeof value !== 'boolean') throw new ConfigError(`--config: featureGates.${name}: want true or false`);
-    if (!isFeatureGate(name)) return [{ setting: `feature gate ${name}`, reason: 'Kubernetes 1.34 does not have it' }];
+    if (!isFeatureGate(name))
+      return [{ setting: `feature gate ${name}`, reason: `Kubernetes ${kubernetesRelease.series} does not have it` }];
     return checkFeatureGates(new Map([[name, value]]), alwaysEnabledGates);
   });
 }

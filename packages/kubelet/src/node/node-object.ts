@@ -1,4 +1,5 @@
 import type { ContainerImage, Node, NodeAddress, NodeCondition, NodeStatus, Taint } from '@flotilla/api';
+import { kubernetesVersion } from '@flotilla/process';
 import type { KubeletConfig } from '../config.js';
 import type { PressureCondition } from '../configuration/eviction-thresholds.js';
 import { apiTime } from '../status/api-time.js';
@@ -31,8 +32,6 @@ export interface Readiness {
   /** Why the node is not ready. */
   readonly message: string;
 }
-
-const kubeletVersion = 'v1.34.0+flotilla';
 
 /** The cloud controller manager removes this taint once it has initialized the node. */
 const uninitialized: Taint = { key: 'node.cloudprovider.kubernetes.io/uninitialized', value: 'true', effect: 'NoSchedule' };
@@ -103,8 +102,8 @@ export function nodeStatus(
       ...facts.info,
       operatingSystem: 'linux',
       containerRuntimeVersion: facts.runtimeVersion,
-      kubeletVersion,
-      kubeProxyVersion: kubeletVersion,
+      kubeletVersion: kubernetesVersion,
+      kubeProxyVersion: '',
     },
   };
 }

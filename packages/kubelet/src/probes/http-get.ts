@@ -2,6 +2,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { ContainerPort, HTTPGetAction } from '@flotilla/api';
 import { networkErrorText, urlHost } from '@flotilla/base';
+import { kubernetesRelease } from '@flotilla/process';
 import { probeBodyBytesMax } from '../limits.js';
 import { portNumber } from './port-number.js';
 
@@ -91,7 +92,11 @@ function getOnce(target: HttpTarget, agent: string, signal: AbortSignal): Promis
 
 /** Custom headers replace the defaults, and may repeat. */
 function headersOf({ headers }: HttpTarget, agent: string): Record<string, string | string[]> {
-  const all: Record<string, string | string[]> = { 'user-agent': `${agent}/1.34`, accept: '*/*', connection: 'close' };
+  const all: Record<string, string | string[]> = {
+    'user-agent': `${agent}/${kubernetesRelease.series}`,
+    accept: '*/*',
+    connection: 'close',
+  };
   const own = new Map<string, string[]>();
   for (const [name, value] of headers) own.set(name.toLowerCase(), [...(own.get(name.toLowerCase()) ?? []), value]);
   for (const [name, values] of own) all[name] = values.length === 1 ? (values[0] ?? '') : values;

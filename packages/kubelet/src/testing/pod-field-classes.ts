@@ -3,7 +3,7 @@
  * - `controlPlane`: read by the scheduler, an admission plugin or a controller.
  * - `stops`: implemented where the runtime has the feature; elsewhere the container does not start.
  * - `warns`: implemented where the runtime has the feature; elsewhere a Warning event names it.
- * - `dropped`: behind a feature gate that is off in Kubernetes 1.34; the API server removes it with a warning.
+ * - `dropped`: behind a disabled feature gate; the API server removes it with a warning.
  * - `fails`: not implemented; mounting the volume or running the hook fails with an event.
  */
 export type FieldClass = 'applied' | 'controlPlane' | 'stops' | 'warns' | 'dropped' | 'fails';
@@ -21,7 +21,7 @@ export const podFieldClasses: Readonly<Record<string, Partial<Record<FieldClass,
     controlPlane: `affinity automountServiceAccountToken nodeSelector preemptionPolicy priorityClassName schedulerName schedulingGates
       serviceAccount tolerations topologySpreadConstraints`,
     stops: 'hostUsers resourceClaims',
-    dropped: 'hostnameOverride',
+    dropped: 'hostnameOverride schedulingGroup',
   },
   Container: { applied: container, dropped: 'restartPolicyRules' },
   EphemeralContainer: { applied: `${container} targetContainerName`, dropped: 'restartPolicyRules' },

@@ -1,4 +1,4 @@
-import { ConfigError, listFlag } from '@flotilla/process';
+import { ConfigError, kubernetesRelease, listFlag } from '@flotilla/process';
 import type { Command } from 'commander';
 import {
   certificatesInStateDir,
@@ -30,7 +30,7 @@ const table: readonly KubeadmFlag[] = [
   {
     flags: '--kubernetes-version <version>',
     initOnly: true,
-    help: 'ignored unless it is 1.34',
+    help: `ignored unless it is ${kubernetesRelease.series}`,
     verdict: kubernetesVersionVerdict,
   },
   {

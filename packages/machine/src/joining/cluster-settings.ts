@@ -8,7 +8,7 @@ import {
   parseCidr,
   splitEndpoint,
 } from '@flotilla/cluster';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, kubernetesRelease } from '@flotilla/process';
 import { stringifyYaml } from '@flotilla/yaml';
 import { argsAt, type KubeadmConfig, listAt, parseConfig, textAt } from './config-file.js';
 import { readStoreSettings } from './external-store.js';
@@ -16,7 +16,6 @@ import { readStoreSettings } from './external-store.js';
 /** Maps kubeadm's names of the components that take `extraArgs` to Flotilla's. */
 const components = { apiServer: 'apiserver', controllerManager: 'controller-manager', scheduler: 'scheduler' } as const;
 const defaults = { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' } as const;
-const kubernetesVersion = 'v1.34.0';
 
 /** Settings from the command line, which override the configuration file. */
 export interface SettingsFlags {
@@ -139,7 +138,7 @@ export function writeSettings(settings: ClusterSettings): string {
   return stringifyYaml({
     apiVersion: 'kubeadm.k8s.io/v1beta4',
     kind: 'ClusterConfiguration',
-    kubernetesVersion,
+    kubernetesVersion: kubernetesRelease.tag,
     clusterName,
     ...(externalStore !== undefined && { etcd: { external: externalStore } }),
     ...(argsOf('store').length > 0 && { etcd: { local: { extraArgs: argsOf('store') } } }),

@@ -1,4 +1,5 @@
 import { isRecord } from '@flotilla/api';
+import { kubernetesRelease } from '@flotilla/process';
 import { checkDocument, type FieldRules, unlessEmpty, type Verdict } from './field-rules.js';
 
 export const noImages = "Flotilla's components run as processes, not from images";
@@ -9,11 +10,13 @@ const inStateDir = 'everything is stored under --state-dir';
 const timeouts = 'init and join wait for as long as there is progress';
 
 export function kubernetesVersionVerdict(value: unknown): Verdict {
-  return /^(stable(-1)?|latest|(stable-|v)?1\.34(\.\d+)?)$/.test(String(value))
-    ? undefined
-    : { ignored: 'Flotilla implements Kubernetes 1.34' };
+  const text = String(value);
+  const series = /^(?:stable-|v)?(1\.\d+)(?:\.\d+)?$/.exec(text)?.[1];
+  if (series === kubernetesRelease.series || ['stable', 'stable-1', 'latest'].includes(text)) return undefined;
+  return { ignored: `Flotilla implements Kubernetes ${kubernetesRelease.series}` };
 }
 
+/** Includes the gates that kubeadm has removed and earlier Flotilla releases accepted. */
 const kubeadmGates = [
   'ControlPlaneKubeletLocalMode',
   'NodeLocalCRISocket',
@@ -29,7 +32,7 @@ export function featureGatesVerdict(gates: unknown): Verdict {
     if (name === 'RootlessControlPlane' && value)
       return { rejected: 'with RootlessControlPlane, the control plane would still run as root' };
     if (name !== 'RootlessControlPlane' && !kubeadmGates.includes(name))
-      return { rejected: `kubeadm 1.34 has no feature gate "${name}"` };
+      return { rejected: `kubeadm has no feature gate "${name}"` };
   }
   return Object.keys(gates).length === 0 ? undefined : { ignored: "kubeadm's feature gates change only kubeadm's own steps" };
 }

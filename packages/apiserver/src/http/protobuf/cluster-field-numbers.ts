@@ -1,13 +1,21 @@
 /** Protobuf field numbers of the groups that configure the cluster, in the notation of `messageOf`. */
 export const clusterFieldNumbers = `
+APIService metadata=1 spec=2 status=3
+APIServiceCondition type=1 status=2 lastTransitionTime=3 reason=4 message=5
+APIServiceList metadata=1 items=2
+APIServiceSpec service=1 group=2 version=3 insecureSkipTLSVerify=4 caBundle=5 groupPriorityMinimum=7 versionPriority=8
+APIServiceStatus conditions=1
 AdmissionregistrationV1ServiceReference namespace=1 name=2 path=3 port=4
 AdmissionregistrationV1WebhookClientConfig url=3 service=1 caBundle=2
 AggregationRule clusterRoleSelectors=1
+ApiregistrationV1ServiceReference namespace=1 name=2 port=3
+ApplyConfiguration expression=1
 AuditAnnotation key=1 valueExpression=2
 CSIDriver metadata=1 spec=2
 CSIDriverList metadata=1 items=2
 CSIDriverSpec attachRequired=1 podInfoOnMount=2 volumeLifecycleModes=3 storageCapacity=4 fsGroupPolicy=5 tokenRequests=6
-  requiresRepublish=7 seLinuxMount=8 nodeAllocatableUpdatePeriodSeconds=9
+  requiresRepublish=7 seLinuxMount=8 nodeAllocatableUpdatePeriodSeconds=9 serviceAccountTokenInSecrets=10
+  preventPodSchedulingIfMissing=11
 CSINode metadata=1 spec=2
 CSINodeDriver name=1 nodeID=2 topologyKeys=3 allocatable=4
 CSINodeList metadata=1 items=2
@@ -66,6 +74,7 @@ IngressServiceBackend name=1 port=2
 IngressSpec ingressClassName=4 defaultBackend=1 tls=2 rules=3
 IngressStatus loadBalancer=1
 IngressTLS hosts=1 secretName=2
+JSONPatch expression=1
 Lease metadata=1 spec=2
 LeaseList metadata=1 items=2
 LeaseSpec holderIdentity=1 leaseDurationSeconds=2 acquireTime=3 renewTime=4 leaseTransitions=5 strategy=6
@@ -74,10 +83,18 @@ LimitResponse type=1 queuing=2
 LimitedPriorityLevelConfiguration nominalConcurrencyShares=1 limitResponse=2 lendablePercent=3 borrowingLimitPercent=4
 MatchCondition name=1 expression=2
 MatchResources namespaceSelector=1 objectSelector=2 resourceRules=3 excludeResourceRules=4 matchPolicy=7
+MutatingAdmissionPolicy metadata=1 spec=2
+MutatingAdmissionPolicyBinding metadata=1 spec=2
+MutatingAdmissionPolicyBindingList metadata=1 items=2
+MutatingAdmissionPolicyBindingSpec policyName=1 paramRef=2 matchResources=3
+MutatingAdmissionPolicyList metadata=1 items=2
+MutatingAdmissionPolicySpec paramKind=1 matchConstraints=2 variables=3 mutations=4 failurePolicy=5 matchConditions=6
+  reinvocationPolicy=7
 MutatingWebhook name=1 clientConfig=2 rules=3 failurePolicy=4 matchPolicy=9 namespaceSelector=5 objectSelector=11
   sideEffects=6 timeoutSeconds=7 admissionReviewVersions=8 reinvocationPolicy=10 matchConditions=12
 MutatingWebhookConfiguration metadata=1 webhooks=2
 MutatingWebhookConfigurationList metadata=1 items=2
+Mutation patchType=2 applyConfiguration=3 jsonPatch=4
 NamedRuleWithOperations resourceNames=1 operations=2.1 apiGroups=2.2.1 apiVersions=2.2.2 resources=2.2.3 scope=2.2.4
 NetworkPolicy metadata=1 spec=2
 NetworkPolicyEgressRule ports=1 to=2
@@ -107,12 +124,6 @@ RoleBindingList metadata=1 items=2
 RoleList metadata=1 items=2
 RoleRef apiGroup=1 kind=2 name=3
 RuleWithOperations operations=1 apiGroups=2.1 apiVersions=2.2 resources=2.3 scope=2.4
-APIService metadata=1 spec=2 status=3
-APIServiceList metadata=1 items=2
-APIServiceSpec service=1 group=2 version=3 insecureSkipTLSVerify=4 caBundle=5 groupPriorityMinimum=7 versionPriority=8
-APIServiceStatus conditions=1
-APIServiceCondition type=1 status=2 lastTransitionTime=3 reason=4 message=5
-ApiregistrationV1ServiceReference namespace=1 name=2 port=3
 RuntimeClass metadata=1 handler=2 overhead=3 scheduling=4
 RuntimeClassList metadata=1 items=2
 Scheduling nodeSelector=1 tolerations=2

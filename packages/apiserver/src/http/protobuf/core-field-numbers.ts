@@ -35,8 +35,8 @@ Container name=1 image=2 command=3 args=4 workingDir=5 ports=6 envFrom=19 env=7 
 ContainerExtendedResourceRequest containerName=1 resourceName=2 requestName=3
 ContainerImage names=1 sizeBytes=2
 ContainerPort name=1 hostPort=2 containerPort=3 protocol=4 hostIP=5
-ContainerResourceClaim name=1 request=2
 ContainerResizePolicy resourceName=1 restartPolicy=2
+ContainerResourceClaim name=1 request=2
 ContainerRestartRule action=1 exitCodes=2
 ContainerRestartRuleOnExitCodes operator=1 values=2
 ContainerState waiting=1 running=2 terminated=3
@@ -90,6 +90,7 @@ ISCSIPersistentVolumeSource targetPortal=1 iqn=2 lun=3 iscsiInterface=4 fsType=5
 ISCSIVolumeSource targetPortal=1 iqn=2 lun=3 iscsiInterface=4 fsType=5 readOnly=6 portals=7 chapAuthDiscovery=8
   chapAuthSession=11 secretRef=10 initiatorName=12
 ImageVolumeSource reference=1 pullPolicy=2
+ImageVolumeStatus imageRef=1
 KeyToPath key=1 path=2 mode=3
 Lifecycle postStart=1 preStop=2 stopSignal=3
 LifecycleHandler exec=1 httpGet=2 tcpSocket=3 sleep=4
@@ -112,6 +113,7 @@ NamespaceStatus phase=1 conditions=2
 Node metadata=1 spec=2 status=3
 NodeAddress type=1 address=2
 NodeAffinity requiredDuringSchedulingIgnoredDuringExecution=1 preferredDuringSchedulingIgnoredDuringExecution=2
+NodeAllocatableResourceClaimStatus resourceClaimName=1 containers=2 resources=3
 NodeCondition type=1 status=2 lastHeartbeatTime=3 lastTransitionTime=4 reason=5 message=6
 NodeConfigSource configMap=2
 NodeConfigStatus assigned=1 active=2 lastKnownGood=3 error=4
@@ -125,7 +127,7 @@ NodeSelectorRequirement key=1 operator=2 values=3
 NodeSelectorTerm matchExpressions=1 matchFields=2
 NodeSpec podCIDR=1 podCIDRs=7 providerID=3 unschedulable=4 taints=5 configSource=6 externalID=2
 NodeStatus capacity=1 allocatable=2 phase=3 conditions=4 addresses=5 daemonEndpoints=6 nodeInfo=7 images=8 volumesInUse=9
-  volumesAttached=10 config=11 runtimeHandlers=12 features=13
+  volumesAttached=10 config=11 runtimeHandlers=12 features=13 declaredFeatures=14
 NodeSwapStatus capacity=1
 NodeSystemInfo machineID=1 systemUUID=2 bootID=3 kernelVersion=4 osImage=5 containerRuntimeVersion=6 kubeletVersion=7
   kubeProxyVersion=8 operatingSystem=9 architecture=10 swap=11
@@ -154,7 +156,7 @@ PodAffinity requiredDuringSchedulingIgnoredDuringExecution=1 preferredDuringSche
 PodAffinityTerm labelSelector=1 namespaces=2 topologyKey=3 namespaceSelector=4 matchLabelKeys=5 mismatchLabelKeys=6
 PodAntiAffinity requiredDuringSchedulingIgnoredDuringExecution=1 preferredDuringSchedulingIgnoredDuringExecution=2
 PodCertificateProjection signerName=1 keyType=2 maxExpirationSeconds=3 credentialBundlePath=4 keyPath=5
-  certificateChainPath=6
+  certificateChainPath=6 userAnnotations=7
 PodCondition type=1 observedGeneration=7 status=2 lastProbeTime=3 lastTransitionTime=4 reason=5 message=6
 PodDNSConfig nameservers=1 searches=2 options=3
 PodDNSConfigOption name=1 value=2
@@ -166,6 +168,7 @@ PodReadinessGate conditionType=1
 PodResourceClaim name=1 resourceClaimName=3 resourceClaimTemplateName=4
 PodResourceClaimStatus name=1 resourceClaimName=2
 PodSchedulingGate name=1
+PodSchedulingGroup podGroupName=1
 PodSecurityContext seLinuxOptions=1 windowsOptions=8 runAsUser=2 runAsGroup=6 runAsNonRoot=3 supplementalGroups=4
   supplementalGroupsPolicy=12 fsGroup=5 sysctls=7 fsGroupChangePolicy=9 seccompProfile=10 appArmorProfile=11
   seLinuxChangePolicy=13
@@ -175,10 +178,11 @@ PodSpec volumes=1 initContainers=20 containers=2 ephemeralContainers=34 restartP
   hostname=16 subdomain=17 affinity=18 schedulerName=19 tolerations=22 hostAliases=23 priorityClassName=24 priority=25
   dnsConfig=26 readinessGates=28 runtimeClassName=29 enableServiceLinks=30 preemptionPolicy=31 overhead=32
   topologySpreadConstraints=33 setHostnameAsFQDN=35 os=36 hostUsers=37 schedulingGates=38 resourceClaims=39 resources=40
-  hostnameOverride=41
+  hostnameOverride=41 schedulingGroup=43
 PodStatus observedGeneration=17 phase=1 conditions=2 message=3 reason=4 nominatedNodeName=11 hostIP=5 hostIPs=16 podIP=6
   podIPs=12 startTime=7 initContainerStatuses=10 containerStatuses=8 qosClass=9 ephemeralContainerStatuses=13 resize=14
-  resourceClaimStatuses=15 extendedResourceClaimStatus=18
+  resourceClaimStatuses=15 extendedResourceClaimStatus=18 allocatedResources=19 resources=20
+  nodeAllocatableResourceClaimStatuses=21
 PodTemplate metadata=1 template=2
 PodTemplateList metadata=1 items=2
 PodTemplateSpec metadata=1 spec=2
@@ -199,7 +203,7 @@ ReplicationControllerStatus replicas=1 fullyLabeledReplicas=2 readyReplicas=4 av
   conditions=6
 ResourceClaim name=1 request=2
 ResourceFieldSelector containerName=1 resource=2 divisor=3
-ResourceHealth resourceID=1 health=2
+ResourceHealth resourceID=1 health=2 message=6
 ResourceQuota metadata=1 spec=2 status=3
 ResourceQuotaList metadata=1 items=2
 ResourceQuotaSpec hard=1 scopes=2 scopeSelector=3
@@ -254,10 +258,11 @@ Volume name=1 hostPath=2.1 emptyDir=2.2 gcePersistentDisk=2.3 awsElasticBlockSto
   photonPersistentDisk=2.23 projected=2.26 portworxVolume=2.24 scaleIO=2.25 storageos=2.27 csi=2.28 ephemeral=2.29 image=2.30
 VolumeDevice name=1 devicePath=2
 VolumeMount name=1 readOnly=2 recursiveReadOnly=7 mountPath=3 subPath=4 mountPropagation=5 subPathExpr=6
-VolumeMountStatus name=1 mountPath=2 readOnly=3 recursiveReadOnly=4
+VolumeMountStatus name=1 mountPath=2 readOnly=3 recursiveReadOnly=4 volumeStatus=5
 VolumeNodeAffinity required=1
 VolumeProjection secret=1 downwardAPI=2 configMap=3 serviceAccountToken=4 clusterTrustBundle=5 podCertificate=6
 VolumeResourceRequirements limits=1 requests=2
+VolumeStatus image=1
 VsphereVirtualDiskVolumeSource volumePath=1 fsType=2 storagePolicyName=3 storagePolicyID=4
 WeightedPodAffinityTerm weight=1 podAffinityTerm=2
 WindowsSecurityContextOptions gmsaCredentialSpecName=1 gmsaCredentialSpec=2 runAsUserName=3 hostProcess=4

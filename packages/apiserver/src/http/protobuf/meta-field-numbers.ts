@@ -16,7 +16,7 @@ GroupVersionForDiscovery groupVersion=1 version=2
 LabelSelector matchLabels=1 matchExpressions=2
 LabelSelectorAttributes rawSelector=1 requirements=2
 LabelSelectorRequirement key=1 operator=2 values=3
-ListMeta selfLink=1 resourceVersion=2 continue=3 remainingItemCount=4
+ListMeta selfLink=1 resourceVersion=2 continue=3 remainingItemCount=4 shardInfo=5
 LocalSubjectAccessReview metadata=1 spec=2 status=3
 ManagedFieldsEntry manager=1 operation=2 apiVersion=3 time=4 fieldsType=6 fieldsV1=7 subresource=8
 NonResourceAttributes path=1 verb=2
@@ -35,6 +35,7 @@ SelfSubjectReviewStatus userInfo=1
 SelfSubjectRulesReview metadata=1 spec=2 status=3
 SelfSubjectRulesReviewSpec namespace=1
 ServerAddressByClientCIDR clientCIDR=1 serverAddress=2
+ShardInfo selector=1
 Status metadata=1 status=2 message=3 reason=4 details=5 code=6
 StatusCause reason=1 message=2 field=3
 StatusDetails name=1 group=2 kind=3 uid=6 causes=4 retryAfterSeconds=5

@@ -1,0 +1,10 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { gatesOffByDefault, gatesOnByDefault, missingFeatures, removedGates, restrictingSettings } from './kubernetes-release.js';
+
+test('every gate has one default, and the other lists name existing gates', () => {
+  const all = [...gatesOnByDefault, ...gatesOffByDefault, ...removedGates];
+  assert.equal(new Set(all).size, all.length);
+  for (const name of missingFeatures) assert.ok(gatesOnByDefault.has(name), name);
+  for (const setting of restrictingSettings) assert.ok(all.includes(setting.replace(/=(true|false)$/, '')), setting);
+});
