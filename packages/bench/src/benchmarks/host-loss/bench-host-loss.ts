@@ -21,7 +21,7 @@ export const benchHostLoss: Command = new Command('host-loss')
   .description('How long clients in pods see errors when each host in turn is stopped, cut off or paused. Requires root')
   .addArgument(new Argument('<cluster>', 'the kind of cluster').choices(Object.keys(hostsOf)))
   .addOption(namesOption('hosts', 'hosts to lose', [...hostsOf.local, ...hostsOf.machines]))
-  .addOption(namesOption('faults', 'faults, each on its own cluster at the same time', faults))
+  .addOption(namesOption('faults', 'faults to inject', faults))
   .option('--virtual-ip', 'give the machines a virtual IP', false)
   .addOption(outputOption())
   .action(measure);
@@ -36,14 +36,11 @@ async function measure(cluster: WorkerSpec['cluster'], options: Options): Promis
   const report = new Report(options.output === 'json');
   report.note('Seconds from the fault to the last failed request; "subject" is what the host was leading.');
   const violations: string[] = [];
-  const run = async (fault: Fault) => {
-    const succeeded = await runWorker({ cluster, virtualIp: options.virtualIp, fault, hosts }, (outcome) => {
-      report.add(outcome.row);
-      violations.push(...outcome.violations.map((text) => `${outcome.row.measure}: ${text}`));
-    });
-    if (!succeeded) violations.push(`${fault}: the trials did not finish`);
-  };
-  await Promise.all(options.faults.map(run));
+  const succeeded = await runWorker({ cluster, virtualIp: options.virtualIp, faults: options.faults, hosts }, (outcome) => {
+    report.add(outcome.row);
+    violations.push(...outcome.violations.map((text) => `${outcome.row.measure}: ${text}`));
+  });
+  if (!succeeded) violations.push('the trials did not finish');
   report.end();
   if (violations.length === 0) return;
   console.error(`\nNot working ${interruptionLimitMs / 1_000} s after the fault:\n${violations.join('\n')}`);

@@ -10,7 +10,7 @@ import { runTrial } from './trial.js';
 export interface WorkerSpec {
   readonly cluster: 'local' | 'machines';
   readonly virtualIp: boolean;
-  readonly fault: Fault;
+  readonly faults: readonly Fault[];
   readonly hosts: readonly string[];
 }
 
@@ -21,7 +21,8 @@ try {
   const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: podClientObjects('default', cluster.nodes, witness) });
   const flags = [`--kubeconfig=${cluster.kubeconfig}`, `--cache-dir=${witness}/cache`, '--validate=false'];
   await output('kubectl', ['create', ...flags, '-f', '-'], { stdin });
-  for (const host of spec.hosts) console.log(JSON.stringify(await runTrial(cluster, witness, spec.fault, host)));
+  for (const fault of spec.faults)
+    for (const host of spec.hosts) console.log(JSON.stringify(await runTrial(cluster, witness, fault, host)));
 } finally {
   await cluster.end();
   rmSync(witness, { recursive: true, force: true });
