@@ -21,6 +21,11 @@ export const hostsOf = {
   machines: ['cp1', 'cp2', 'cp3', 'n1', 'n2'],
 } as const;
 
+/** The local cluster's load balancer has no network namespace that could be cut off. */
+export function isPossible(fault: Fault, host: string): boolean {
+  return fault !== 'cut' || host !== 'loadbalancer';
+}
+
 /** A cluster whose hosts can be lost. */
 export interface LosableCluster {
   readonly kubeconfig: string;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { output } from '@flotilla/e2e/harness/command.js';
 import { podClientObjects } from '@flotilla/e2e/harness/pod-client.js';
-import { type Fault, startLocal, startMachines } from './clusters.js';
+import { type Fault, isPossible, startLocal, startMachines } from './clusters.js';
 import { runTrial } from './trial.js';
 
 /** The argument of this program, as JSON. It prints one `Outcome` per line. */
@@ -22,7 +22,8 @@ try {
   const flags = [`--kubeconfig=${cluster.kubeconfig}`, `--cache-dir=${witness}/cache`, '--validate=false'];
   await output('kubectl', ['create', ...flags, '-f', '-'], { stdin });
   for (const fault of spec.faults)
-    for (const host of spec.hosts) console.log(JSON.stringify(await runTrial(cluster, witness, fault, host)));
+    for (const host of spec.hosts.filter((host) => isPossible(fault, host)))
+      console.log(JSON.stringify(await runTrial(cluster, witness, fault, host)));
 } finally {
   await cluster.end();
   rmSync(witness, { recursive: true, force: true });
