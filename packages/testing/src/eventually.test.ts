@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually, until } from './eventually.js';
+import { eventually, pauseMs, until } from './eventually.js';
 
 test('eventually retries after an exception or false, and returns the first other result', async () => {
   const attempts = [() => assert.fail('not yet'), () => false, () => 0];
@@ -27,6 +27,14 @@ test('eventually polls while the timers are mocked', async (t) => {
     eventually('never', () => false, 30),
     { message: 'not within 30 ms: never' },
   );
+});
+
+test('the pause between attempts grows with the wait, and with the duration of an attempt', () => {
+  assert.equal(pauseMs(100, 0, 50), 10);
+  assert.equal(pauseMs(5_000, 0, 50), 50);
+  assert.equal(pauseMs(200, 200, 50), 100);
+  assert.equal(pauseMs(5_000, 200, 50), 800);
+  assert.equal(pauseMs(20_000, 3_000, 50), 1_500);
 });
 
 test('until names the condition that did not hold', async () => {

@@ -8,10 +8,11 @@ type Ms = number | undefined;
 
 const defaultDeadlineMs = 30_000;
 const defaultPollMs = 50;
+const restMsMax = 1_500;
 
 /**
- * Calls `attempt` until it neither throws nor returns `false`. The pause between attempts is a tenth of the time spent so
- * far, up to `pollMs`. An attempt that never settles fails the wait at twice the deadline.
+ * Calls `attempt` until it neither throws nor returns `false`; see `pauseMs` for the pauses. An attempt that never settles
+ * fails the wait at twice the deadline.
  *
  *     await eventually('the pod is ready', async () => assert.equal(await phase(), 'Running'));
  *
@@ -38,6 +39,7 @@ async function poll<T>(what: string, attempt: Attempt<T>, withinMs = defaultDead
   hang.catch(() => {}); // it may reject between two attempts
   try {
     for (;;) {
+      const attemptStartMs = performance.now();
       let cause: unknown;
       try {
         const result = await Promise.race([attempt(), hang]);
@@ -47,7 +49,7 @@ async function poll<T>(what: string, attempt: Attempt<T>, withinMs = defaultDead
       }
       const elapsedMs = performance.now() - startMs;
       if (elapsedMs > withinMs) throw new Error(`not within ${withinMs} ms: ${what}${reasonOf(cause)}`, { cause });
-      await pause(Math.min(elapsedMs / 10, pollMs));
+      await pause(pauseMs(elapsedMs, performance.now() - attemptStartMs, pollMs));
     }
   } finally {
     clearTimeout(timer);
@@ -67,6 +69,15 @@ export async function until(condition: () => boolean | Promise<boolean>, withinM
   };
   await poll(String(condition), attempt, withinMs);
   if (errors.length > 0) throw errors[0];
+}
+
+/**
+ * A tenth of the time spent so far, up to `pollMs`. After a slow attempt it is longer: one that starts a program, such as
+ * kubectl, would otherwise keep a core busy and delay what the test is waiting for.
+ */
+export function pauseMs(elapsedMs: number, attemptMs: number, pollMs: number): number {
+  const restMs = Math.min(4 * attemptMs, elapsedMs / 2, restMsMax);
+  return Math.max(restMs, Math.min(elapsedMs / 10, pollMs));
 }
 
 function pause(ms: number): Promise<unknown> {
