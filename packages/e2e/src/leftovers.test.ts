@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
-import { eventually, fileRequires, longRun, privileged } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, privileged, releaseRun, requires } from '@flotilla/testing';
 import { type Belongings, belongingsOf } from './harness/belongings.js';
 import { TestCluster } from './harness/cluster.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, test } = fileRequires(longRun, privileged, namespaceHosts, recentKubectl);
 
-const rounds = 5;
+/** The counts below are exact, so one leak fails the test. The release tier's further rounds look for rarer races. */
+const rounds = requires(releaseRun).skip ? 2 : 5;
 const podsPerRound = 100;
 let cluster: TestCluster;
 
