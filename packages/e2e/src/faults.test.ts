@@ -223,6 +223,7 @@ describe('fault tolerance under continuous writes', () => {
   }
 
   test('kill -9 of the leading scheduler: the standby leads within its lease time, and no pod is bound twice', async (t) => {
+    writer.slowDown();
     const leader = await cluster.leader('scheduler');
     kill(leader);
     const takenMs = await standbyLeads('scheduler', leader);
@@ -257,6 +258,7 @@ describe('fault tolerance under continuous writes', () => {
   }
 
   test('kill -9 of the leading controller manager during a scale-up: no surplus replica is created', async (t) => {
+    writer.slowDown();
     const leader = await cluster.leader('controller-manager');
     let most = 0;
     const watched = new AbortController();
@@ -296,6 +298,7 @@ describe('fault tolerance under continuous writes', () => {
   }
 
   test('kill -9 of a kubelet: its pods keep running, and the restarted kubelet adopts them', async () => {
+    writer.slowDown();
     const before = (await runningPods()).map(({ metadata, status }) => [
       metadata.name,
       status?.containerStatuses?.[0]?.containerID,
@@ -355,6 +358,7 @@ describe('fault tolerance under continuous writes', () => {
   });
 
   test('a kubelet gone for good, with its pods: NotReady after the grace period, pods replaced on other nodes', async () => {
+    writer.slowDown();
     const node = (await runningPods())[0]!.spec.nodeName!;
     const kubelet = node.replace('node', 'kubelet');
     const victims = (await runningPods()).filter(({ spec }) => spec.nodeName === node).map(({ metadata }) => metadata.name);

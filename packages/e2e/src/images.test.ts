@@ -15,7 +15,7 @@ const { after, before, describe, test } = fileRequires(
   privileged,
   namespaceHosts,
   recentKubectl,
-  program('busybox', 'curl', 'debootstrap', 'docker-registry', 'newuidmap'),
+  program('busybox', 'curl', 'apt-get', 'docker-registry', 'newuidmap'),
 );
 
 let folder: string;

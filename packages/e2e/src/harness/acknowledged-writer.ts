@@ -18,7 +18,7 @@ export class AcknowledgedWriter {
   readonly failures: string[] = [];
   readonly namespace: string;
   readonly #client: ApiClient;
-  readonly #pauseMs: number;
+  #pauseMs: number;
   readonly #stop = new AbortController();
   #running: Promise<void> | undefined;
 
@@ -31,6 +31,11 @@ export class AcknowledgedWriter {
   start(): this {
     this.#running = this.#run();
     return this;
+  }
+
+  /** Writes only ten times per second, for faults during which no write has to be in flight. */
+  slowDown(): void {
+    this.#pauseMs = 100;
   }
 
   async stop(): Promise<void> {

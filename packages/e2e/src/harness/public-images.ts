@@ -1,11 +1,11 @@
-import { mkdir, symlink, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { pushImage } from '@flotilla/images/testing';
 import { findProgram, onHostNetwork } from '@flotilla/testing';
 import { output } from './command.js';
 
-const debianRoot = fileURLToPath(new URL('../../scripts/debian-root', import.meta.url));
+const unpackedRoot = fileURLToPath(new URL('../../scripts/unpacked-root', import.meta.url));
 const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const buildTimeoutMs = 600_000;
 
@@ -17,7 +17,11 @@ const buildTimeoutMs = 600_000;
  */
 export async function pushPublicImages(registry: string, folder: string): Promise<void> {
   const debian = join(folder, 'debian');
-  await output(...onHostNetwork(debianRoot, [debian, 'nginx-light,redis-server,python3,curl']), { timeoutMs: buildTimeoutMs });
+  const packages = ['nginx-light', 'redis-server', 'python3', 'curl'];
+  await output(...onHostNetwork(unpackedRoot, [debian, ...packages]), { timeoutMs: buildTimeoutMs });
+  await appendFile(join(debian, 'etc/passwd'), 'redis:x:999:999::/data:/bin/false\n');
+  await appendFile(join(debian, 'etc/group'), 'redis:x:999:\n');
+  await symlink('../sites-available/default', join(debian, 'etc/nginx/sites-enabled/default'));
   const [nginx, redis, busybox] = await Promise.all([nginxLayer(folder), redisLayer(folder), busyboxLayer(folder)]);
   const layers = [join(folder, 'debian.tar.gz')];
   await output(
@@ -44,6 +48,7 @@ async function nginxLayer(folder: string): Promise<string> {
   await mkdir(join(layer, 'var/log/nginx'), { recursive: true });
   await symlink('/dev/stdout', join(layer, 'var/log/nginx/access.log'));
   await symlink('/dev/stderr', join(layer, 'var/log/nginx/error.log'));
+  await mkdir(join(layer, 'var/lib/nginx'), { recursive: true });
   await mkdir(join(layer, 'etc/nginx/conf.d'), { recursive: true });
   await mkdir(join(layer, 'etc/nginx/sites-enabled'));
   await writeFile(join(layer, 'etc/nginx/sites-enabled/.wh.default'), ''); // a whiteout for Debian's default site

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { onHostNetwork, probe, type Requirement } from '@flotilla/testing';
+import { onHostNetwork, probe, type Requirement, releaseRun, requires } from '@flotilla/testing';
 import { checkout } from '../harness/cluster.js';
 import { output } from '../harness/command.js';
 
@@ -27,8 +27,10 @@ async function cached(name: string, create: (directory: string) => Promise<unkno
 /** The root file system that every host starts from. */
 export function machineRoot(): Promise<string> {
   const script = join(checkout, 'packages/e2e/scripts/machine-root');
-  const version = createHash('sha256').update(readFileSync(script)).digest('hex').slice(0, 8);
-  return cached(`root-${version}`, (directory) => output(...onHostNetwork(script, [directory]), { timeoutMs }));
+  // Only a VM needs a kernel, and only the release tier starts one.
+  const kernel = requires(releaseRun).skip ? [] : ['linux-image-cloud-amd64'];
+  const version = createHash('sha256').update(readFileSync(script)).update(kernel.join()).digest('hex').slice(0, 8);
+  return cached(`root-${version}`, (directory) => output(...onHostNetwork(script, [directory, ...kernel]), { timeoutMs }));
 }
 
 /** Packs a built checkout, as users do. @returns the tarball */
