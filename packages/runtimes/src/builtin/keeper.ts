@@ -3,7 +3,8 @@
 // each container's parent holds the pipes open.
 import { readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
-import { collectWhenQuiet, systemClock } from '@flotilla/process';
+import { collectWhenQuiet } from '@flotilla/process/idle-gc';
+import { systemClock } from '@flotilla/process/system-clock';
 import { ContainerPipes } from './container-pipes.js';
 
 const dir = process.argv[2] ?? '';

@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, readFileSync, rmSync } from 'node:fs';
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import { loadKoffi } from '@flotilla/process';
+import { loadKoffi } from '@flotilla/process/load-koffi';
 import { systemCalls } from './system-calls.js';
 
 /** A background process may keep the terminal open. */
