@@ -79,6 +79,7 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
           },
           handle,
         );
+  server.keepAliveTimeout = 90_000; // as in Kubernetes; probes and scrapes come every few seconds
   if (material !== undefined && 'setSecureContext' in server)
     material.onChange((next) => server.setSecureContext({ ...next, ...options.tlsPolicy }));
   // `closeAllConnections` misses connections that are still in their TLS handshake.

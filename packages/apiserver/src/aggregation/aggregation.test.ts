@@ -44,6 +44,7 @@ async function startExtension(): Promise<Server> {
     },
   };
   const options = { cert: extensionPair.cert, key: extensionPair.key, ca: testCa, requestCert: true, rejectUnauthorized: false };
+  const usedSockets = new WeakSet<object>();
   const started = createServer(options, (request, response) => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
@@ -57,6 +58,8 @@ async function startExtension(): Promise<Server> {
         return; // the watch stays open
       }
       const path = url.split('?')[0] ?? '';
+      if (path.endsWith('/stale') && usedSockets.has(request.socket)) return void request.socket.destroy();
+      usedSockets.add(request.socket);
       if (path.endsWith('/moved')) return void response.writeHead(307, { location: '/elsewhere' }).end();
       response.setHeader('etag', '"1"');
       response.writeHead(headers['if-none-match'] === '"1"' ? 304 : 200, { 'content-type': 'application/json', 'x-own': 'yes' });
@@ -216,6 +219,13 @@ test('does not forward a path that the extension could resolve to another target
 test('turns a redirect from the extension into 502', async () => {
   const { code, headers } = await server.call(`${flunders}/namespaces/default/flunders/moved`);
   assert.deepEqual([code, headers['location']], [502, undefined]);
+});
+
+test('retries a GET, but no write, if the extension closes a reused connection', async () => {
+  const path = `${flunders}/namespaces/default/flunders`;
+  await server.call(`${path}/first`);
+  assert.equal((await server.call(`${path}/stale`)).code, 200);
+  assert.equal((await server.call(`${path}/stale`, { method: 'DELETE' })).code, 503);
 });
 
 test('streams a proxied watch without buffering', async () => {

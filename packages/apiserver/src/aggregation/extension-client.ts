@@ -29,6 +29,8 @@ export interface ExtensionDocument {
   readonly etag: string | undefined;
 }
 
+const safeMethods: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
+
 /** HTTPS to the extension API server of one APIService. Connections are kept alive. */
 export class ExtensionClient {
   readonly #agent: Agent;
@@ -54,7 +56,16 @@ export class ExtensionClient {
       // The agent pools connections by client certificate, so a rotation opens new ones.
       const identity = this.#proxyClient?.current();
       const outgoing = request({ ...this.#options, ...identity, host: address, port, method, path, headers, signal });
-      outgoing.on('error', reject);
+      outgoing.on('error', (error: NodeJS.ErrnoException) => {
+        // The server may close an idle connection while a request is on its way. Each retry uses up one pooled connection.
+        const isStale = outgoing.reusedSocket && !hasResponded && (error.code === 'ECONNRESET' || error.code === 'EPIPE');
+        if (isStale && body === undefined && safeMethods.has(method)) resolve(this.send({ address, port }, wanted));
+        else reject(error);
+      });
+      let hasResponded = false;
+      outgoing.once('response', () => {
+        hasResponded = true;
+      });
       outgoing.on('response', resolve);
       outgoing.on('upgrade', (response, socket, head) => resolve({ response, socket, head }));
       if (body === undefined) outgoing.end();

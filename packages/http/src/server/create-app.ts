@@ -27,6 +27,9 @@ export interface Upgrade {
   readonly head: Buffer;
 }
 
+/** As in Kubernetes. With the 5 s of Node.js, a client that polls every few seconds often sends into a closing connection. */
+const idleConnectionMs = 90_000;
+
 const upgrades = new WeakMap<IncomingMessage, Upgrade>();
 
 export function upgradeOf(request: IncomingMessage): Upgrade | undefined {
@@ -34,7 +37,7 @@ export function upgradeOf(request: IncomingMessage): Upgrade | undefined {
 }
 
 /**
- * Attaches fastify to a server, which keeps its own TLS settings and Node.js' timeouts. Add routes, await `app.ready()`, then listen on
+ * Attaches fastify to a server, which keeps its own TLS settings and request timeouts. Add routes, await `app.ready()`, then listen on
  * the server. `app.close()` closes the server and all its connections. Request bodies stay unread unless a plugin adds a parser.
  */
 export function createApp(server: Server, options: AppOptions): FastifyInstance {
@@ -64,6 +67,7 @@ export function createApp(server: Server, options: AppOptions): FastifyInstance 
       }
     },
   });
+  server.keepAliveTimeout = idleConnectionMs;
   server.removeAllListeners('clientError'); // keeps Node.js' responses to malformed HTTP
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', (_request, _body, done) => done(null));
