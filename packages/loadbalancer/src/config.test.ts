@@ -43,6 +43,7 @@ for (const [change, message] of [
   [{ healthCheckInterval: 0 }, /--health-check-interval: must be greater than 0/],
   [{ healthCheckCa: '/nowhere/ca.crt' }, /--health-check-ca: ENOENT/],
   [{ virtualIp: 'x' }, /--virtual-ip: "x" is not an IPv4 address/],
+  [{ virtualIp: '10.0.0.9', advertInt: 70_000 }, /--advert-int must be between 1ms and 60s/],
   [{ statsAddress: '8404' }, /--stats-address: want host:port, not "8404"/],
 ] as const) {
   test(`${JSON.stringify(change)} is refused`, () => {

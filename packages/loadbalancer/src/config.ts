@@ -115,6 +115,8 @@ function readVirtualIp(options: Options, warn: Warn): VirtualIpConfig | undefine
     return { ...config, secret: secret ?? config.secret };
   }
   if (address === undefined) return undefined;
+  // An advertisement carries the interval in 16 bits.
+  if (options.advertInt < 1 || options.advertInt > 60_000) throw new ConfigError('--advert-int must be between 1ms and 60s');
   return {
     addresses: [{ address, prefixLength: 32, ipOptions: [] }],
     ...{ interfaceName: options.virtualIpInterface, where: '--virtual-ip-interface', intervalMs: options.advertInt },
