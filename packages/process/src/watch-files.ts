@@ -21,16 +21,19 @@ export interface FileWatch {
  */
 export function watchFiles(paths: readonly string[], changed: () => void, log: Logger, everyMs: number): FileWatch {
   let settling: NodeJS.Timeout | undefined;
+  const onEvent = () => {
+    clearTimeout(settling);
+    settling = setTimeout(changed, settleMs).unref();
+  };
   const watchers: FSWatcher[] = [];
   for (const folder of new Set(paths.map((path) => dirname(path)))) {
-    const watcher = watch(folder, { persistent: false }, () => {
-      clearTimeout(settling);
-      settling = setTimeout(changed, settleMs).unref();
-    });
-    watcher.on('error', (error) =>
-      log.warn({ err: error, folder }, 'failed to watch the directory; changes to its files are not reloaded'),
-    );
-    watchers.push(watcher);
+    const warn = (error: unknown) =>
+      log.warn({ err: error, folder }, `failed to watch the directory; its files are reloaded every ${everyMs / 1_000} s`);
+    try {
+      watchers.push(watch(folder, { persistent: false }, onEvent).on('error', warn));
+    } catch (error) {
+      warn(error); // for example, the user's inotify limit is reached
+    }
   }
   const looking = setInterval(changed, everyMs).unref();
   return {
