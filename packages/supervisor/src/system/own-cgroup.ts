@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { isRoot } from './unshare-flags.js';
+import { userName } from './user-name.js';
 
 const scope = ['systemd-run', '--user', '--scope', '--quiet', '--property=Delegate=yes', '--'] as const;
 const timeoutMs = 2_000;
@@ -35,7 +35,7 @@ export function endsAtLogout(
   lingering = '/var/lib/systemd/linger',
   isLent: () => boolean = () => ownCgroup().length > 0,
 ): string | undefined {
-  const { username } = userInfo();
+  const username = userName();
   if (env['SSH_CONNECTION'] === undefined || existsSync(join(lingering, username)) || !isLent()) return undefined;
   return `The cluster stops when you log out; to keep it running, run "sudo loginctl enable-linger ${username}".`;
 }

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
+import { userName } from './user-name.js';
 
 /**
  * The unshare(1) flags for the cluster's namespaces. A non-root user also gets a user namespace,
@@ -20,11 +20,11 @@ export function isInstalled(program: string): boolean {
 
 /** Whether this user has subordinate UID and GID ranges, and newuidmap is installed. */
 export function hasSubordinateIds(): boolean {
-  const { uid, username } = userInfo();
+  const names = [String(process.getuid?.()), userName()];
   const hasRange = (file: string) =>
     existsSync(file) &&
     readFileSync(file, 'utf8')
       .split('\n')
-      .some((line) => [String(uid), username].includes(line.split(':')[0] ?? ''));
+      .some((line) => names.includes(line.split(':')[0] ?? ''));
   return isInstalled('newuidmap') && hasRange('/etc/subuid') && hasRange('/etc/subgid');
 }
