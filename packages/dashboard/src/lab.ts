@@ -22,11 +22,16 @@ export async function callSupervisor(socketPath: string, method: string, path: s
         text += chunk;
       });
       response.once('end', () => {
-        const body = JSON.parse(text) as { readonly message?: string }; // the supervisor's own format
-        const code = response.statusCode ?? 500;
-        if (code >= 400) reject(new StatusError(code, 'InternalError', body.message ?? text));
-        else resolve(body);
+        try {
+          const body = JSON.parse(text) as { readonly message?: string }; // the supervisor's own format
+          const code = response.statusCode ?? 500;
+          if (code >= 400) reject(new StatusError(code, 'InternalError', body.message ?? text));
+          else resolve(body);
+        } catch {
+          reject(statusErrors.serviceUnavailable(`the supervisor's response is not JSON: ${text.slice(0, 200)}`));
+        }
       });
+      response.once('error', (error) => outgoing.emit('error', error));
     });
     outgoing.once('error', (error) => reject(statusErrors.serviceUnavailable(`cannot reach the supervisor: ${error.message}`)));
     outgoing.end();
