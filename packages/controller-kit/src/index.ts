@@ -20,5 +20,6 @@ export { controllerOf, controllerReference, isControlledBy } from './owner-refer
 export { msUntilAvailable, podCondition, podIsActive, podIsAvailable, podIsReady, podIsTerminal } from './pod-state.js';
 export { changed, matching, only, type Predicate } from './predicates.js';
 export { hardEffects, tolerates, untoleratedTaint } from './tolerations.js';
+export { tryEach } from './try-each.js';
 export { claimReference, volumeAnnotations } from './volume-claims.js';
 export { WorkQueue, type WorkQueueOptions } from './work-queue.js';
