@@ -5,6 +5,7 @@ import { unreachableRepeatMs, unreachableWarnMs } from './limits.js';
 export class Reachability {
   readonly #clock: Clock;
   readonly #log: Logger;
+  readonly #waiting = new Set<() => void>();
   #failingSinceMs: number | undefined;
   #warnedAtMs: number | undefined;
 
@@ -30,5 +31,14 @@ export class Reachability {
     if (this.#warnedAtMs !== undefined) this.#log.info({ server }, 'reached the API server again');
     this.#failingSinceMs = undefined;
     this.#warnedAtMs = undefined;
+    if (this.#waiting.size === 0) return;
+    const listeners = [...this.#waiting];
+    this.#waiting.clear();
+    for (const listener of listeners) listener();
+  }
+
+  /** Calls the listener once, when a server next responds. */
+  onNextSuccess(listener: () => void): void {
+    this.#waiting.add(listener);
   }
 }

@@ -1,6 +1,6 @@
 import { type Event, hasReason, type ObjectReference, type Persisted } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
-import type { ResourceClient } from '@flotilla/client';
+import type { ApiClient, ResourceClient } from '@flotilla/client';
 import { timestamp } from './condition.js';
 import { eventName } from './event-name.js';
 import { EventSender } from './event-sender.js';
@@ -10,6 +10,8 @@ export interface EventRecorderOptions {
   /** The source component, such as `deployment-controller`. */
   readonly component: string;
   readonly host?: string;
+  /** The client whose requests reveal that an outage has ended. By default, that of `events`. */
+  readonly monitor?: ApiClient;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -42,10 +44,10 @@ interface Report {
 }
 
 /** Events waiting to be sent. */
-const pendingEventsMax = 500;
+const pendingEventsMax = 1_000;
 /** The size of each LRU cache: recorded events, similar messages and rate limits. */
 const rememberedMax = 4_096;
-/** The rate limit per object, as in Kubernetes: a burst of 25 events, then one per 5 minutes. */
+/** The rate limit per object and type, as in Kubernetes: a burst of 25 events, then one per 5 minutes. */
 const eventsBurst = 25;
 const eventRefillMs = 5 * 60_000;
 /**
@@ -69,7 +71,8 @@ export class EventRecorder {
 
   constructor(options: EventRecorderOptions) {
     this.#options = options;
-    this.#sender = new EventSender(pendingEventsMax, options.log);
+    const { clock, log, events, monitor = events.client } = options;
+    this.#sender = new EventSender(pendingEventsMax, log, { clock, reachability: monitor.transport.reachability });
   }
 
   /** @param fieldPath the part of the object that the event is about: `spec.containers{web}` */
@@ -94,7 +97,7 @@ export class EventRecorder {
     const recorded = this.#recorded.get(key) ?? { name, firstTimestamp: now, count: 0 };
     recorded.count++;
     remember(this.#recorded, key, recorded);
-    if (!this.#withinBudget(object.metadata.uid)) return;
+    if (!this.#withinBudget(`${object.metadata.uid} ${type}`)) return;
     const event = this.#event({ ...report, message }, recorded, now, isCombined);
     this.#sender.send(() => this.#record(event, recorded));
   }
@@ -157,13 +160,13 @@ export class EventRecorder {
     };
   }
 
-  #withinBudget(uid: string): boolean {
+  #withinBudget(key: string): boolean {
     const nowMs = this.#options.clock.monotonicMs();
-    const budget = this.#budgets.get(uid) ?? { tokens: eventsBurst, filledMs: nowMs };
+    const budget = this.#budgets.get(key) ?? { tokens: eventsBurst, filledMs: nowMs };
     const refills = Math.floor((nowMs - budget.filledMs) / eventRefillMs);
     budget.tokens = Math.min(eventsBurst, budget.tokens + refills);
     budget.filledMs += refills * eventRefillMs;
-    remember(this.#budgets, uid, budget);
+    remember(this.#budgets, key, budget);
     if (budget.tokens === 0) return false;
     budget.tokens--;
     return true;

@@ -1,34 +1,67 @@
-import { BoundedQueue, type Logger } from '@flotilla/base';
+import { BoundedQueue, type Clock, type Logger } from '@flotilla/base';
+import { type ApiClient, ConnectionError } from '@flotilla/client';
+
+type Write = () => Promise<unknown>;
+
+/** What a sender needs in order to retry after an outage. */
+interface Recovery {
+  readonly clock: Clock;
+  readonly reachability: Pick<ApiClient['transport']['reachability'], 'onNextSuccess'>;
+}
+
+/** A write that still fails this long after its first failure is dropped, as in client-go. */
+const retryMs = 120_000;
 
 /**
  * Sends event writes one at a time. When the queue is full, writes are dropped: events are
- * informational and nothing depends on them.
+ * informational and nothing depends on them. A write that gets no response is repeated when another
+ * request succeeds or another event is sent. There is no timer that could keep a process alive.
  */
 export class EventSender {
-  readonly #pending: BoundedQueue<() => Promise<unknown>>;
+  readonly #pending: BoundedQueue<Write>;
   readonly #log: Logger;
+  readonly #recovery: Recovery | undefined;
+  #failed: { readonly write: Write; readonly sinceMs: number } | undefined;
   #sending = false;
 
-  constructor(pendingMax: number, log: Logger) {
+  /** @param recovery without it, no write is repeated */
+  constructor(pendingMax: number, log: Logger, recovery?: Recovery) {
     this.#pending = new BoundedQueue(pendingMax);
     this.#log = log;
+    this.#recovery = recovery;
   }
 
   /** Never throws or blocks. */
-  send(request: () => Promise<unknown>): void {
+  send(request: Write): void {
     this.#pending.push(request);
-    if (!this.#sending) void this.#sendAll();
+    this.#resume();
   }
+
+  readonly #resume = (): void => {
+    if (!this.#sending) void this.#sendAll();
+  };
 
   async #sendAll(): Promise<void> {
     this.#sending = true;
-    for (let request = this.#pending.shift(); request !== undefined; request = this.#pending.shift()) {
+    for (let write = this.#failed?.write ?? this.#pending.shift(); write !== undefined; write = this.#pending.shift()) {
       try {
-        await request();
+        await write();
       } catch (error) {
         this.#log.debug({ err: error }, 'failed to record an event');
+        if (error instanceof ConnectionError && this.#retryLater(write)) break;
       }
+      this.#failed = undefined;
     }
     this.#sending = false;
+  }
+
+  /** @returns false if the write is to be dropped */
+  #retryLater(write: Write): boolean {
+    if (this.#recovery === undefined) return false;
+    const nowMs = this.#recovery.clock.monotonicMs();
+    this.#failed ??= { write, sinceMs: nowMs };
+    if (nowMs - this.#failed.sinceMs >= retryMs) return false;
+    this.#recovery.reachability.onNextSuccess(this.#resume);
+    return true;
   }
 }

@@ -89,3 +89,19 @@ test('notifies the observer of adds, takes, retries and completions', async () =
   clock.advance(5);
   assert.deepEqual(told, ['added a', 'taken a', 'retried', 'done a', 'added a']);
 });
+
+test('keys that keep failing share a rate limit, which never exceeds the maximum backoff', () => {
+  const clock = new ManualClock();
+  const delays: number[] = [];
+  const queue = new WorkQueue({ clock });
+  queue.addAfter = (_key, delayMs) => void delays.push(delayMs);
+  const failAll = () => {
+    for (let key = 0; key < 1_000; key++) queue.addRateLimited(String(key));
+    return delays.splice(0);
+  };
+  for (const delayMs of [5, 10, 20, 40, 80]) assert.deepEqual([...new Set(failAll())], [delayMs]);
+  const limited = failAll();
+  assert.deepEqual([limited[99], limited[199], limited[999]], [160, 10_000, 60_000]);
+  clock.advance(70_000);
+  assert.equal(failAll()[0], 320);
+});

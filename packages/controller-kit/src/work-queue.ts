@@ -19,6 +19,12 @@ export interface WorkQueueOptions {
 
 const defaultRetry: BackoffLimits = { baseMs: 5, maxMs: 60_000 };
 
+/**
+ * The rate limit that the retries of all keys share, as in client-go. A key's first failures are
+ * exempt, because routine conflicts must not slow down a busy controller.
+ */
+const sharedRetries = { intervalMs: 100, burst: 100, exemptFailures: 5 } as const;
+
 interface Delayed {
   readonly dueMs: number;
   readonly cancel: Cancel;
@@ -40,6 +46,8 @@ export class WorkQueue {
   readonly #delayed = new Map<string, Delayed>();
   readonly #failures = new Map<string, number>();
   readonly #takers: ((key: string | undefined) => void)[] = [];
+  /** When the shared rate limit's token bucket is full again. */
+  #refilledAtMs = Number.NEGATIVE_INFINITY;
   #shutDown = false;
 
   constructor(options: WorkQueueOptions) {
@@ -81,11 +89,21 @@ export class WorkQueue {
     this.#delayed.set(key, { dueMs, cancel });
   }
 
-  /** Adds the key after a delay that doubles with each call, until `forget`. */
+  /** Adds the key after a delay that doubles with each call, until `forget`. Many failing keys wait longer. */
   addRateLimited(key: string): void {
     const failures = this.failures(key);
     this.#failures.set(key, failures + 1);
-    this.addAfter(key, Math.min(this.#retry.maxMs, this.#retry.baseMs * 2 ** Math.min(failures, 30)));
+    const ownMs = Math.min(this.#retry.maxMs, this.#retry.baseMs * 2 ** Math.min(failures, 30));
+    this.addAfter(key, failures < sharedRetries.exemptFailures ? ownMs : Math.max(ownMs, this.#reserveRetry()));
+  }
+
+  /** @returns milliseconds until a token is available, at most the maximum backoff */
+  #reserveRetry(): number {
+    const { intervalMs, burst } = sharedRetries;
+    const nowMs = this.#clock.monotonicMs();
+    const burstMs = burst * intervalMs;
+    this.#refilledAtMs = Math.min(Math.max(this.#refilledAtMs, nowMs) + intervalMs, nowMs + burstMs + this.#retry.maxMs);
+    return this.#refilledAtMs - burstMs - nowMs;
   }
 
   /** How often the key was added rate-limited since it was last forgotten. */

@@ -48,7 +48,8 @@ export class PodEvents {
 
   constructor(deps: PodEventsDeps) {
     this.#deps = deps;
-    this.#sender = new EventSender(pendingMax, deps.log);
+    const { reachability } = deps.events.client.transport;
+    this.#sender = new EventSender(pendingMax, deps.log, { clock: deps.clock, reachability });
   }
 
   tell(pod: Persisted<Pod>, event: PodEvent): void {

@@ -15,7 +15,7 @@ export function withAccounts(context: ControllerContext, connections: AccountCon
     if (client === undefined) return context;
     const { clock, random, log } = context;
     const events = client.resource(resourceTypes.events);
-    const recorder = (component: string) => new EventRecorder({ events, component, clock, random, log });
+    const recorder = (component: string) => new EventRecorder({ events, monitor: context.client, component, clock, random, log });
     return { ...context, client, informers: new AccountInformers(context.informers, client), recorder, forController };
   };
   return { ...context, forController };
