@@ -42,6 +42,13 @@ describe('informer', () => {
   const watches = () => cluster.requests.filter((line) => line.startsWith('WATCH') || line.includes('watch=true')).length;
   const lists = () => cluster.requests.filter((line) => /^GET [^?]*configmaps(\?(?!.*watch=).*)?$/.test(line)).length;
 
+  test('lists again when the server keeps failing the watch', async () => {
+    cluster.fault = (line) => (line.includes('watch=true') ? { code: 403, reason: 'Forbidden' } : undefined);
+    await start();
+    await maps.create(configMap('a'));
+    await eventually('a list finds it', () => seen.includes('+a=1'));
+  });
+
   for (const plainWatches of [false, true]) {
     test(`lists, then watches changes over ${plainWatches ? 'JSON lines' : 'WebSocket'}`, async () => {
       cluster.plainWatches = plainWatches;

@@ -21,6 +21,9 @@ const shortWatchMs = 1_000;
 /** A watch that lasted this long has worked, even if it had no events and ended with an error. */
 const longWatchMs = 30_000;
 
+/** After this many failures in a row, a watch is considered unable to continue. */
+const stuckWatchFailures = 3;
+
 /** Mirrors a resource into `target` until the signal aborts, as documented at `Informer.run`. */
 export async function reflect<T extends KubernetesObject>(
   resource: ResourceClient<T>,
@@ -65,7 +68,7 @@ export async function reflect<T extends KubernetesObject>(
       if (verb === 'watch' && durationMs >= longWatchMs) backoff.watchWorked();
       delayMs = backoff.failed({ verb, error, durationMs });
       const { failures } = backoff;
-      if (mustRelist(error)) {
+      if (mustRelist(error) || (verb === 'watch' && failures >= stuckWatchFailures && mayBeStuck(error))) {
         resourceVersion = undefined;
         listFrom = '';
       }
@@ -122,4 +125,12 @@ function isServersFault(error: unknown): error is Error {
 /** Whether the resourceVersion is too old, or is ahead of a restored or replaced store. */
 function mustRelist(error: unknown): boolean {
   return hasReason(error, 'Expired', 'Gone', 'BadRequest') || hasCause(error, 'ResourceVersionTooLarge');
+}
+
+/**
+ * Whether a list may succeed where the watch fails: the server cannot encode one event, or does not
+ * allow watches. A list does not help while the server is unavailable or overloaded.
+ */
+function mayBeStuck(error: Error): boolean {
+  return error instanceof SyntaxError || (error instanceof StatusError && [403, 405, 500].includes(error.code));
 }
