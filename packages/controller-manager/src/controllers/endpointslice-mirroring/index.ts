@@ -1,10 +1,11 @@
-import { hasReason, type Persisted, resourceTypes } from '@flotilla/api';
-import { done, matching, only, ownKey } from '@flotilla/controller-kit';
+import { type Persisted, resourceTypes } from '@flotilla/api';
+import { joinKey, splitKey } from '@flotilla/client';
+import { done, ownKey } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
 import { byService, serviceIndex } from '../endpointslice/reconcile.js';
 import { managedByLabel } from '../endpointslice/slices.js';
-import { isMirrored, mirrorManager, planMirror } from './plan.js';
+import { writeSlices } from '../endpointslice/write-slices.js';
+import { isMirrored, mirrorManager, planMirror, truncationWarning } from './plan.js';
 
 const name = 'endpointslice-mirroring-controller';
 
@@ -12,7 +13,8 @@ const name = 'endpointslice-mirroring-controller';
 export const endpointSliceMirroringController: Controller = {
   name,
   alias: 'endpointslicemirroring',
-  start({ informers, newController }) {
+  start({ informers, recorder, newController }) {
+    const events = recorder('endpoint-slice-mirroring-controller');
     const services = informers.informer(resourceTypes.services);
     const endpoints = informers.informer(resourceTypes.endpoints);
     const slices = informers.informer(resourceTypes.endpointSlices);
@@ -21,25 +23,22 @@ export const endpointSliceMirroringController: Controller = {
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const owner = endpoints.get(key);
-      const existing = slices.byIndex(serviceIndex, key).filter(isMirror);
+      const existing = slices
+        .byIndex(serviceIndex, key)
+        .filter((slice) => isMirror(slice) && slice.metadata.deletionTimestamp === undefined);
       const mirrored = owner !== undefined && isMirrored(owner, services.get(key));
-      const plan = mirrored ? planMirror(owner, existing) : { create: [], update: [], delete: existing };
-      for (const slice of plan.create) {
-        await slices.resource.create(slice, { signal }).catch((error: unknown) => {
-          if (!hasReason(error, 'AlreadyExists')) throw error; // the cache is behind
-        });
-      }
-      for (const slice of plan.update) await slices.resource.update(slice, { signal });
-      for (const { metadata } of plan.delete) {
-        const { namespace, uid } = metadata;
-        await unlessGone(slices.resource.delete(metadata.name, { namespace, preconditions: { uid }, signal }));
-      }
+      const isTaken = (slice: string) => slices.get(joinKey(splitKey(key).namespace, slice)) !== undefined;
+      const plan = mirrored ? planMirror(owner, existing, isTaken) : { create: [], update: [], delete: existing };
+      const warning = mirrored ? truncationWarning(owner) : undefined;
+      if (mirrored && warning !== undefined) events.warning(owner, 'TooManyAddressesToMirror', warning);
+      await writeSlices(slices.resource, plan, signal);
       return done;
     };
+    // A slice's creation counts too: the Endpoints may have changed before it reached the cache.
     return newController(name, { workers: 5 })
       .for(endpoints)
       .watches(services, ownKey)
-      .watches(slices, byService, only('update', 'delete'), matching(isMirror))
+      .watches(slices, (slice) => (isMirror(slice) ? byService(slice) : []))
       .complete(reconcile);
   },
 };

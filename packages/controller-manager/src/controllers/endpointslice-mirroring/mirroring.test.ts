@@ -5,6 +5,7 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { endpointSliceController } from '../endpointslice/index.js';
 import { endpointSliceMirroringController } from './index.js';
+import { mirrorManager, planMirror, truncationWarning } from './plan.js';
 
 const namespace = 'default';
 
@@ -36,4 +37,33 @@ test('mirrors manually managed Endpoints to slices while the Service has no sele
   await eventually('the Service finds its pods itself', async () => (await addresses()).join(' ') === '');
   assert.equal(cluster.storage.list(kinds.endpointSlices, namespace).length, 1);
   await stop();
+});
+
+test('deletes a mirrored slice that reaches the cache after its Endpoints are gone', async (t) => {
+  const { cluster, stop } = await startControllers([endpointSliceMirroringController]);
+  t.after(stop);
+  const labels = { 'kubernetes.io/service-name': 'db', 'endpointslice.kubernetes.io/managed-by': mirrorManager };
+  cluster.storage.put(kinds.endpointSlices, {
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: { name: 'late', namespace, labels },
+    addressType: 'IPv4',
+    endpoints: [],
+  });
+  await eventually('it is deleted', () => cluster.storage.list(kinds.endpointSlices).length === 0);
+});
+
+test('a mirror has each address once, avoids taken names, and warns of truncation', () => {
+  const metadata = { name: 'db', namespace, uid: 'u', resourceVersion: '1', creationTimestamp: '2026-01-01T00:00:00Z' };
+  const addresses = [{ ip: '10.1.1.1' }];
+  const endpoints = { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets: [{ addresses, notReadyAddresses: addresses }] };
+  const [slice] = planMirror(endpoints, [], () => false).create;
+  assert.deepEqual(slice?.endpoints, [{ addresses: ['10.1.1.1'], conditions: { ready: false } }]);
+  const [other] = planMirror(endpoints, [], (name) => name === slice?.metadata.name).create;
+  assert.notEqual(other?.metadata.name, slice?.metadata.name);
+  const terminating = { ...endpoints, metadata: { ...metadata, deletionTimestamp: metadata.creationTimestamp } };
+  assert.deepEqual(planMirror(terminating, [], () => false).create, []);
+  const many = Array.from({ length: 1_002 }, (_, i) => ({ ip: `10.1.${i >> 8}.${i & 255}` }));
+  assert.equal(truncationWarning(endpoints), undefined);
+  assert.match(truncationWarning({ ...endpoints, subsets: [{ addresses: many }] }) ?? '', / 2 addresses were skipped/);
 });

@@ -10,7 +10,7 @@ import {
   type Service,
 } from '@flotilla/api';
 import { controllerReference } from '@flotilla/controller-kit';
-import { managedByLabel, nameHash, type SlicePlan, serviceNameLabel } from '../endpointslice/slices.js';
+import { managedByLabel, type SlicePlan, serviceNameLabel, sliceName } from '../endpointslice/slices.js';
 
 export const mirrorManager = 'endpointslicemirroring-controller.k8s.io';
 
@@ -28,12 +28,26 @@ export function isMirrored(endpoints: Endpoints, service: Service | undefined): 
   return !skipped && !isLock && service !== undefined && Object.keys(service.spec?.selector ?? {}).length === 0;
 }
 
-/** Plans one slice per subset and address type. */
-export function planMirror(endpoints: Persisted<Endpoints>, existing: readonly Persisted<EndpointSlice>[]): SlicePlan {
-  const wanted = (endpoints.subsets ?? []).flatMap((subset, index) =>
-    (['IPv4', 'IPv6'] as const).flatMap((addressType) => sliceOf(endpoints, subset, index, addressType)),
-  );
+/**
+ * Plans one slice per subset and address type.
+ * @param isTaken whether any slice in the namespace has this name, whoever manages it
+ */
+export function planMirror(
+  endpoints: Persisted<Endpoints>,
+  existing: readonly Persisted<EndpointSlice>[],
+  isTaken: (name: string) => boolean,
+): SlicePlan {
+  const { name: prefix, uid, deletionTimestamp } = endpoints.metadata;
   const old = new Map(existing.map((slice) => [slice.metadata.name, slice]));
+  const names = new Set<string>();
+  const isUnavailable = (name: string) => names.has(name) || (isTaken(name) && !old.has(name));
+  const wanted = (endpoints.subsets ?? []).flatMap((subset, index) =>
+    (['IPv4', 'IPv6'] as const).flatMap((addressType) => {
+      const name = sliceName(prefix, [uid, addressType], isUnavailable, index);
+      names.add(name);
+      return sliceOf(endpoints, subset, name, addressType);
+    }),
+  );
   const create: EndpointSlice[] = [];
   const update: Persisted<EndpointSlice>[] = [];
   for (const slice of wanted) {
@@ -45,33 +59,51 @@ export function planMirror(endpoints: Persisted<Endpoints>, existing: readonly P
       update.push({ ...before, ...slice, metadata: { ...before.metadata, labels, annotations } });
     }
   }
-  return { create, update, delete: [...old.values()] };
+  return { create: deletionTimestamp === undefined ? create : [], update, delete: [...old.values()] };
+}
+
+/** The message for Endpoints that have more addresses than are mirrored. */
+export function truncationWarning({ subsets = [] }: Endpoints): string | undefined {
+  const sizes = subsets.flatMap((subset) => [endpointsOf(subset, 'IPv4').length, endpointsOf(subset, 'IPv6').length]);
+  const skipped = sizes.reduce((sum, size) => sum + Math.max(0, size - endpointsPerSubsetMax), 0);
+  if (skipped === 0) return undefined;
+  return `A max of ${endpointsPerSubsetMax} addresses can be mirrored to EndpointSlices per Endpoints subset. ${skipped} addresses were skipped`;
 }
 
 function contentOf({ metadata, ports, endpoints }: EndpointSlice): unknown {
   return [metadata.labels ?? {}, metadata.annotations ?? {}, ports ?? [], endpoints ?? []];
 }
 
+/** Ready endpoints come first. An address that is listed as both ready and not ready is not ready. */
+function endpointsOf(
+  { addresses = [], notReadyAddresses = [] }: EndpointSubset,
+  addressType: 'IPv4' | 'IPv6',
+): readonly Endpoint[] {
+  const byAddress = new Map<string, Endpoint>();
+  for (const [i, address] of [...addresses, ...notReadyAddresses].entries()) {
+    if (address.ip.includes(':') !== (addressType === 'IPv6')) continue;
+    byAddress.set(`${address.ip} ${address.targetRef?.uid} ${address.hostname}`, endpointOf(address, i < addresses.length));
+  }
+  return [...byAddress.values()];
+}
+
 function sliceOf(
   owner: Persisted<Endpoints>,
-  { addresses = [], notReadyAddresses = [], ports = [] }: EndpointSubset,
-  index: number,
+  subset: EndpointSubset,
+  ownName: string,
   addressType: 'IPv4' | 'IPv6',
 ): readonly EndpointSlice[] {
-  const ofType = ({ ip }: EndpointAddress) => ip.includes(':') === (addressType === 'IPv6');
-  const endpoints = [
-    ...addresses.filter(ofType).map((address) => endpointOf(address, true)),
-    ...notReadyAddresses.filter(ofType).map((address) => endpointOf(address, false)),
-  ].slice(0, endpointsPerSubsetMax);
+  const { ports = [] } = subset;
+  const endpoints = endpointsOf(subset, addressType).slice(0, endpointsPerSubsetMax);
   if (endpoints.length === 0) return [];
-  const { name, namespace, uid, labels, annotations = {} } = owner.metadata;
+  const { name, namespace, labels, annotations = {} } = owner.metadata;
   const copied = Object.entries(annotations).filter(([annotation]) => !notCopied.includes(annotation));
   return [
     {
       apiVersion: 'discovery.k8s.io/v1',
       kind: 'EndpointSlice',
       metadata: {
-        name: `${name}-${nameHash([uid, addressType, index])}`,
+        name: ownName,
         generateName: `${name}-`,
         ...(namespace !== undefined && { namespace }),
         labels: { ...labels, [serviceNameLabel]: name, [managedByLabel]: mirrorManager },

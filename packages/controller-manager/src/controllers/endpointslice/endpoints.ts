@@ -1,34 +1,99 @@
-import type { Endpoint, EndpointAddress, EndpointSubset, Endpoints, Persisted, Service } from '@flotilla/api';
-import type { EndpointGroup } from './plan.js';
-import { headlessLabel } from './slices.js';
+import {
+  type Endpoint,
+  type EndpointAddress,
+  type EndpointSubset,
+  type Endpoints,
+  equalJson,
+  type Persisted,
+  type Service,
+} from '@flotilla/api';
+import { addressTypesOf, type EndpointGroup } from './plan.js';
+import { inheritedLabels } from './slices.js';
 import { withTriggerTime } from './trigger-times.js';
 
 const managedByLabel = 'endpoints.kubernetes.io/managed-by';
 const manager = 'endpoint-controller';
+const overCapacity = 'endpoints.kubernetes.io/over-capacity';
 
 /** An Endpoints object is truncated to this many addresses, as in Kubernetes. Slices are not. */
 const addressesMax = 1_000;
 
-/** Builds the legacy Endpoints object, which omits terminating pods and has one address family. */
-export function endpointsObject(service: Persisted<Service>, groups: readonly EndpointGroup[], triggerTime?: string): Endpoints {
-  const { name, namespace, labels } = service.metadata;
-  const family = groups[0]?.addressType ?? 'IPv4';
+/**
+ * Builds the legacy Endpoints object, which omits terminating pods and has only the Service's
+ * primary address family.
+ * @param existing the object to update, whose other metadata is kept
+ */
+export function endpointsObject(
+  service: Persisted<Service>,
+  groups: readonly EndpointGroup[],
+  triggerTime?: string,
+  existing?: Endpoints,
+): Endpoints {
+  const { name, namespace } = service.metadata;
+  const [family] = addressTypesOf(service);
+  // A pod that has none of the Service's named target ports is not a backend.
+  const needsPort = (service.spec?.ports ?? []).length > 0;
+  const subsets = groups
+    .filter(({ addressType, ports }) => addressType === family && (ports.length > 0 || !needsPort))
+    .flatMap((group) => subsetOf(service, group));
+  const isOver = count(subsets, 'addresses') + count(subsets, 'notReadyAddresses') > addressesMax;
+  const { [overCapacity]: _before, ...annotations } = withTriggerTime(existing?.metadata.annotations, triggerTime);
   return {
     apiVersion: 'v1',
     kind: 'Endpoints',
     metadata: {
+      ...existing?.metadata,
       name,
       ...(namespace !== undefined && { namespace }),
-      labels: { ...labels, ...(service.spec?.clusterIP === 'None' && { [headlessLabel]: '' }), [managedByLabel]: manager },
-      annotations: withTriggerTime(undefined, triggerTime),
+      labels: { ...inheritedLabels(service), [managedByLabel]: manager },
+      annotations: isOver ? { ...annotations, [overCapacity]: 'truncated' } : annotations,
     },
-    subsets: groups.filter(({ addressType }) => addressType === family).flatMap((group) => subsetOf(service, group)),
+    subsets: isOver ? truncated(subsets) : subsets,
   };
+}
+
+export function isControllerManaged({ metadata }: Endpoints): boolean {
+  return metadata.labels?.[managedByLabel] === manager;
+}
+
+/** Ignores the trigger time, which alone is no reason for a write. */
+export function isUpToDate(existing: Endpoints, wanted: Endpoints): boolean {
+  const contentOf = ({ metadata, subsets = [] }: Endpoints) => [
+    metadata.labels ?? {},
+    metadata.annotations?.[overCapacity] ?? '',
+    subsets,
+  ];
+  return equalJson(contentOf(existing), contentOf(wanted));
+}
+
+type AddressList = 'addresses' | 'notReadyAddresses';
+
+function count(subsets: readonly EndpointSubset[], list: AddressList): number {
+  return subsets.reduce((sum, subset) => sum + (subset[list]?.length ?? 0), 0);
+}
+
+/** Keeps ready addresses in preference to others. Each subset keeps its proportion. */
+function truncated(subsets: readonly EndpointSubset[]): readonly EndpointSubset[] {
+  const shares = (list: AddressList, room: number) => {
+    const total = Math.max(1, count(subsets, list));
+    let left = room;
+    return subsets.map(({ [list]: all = [] }) => {
+      const kept = all.slice(0, Math.min(left, Math.ceil((all.length * room) / total)));
+      left -= kept.length;
+      return kept.length === 0 ? {} : { [list]: kept };
+    });
+  };
+  const readyMax = Math.min(addressesMax, count(subsets, 'addresses'));
+  const ready = shares('addresses', readyMax);
+  const notReady = shares('notReadyAddresses', addressesMax - readyMax);
+  return subsets
+    .map(({ ports }, i): EndpointSubset => ({ ...ready[i], ...notReady[i], ...(ports !== undefined && { ports }) }))
+    .filter(({ addresses, notReadyAddresses }) => addresses !== undefined || notReadyAddresses !== undefined);
 }
 
 function subsetOf(service: Service, { ports, endpoints }: EndpointGroup): EndpointSubset[] {
   const published = service.spec?.publishNotReadyAddresses === true;
-  const shown = endpoints.filter(({ conditions }) => published || conditions?.terminating !== true).slice(0, addressesMax);
+  const shown = endpoints.filter(({ conditions }) => published || conditions?.terminating !== true);
   if (shown.length === 0) return [];
   const ready = shown.filter(({ conditions }) => conditions?.ready === true).map(addressOf);
   const notReady = shown.filter(({ conditions }) => conditions?.ready !== true).map(addressOf);

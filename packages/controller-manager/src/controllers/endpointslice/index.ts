@@ -1,5 +1,5 @@
 import { type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { keyOf, namespaceIndex } from '@flotilla/client';
+import { byNodeName, keyOf, namespaceIndex, nodeNameIndex } from '@flotilla/client';
 import { changed, type EventHandler, ownKey, type Runnable } from '@flotilla/controller-kit';
 import type { Controller, ControllerContext } from '../../controller.js';
 import { wantsHints, ZoneHints } from './hints.js';
@@ -39,20 +39,32 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
   const slices = informers.informer(resourceTypes.endpointSlices);
   const endpoints = informers.informer(resourceTypes.endpoints);
   slices.addIndex(serviceIndex, byService);
+  pods.addIndex(nodeNameIndex, byNodeName);
 
   const servicesOf = (pod: Persisted<Pod>) =>
     services
       .byIndex(namespaceIndex, pod.metadata.namespace ?? '')
       .filter((service) => selects(service, pod))
       .map(keyOf);
-  const all = () => services.list().map(keyOf);
+  const servicesOn = ({ metadata }: Persisted<Node>) => pods.byIndex(nodeNameIndex, metadata.name).flatMap(servicesOf);
   const hinted = () => services.list().filter(wantsHints).map(keyOf);
-  // Every endpoint has its node's zone. Only hints depend on the capacity of zones.
+  // An endpoint needs its node to exist, and has its zone. Only hints depend on the capacity of zones.
+  const affected = (node: Persisted<Node>) => [...servicesOn(node), ...hinted()];
   const topologyHandler: EventHandler<Node> = {
-    create: (node) => (zoneOf(node) === undefined ? hinted() : all()),
-    update: (before, node) => (zoneOf(before) === zoneOf(node) ? hinted() : all()),
-    delete: hinted,
+    create: affected,
+    update: (before, node) => (zoneOf(before) === zoneOf(node) ? hinted() : affected(node)),
+    delete: affected,
   };
+  // Manually managed Endpoints are deleted with their Service, but may be created before it.
+  const abandoned = new Map<string, string>();
+  services.addHandler({
+    deleted(service) {
+      const uid = endpoints.get(keyOf(service))?.metadata.uid;
+      if (uid !== undefined) abandoned.set(keyOf(service), uid);
+    },
+  });
+  const endpointsContext = context.forController?.(endpointsName) ?? context;
+  const sliceEvents = recorder('endpoint-slice-controller');
   const deps = {
     services,
     pods,
@@ -61,9 +73,12 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
     endpoints,
     sliceClient: client.resource(resourceTypes.endpointSlices),
     writes,
-    endpointsClient: (context.forController?.(endpointsName) ?? context).client.resource(resourceTypes.endpoints),
+    endpointsClient: endpointsContext.client.resource(resourceTypes.endpoints),
     triggerTimes: new TriggerTimes(),
-    hints: new ZoneHints(recorder('endpoint-slice-controller')),
+    hints: new ZoneHints(sliceEvents),
+    sliceEvents,
+    endpointsEvents: endpointsContext.recorder('endpoint-controller'),
+    abandoned,
   };
   return newController(slicesName, { workers })
     .for(services)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EndpointSlice, Persisted, Pod, Service } from '@flotilla/api';
 import { endpointsObject } from './endpoints.js';
-import { planEndpoints } from './plan.js';
+import { onExistingNodes, planEndpoints } from './plan.js';
 import { planSlices } from './slices.js';
 
 const meta = (name: string) => ({
@@ -145,4 +145,64 @@ test('sets zone and node hints according to trafficDistribution', () => {
   assert.deepEqual(topology('PreferSameZone'), [undefined, undefined]);
   assert.deepEqual(topology('PreferSameNode', 'a'), ['a', { forZones, forNodes: [{ name: 'n' }] }]);
   assert.deepEqual(topology('PreferSameNode', 'a', false), ['a', undefined], 'not for one that is not ready');
+});
+
+const counts = ({ create, update, delete: deleted }: ReturnType<typeof planSlices>) => [
+  create.length,
+  update.length,
+  deleted.length,
+];
+const slicesOf = (s: Persisted<Service>, pods: readonly Persisted<Pod>[]) =>
+  planSlices(s, plan(s, pods), []).create.map(persisted);
+const deletionTimestamp = '2026-01-01T00:00:00Z';
+
+test('a slice is updated in place when its ports change', () => {
+  const s = service();
+  const next = planSlices(s, plan(s, [pod('a')]), slicesOf(s, []));
+  assert.deepEqual(counts(next), [0, 1, 0]);
+  assert.equal(next.update[0]?.ports?.[0]?.port, 8080);
+});
+
+test('replaces the slices of an earlier Service of the same name, and terminating slices', () => {
+  const s = service();
+  const groups = plan(s, [pod('a')]);
+  const earlier = slicesOf({ ...s, metadata: { ...s.metadata, uid: 'earlier' } }, [pod('a')]);
+  assert.deepEqual(counts(planSlices(s, groups, earlier)), [1, 0, 1]);
+  const terminating = slicesOf(s, [pod('a')]).map((one) => ({ ...one, metadata: { ...one.metadata, deletionTimestamp } }));
+  const next = planSlices(s, groups, terminating);
+  assert.deepEqual(counts(next), [1, 0, 0]);
+  assert.notEqual(next.create[0]?.metadata.name, terminating[0]?.metadata.name);
+});
+
+test('a terminating Service gets no new slice', () => {
+  const s = service();
+  assert.deepEqual(counts(planSlices({ ...s, metadata: { ...s.metadata, deletionTimestamp } }, [], [])), [0, 0, 0]);
+});
+
+test('the pods of a deleted Node are kept only with publishNotReadyAddresses', () => {
+  const kept = (s: Persisted<Service>) => onExistingNodes(s, plan(s, [pod('a')]), () => false).length;
+  assert.deepEqual([kept(service()), kept(service({ publishNotReadyAddresses: true }))], [0, 1]);
+});
+
+test('Endpoints omit pods without the named port, other address families and the headless label', () => {
+  const s = service({ ports: [{ port: 80, targetPort: 'missing' }] });
+  assert.deepEqual(endpointsObject(s, plan(s, [pod('a')])).subsets, []);
+  const dual = service({ ipFamilies: ['IPv6', 'IPv4'] });
+  assert.deepEqual(endpointsObject(dual, plan(dual, [pod('a')])).subsets, []);
+  const labelled = { ...s, metadata: { ...s.metadata, labels: { 'service.kubernetes.io/headless': '' } } };
+  assert.deepEqual(Object.keys(endpointsObject(labelled, []).metadata.labels ?? {}), ['endpoints.kubernetes.io/managed-by']);
+});
+
+test('Endpoints keep 1,000 addresses over all subsets, ready ones first, and are annotated meanwhile', () => {
+  const s = service();
+  const pods = (prefix: string, count: number, traits: Traits) =>
+    Array.from({ length: count }, (_, i) => pod(`${prefix}${i}`, traits));
+  const all = [...pods('a', 500, { ready: false }), ...pods('b', 600, {}), ...pods('c', 300, { port: 9090 })];
+  const over = endpointsObject(s, plan(s, all));
+  const sizes = over.subsets?.map(
+    ({ addresses = [], notReadyAddresses = [] }) => `${addresses.length}+${notReadyAddresses.length}`,
+  );
+  assert.deepEqual(sizes, ['600+100', '300+0']);
+  assert.deepEqual(over.metadata.annotations, { 'endpoints.kubernetes.io/over-capacity': 'truncated' });
+  assert.deepEqual(endpointsObject(s, [], undefined, over).metadata.annotations, {});
 });

@@ -49,6 +49,22 @@ export function planEndpoints(
   return [...groups.values()];
 }
 
+/**
+ * Omits the pods of a deleted Node, which keep their Ready condition until they are garbage
+ * collected. A Service that publishes not-ready addresses keeps them.
+ */
+export function onExistingNodes(
+  service: Service,
+  groups: readonly EndpointGroup[],
+  exists: (node: string) => boolean,
+): readonly EndpointGroup[] {
+  if (service.spec?.publishNotReadyAddresses === true) return groups;
+  return groups.flatMap((group) => {
+    const endpoints = group.endpoints.filter(({ nodeName }) => nodeName === undefined || exists(nodeName));
+    return endpoints.length === 0 ? [] : [{ ...group, endpoints }];
+  });
+}
+
 export function addressTypesOf(service: Service): readonly AddressType[] {
   const families = service.spec?.ipFamilies ?? [];
   const known = families.filter((family) => family === 'IPv4' || family === 'IPv6');

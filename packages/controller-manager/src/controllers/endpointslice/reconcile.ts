@@ -1,22 +1,23 @@
 import {
   type EndpointSlice,
   type Endpoints,
-  equalJson,
   hasReason,
-  type KubernetesObject,
   type Node,
   type Persisted,
   type Pod,
   type Service,
+  StatusError,
 } from '@flotilla/api';
-import { namespaceIndex, type ObjectReader, type ResourceClient, splitKey } from '@flotilla/client';
-import { done, type ReconcileResult } from '@flotilla/controller-kit';
-import { endpointsObject } from './endpoints.js';
+import { errorMessage } from '@flotilla/base';
+import { joinKey, namespaceIndex, type ObjectReader, type ResourceClient, splitKey } from '@flotilla/client';
+import { done, type EventRecorder, isNamespaceTerminating, type ReconcileResult, tryEach } from '@flotilla/controller-kit';
+import { endpointsObject, isControllerManaged, isUpToDate } from './endpoints.js';
 import type { ZoneHints } from './hints.js';
-import { isManaged, planEndpoints, selects } from './plan.js';
+import { type EndpointGroup, isManaged, onExistingNodes, planEndpoints, selects } from './plan.js';
 import { isOurs, planSlices, serviceNameLabel } from './slices.js';
 import { zoneOf } from './topology.js';
-import { type TriggerTimes, triggerAnnotation, withTriggerTime } from './trigger-times.js';
+import type { TriggerTimes } from './trigger-times.js';
+import { createIfAbsent, remove, writeSlices } from './write-slices.js';
 import { zoneShares } from './zone-shares.js';
 
 export interface EndpointDeps {
@@ -30,6 +31,10 @@ export interface EndpointDeps {
   readonly writes: { readonly slices: boolean; readonly endpoints: boolean };
   readonly triggerTimes: TriggerTimes;
   readonly hints: ZoneHints;
+  readonly sliceEvents: EventRecorder;
+  readonly endpointsEvents: EventRecorder;
+  /** By key, the UID of the Endpoints that a Service had when it was deleted. */
+  readonly abandoned: Map<string, string>;
 }
 
 /** Indexes EndpointSlices by the `namespace/name` of their Service. */
@@ -40,74 +45,84 @@ export function byService({ metadata }: Persisted<EndpointSlice>): readonly stri
   return name === undefined ? [] : [`${metadata.namespace}/${name}`];
 }
 
-/** Syncs a Service's EndpointSlices and Endpoints with its pods. */
+/** Syncs a Service's EndpointSlices and Endpoints with its pods. A failure of one does not block the other. */
 export async function reconcile(key: string, deps: EndpointDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const service = deps.services.get(key);
-  const slices = deps.slices.byIndex(serviceIndex, key).filter(isOurs);
   if (service === undefined) {
-    deps.triggerTimes.forget(key);
-    deps.hints.forget(key);
-    if (deps.writes.slices) for (const slice of slices) await remove(deps.sliceClient, slice, signal);
-    if (deps.writes.endpoints) await removeEndpoints(key, deps, signal);
+    await cleanUp(key, deps, signal);
     return done;
   }
-  if (!isManaged(service) || service.metadata.deletionTimestamp !== undefined) return done;
-  const pods = deps.pods.byIndex(namespaceIndex, splitKey(key).namespace);
+  deps.abandoned.delete(key);
+  if (!isManaged(service)) return done;
+  const pods = deps.pods.byIndex(namespaceIndex, splitKey(key).namespace).filter((pod) => selects(service, pod));
+  const triggerTime = deps.triggerTimes.next(key, service, pods);
   const groups = planEndpoints(service, pods, (node) => zoneOf(deps.nodes.get(node)));
-  const triggerTime = deps.triggerTimes.next(
-    key,
-    service,
-    pods.filter((pod) => selects(service, pod)),
-  );
-  if (deps.writes.slices) {
-    const hinted = deps.hints.apply(service, groups, () => zoneShares(deps.nodes.list()));
-    const plan = planSlices(service, hinted, slices, triggerTime);
-    for (const slice of plan.create) await createIfAbsent(deps.sliceClient, slice, signal);
-    for (const slice of plan.update) await deps.sliceClient.update(slice, { signal });
-    for (const slice of plan.delete) await remove(deps.sliceClient, slice, signal);
-  }
-  if (deps.writes.endpoints) await writeEndpoints(key, endpointsObject(service, groups, triggerTime), deps, signal);
+  const syncs = [...(deps.writes.slices ? [syncSlices] : []), ...(deps.writes.endpoints ? [syncEndpoints] : [])];
+  await tryEach(syncs, signal, (sync) => sync({ key, service, groups, triggerTime }, deps, signal));
   return done;
 }
 
-async function writeEndpoints(key: string, wanted: Endpoints, deps: EndpointDeps, signal: AbortSignal): Promise<void> {
-  const existing = deps.endpoints.get(key);
-  if (existing === undefined) return createIfAbsent(deps.endpointsClient, wanted, signal);
-  const sameSubsets = equalJson(existing.subsets ?? [], wanted.subsets ?? []);
-  if (sameSubsets && equalJson(existing.metadata.labels, wanted.metadata.labels)) return;
-  const annotations = withTriggerTime(existing.metadata.annotations, wanted.metadata.annotations?.[triggerAnnotation]);
-  const metadata = { ...existing.metadata, annotations, labels: wanted.metadata.labels ?? {} };
-  await deps.endpointsClient.update({ ...existing, metadata, subsets: wanted.subsets ?? [] }, { signal });
+interface Desired {
+  readonly key: string;
+  readonly service: Persisted<Service>;
+  readonly groups: readonly EndpointGroup[];
+  readonly triggerTime: string | undefined;
 }
 
-/** Ignores AlreadyExists: the existing object's watch event requeues the Service. */
-async function createIfAbsent<T extends KubernetesObject>(
-  resource: ResourceClient<T>,
-  object: T,
+async function syncSlices(
+  { key, service, groups, triggerTime }: Desired,
+  deps: EndpointDeps,
   signal: AbortSignal,
 ): Promise<void> {
+  const reachable = onExistingNodes(service, groups, (node) => deps.nodes.get(node) !== undefined);
+  const hinted = deps.hints.apply(service, reachable, () => zoneShares(deps.nodes.list()));
+  const existing = deps.slices.byIndex(serviceIndex, key).filter(isOurs);
+  const isTaken = (name: string) => deps.slices.get(joinKey(service.metadata.namespace, name)) !== undefined;
   try {
-    await resource.create(object, { signal });
+    await writeSlices(deps.sliceClient, planSlices(service, hinted, existing, triggerTime, isTaken), signal);
   } catch (error) {
-    if (!hasReason(error, 'AlreadyExists')) throw error;
+    const message = `Error updating Endpoint Slices for Service ${key}: ${errorMessage(error)}`;
+    if (isRejection(error)) deps.sliceEvents.warning(service, 'FailedToUpdateEndpointSlices', message);
+    throw error;
   }
 }
 
-async function removeEndpoints(key: string, deps: EndpointDeps, signal: AbortSignal): Promise<void> {
-  const existing = deps.endpoints.get(key);
-  if (existing?.metadata.labels?.['endpoints.kubernetes.io/managed-by'] !== 'endpoint-controller') return;
-  await remove(deps.endpointsClient, existing, signal);
-}
-
-async function remove<T extends KubernetesObject>(
-  resource: ResourceClient<T>,
-  { metadata }: Persisted,
+async function syncEndpoints(
+  { key, service, groups, triggerTime }: Desired,
+  deps: EndpointDeps,
   signal: AbortSignal,
 ): Promise<void> {
+  const existing = deps.endpoints.get(key);
+  const wanted = endpointsObject(service, groups, triggerTime, existing);
+  if (existing !== undefined && isUpToDate(existing, wanted)) return;
   try {
-    const { name, namespace, uid } = metadata;
-    await resource.delete(name, { namespace, preconditions: { uid }, signal });
+    if (existing === undefined) await createIfAbsent(deps.endpointsClient, wanted, signal);
+    else await deps.endpointsClient.update(wanted, { signal });
   } catch (error) {
-    if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
+    if (!isRejection(error)) throw error;
+    const why = `${key}: ${errorMessage(error)}`;
+    if (existing === undefined)
+      deps.endpointsEvents.warning(service, 'FailedToCreateEndpoint', `Failed to create endpoint for service ${why}`);
+    else deps.endpointsEvents.warning(existing, 'FailedToUpdateEndpoint', `Failed to update endpoint ${why}`);
+    throw error;
   }
+}
+
+/** Whether the API server rejected a write for a reason other than a routine race. */
+function isRejection(error: unknown): boolean {
+  return error instanceof StatusError && !hasReason(error, 'Conflict', 'NotFound') && !isNamespaceTerminating(error);
+}
+
+async function cleanUp(key: string, deps: EndpointDeps, signal: AbortSignal): Promise<void> {
+  deps.triggerTimes.forget(key);
+  deps.hints.forget(key);
+  const endpoints = deps.endpoints.get(key);
+  if (deps.writes.endpoints && endpoints !== undefined) {
+    const isAbandoned = deps.abandoned.get(key) === endpoints.metadata.uid;
+    if (isAbandoned || isControllerManaged(endpoints)) await remove(deps.endpointsClient, endpoints, signal);
+  }
+  deps.abandoned.delete(key);
+  if (!deps.writes.slices) return;
+  const slices = deps.slices.byIndex(serviceIndex, key).filter(isOurs);
+  await tryEach(slices, signal, (slice) => remove(deps.sliceClient, slice, signal));
 }

@@ -6,7 +6,7 @@ import { withTriggerTime } from './trigger-times.js';
 export const serviceNameLabel = 'kubernetes.io/service-name';
 export const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
 const manager = 'endpointslice-controller.k8s.io';
-export const headlessLabel = 'service.kubernetes.io/headless';
+const headlessLabel = 'service.kubernetes.io/headless';
 
 /** Kubernetes' default for `--max-endpoints-per-slice`. */
 const endpointsPerSliceMax = 100;
@@ -25,12 +25,14 @@ export function isOurs(slice: EndpointSlice): boolean {
 /**
  * Distributes endpoints over slices. An endpoint stays in its slice, which minimizes writes and
  * watch traffic.
+ * @param isTaken whether any slice in the namespace has this name, whoever manages it
  */
 export function planSlices(
   service: Persisted<Service>,
   groups: readonly EndpointGroup[],
   existing: readonly Persisted<EndpointSlice>[],
   triggerTime?: string,
+  isTaken: (name: string) => boolean = () => false,
 ): SlicePlan {
   // A Service without endpoints gets a placeholder slice, which shows that it has been synced.
   const wanted = addressTypesOf(service).flatMap((addressType) => {
@@ -42,26 +44,45 @@ export function planSlices(
     update: [] as Persisted<EndpointSlice>[],
     delete: [] as Persisted<EndpointSlice>[],
   };
-  const unused = new Set(existing);
-  const names = new Set(existing.map(({ metadata }) => metadata.name));
+  const live = existing.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  // The slices of an earlier Service of this name are not reused: the garbage collector deletes them.
+  const isOwned = ({ metadata }: EndpointSlice) => metadata.ownerReferences?.some(({ uid }) => uid === service.metadata.uid);
+  const unused = new Set(live.filter(isOwned));
+  const labels = labelsOf(service);
+  const update = (slice: Persisted<EndpointSlice>, { ports, endpoints }: Omit<EndpointGroup, 'addressType'>) => {
+    const annotations = withTriggerTime(slice.metadata.annotations, triggerTime);
+    plan.update.push({ ...slice, metadata: { ...slice.metadata, labels, annotations }, ports, endpoints });
+  };
+  const unplaced: EndpointGroup[] = [];
   for (const group of wanted) {
     const reusable = [...unused].filter((slice) => fits(slice, group));
-    const fills = fill(group.endpoints, reusable);
-    for (const [i, endpoints] of fills.entries()) {
+    for (const [i, endpoints] of fill(group.endpoints, reusable).entries()) {
       const slice = reusable[i];
       if (endpoints.length === 0 && (i > 0 || group.endpoints.length > 0)) continue;
       if (slice === undefined) {
-        plan.create.push(newSlice(service, group, endpoints, names, triggerTime));
+        unplaced.push({ ...group, endpoints });
         continue;
       }
       unused.delete(slice);
-      const labels = labelsOf(service);
-      if (equalJson(slice.endpoints ?? [], endpoints) && equalJson(slice.metadata.labels, labels)) continue;
-      const annotations = withTriggerTime(slice.metadata.annotations, triggerTime);
-      plan.update.push({ ...slice, metadata: { ...slice.metadata, labels, annotations }, endpoints });
+      const isCurrent = equalJson(slice.endpoints ?? [], endpoints) && equalJson(slice.metadata.labels, labels);
+      if (!isCurrent) update(slice, { ports: group.ports, endpoints });
     }
   }
-  plan.delete.push(...unused);
+  const names = new Set(existing.map(({ metadata }) => metadata.name));
+  for (const group of unplaced) {
+    // One update replaces a create and a delete. It is atomic for proxies, and needs no quota.
+    const spare = [...unused].find(({ addressType }) => addressType === group.addressType);
+    if (spare !== undefined) {
+      unused.delete(spare);
+      update(spare, group);
+    } else if (service.metadata.deletionTimestamp === undefined) {
+      const { name: prefix, uid } = service.metadata;
+      const name = sliceName(prefix, [uid, group.addressType, group.ports], (one) => names.has(one) || isTaken(one));
+      names.add(name);
+      plan.create.push(newSlice(service, name, group, triggerTime));
+    }
+  }
+  plan.delete.push(...unused, ...live.filter((slice) => !isOwned(slice)));
   return plan;
 }
 
@@ -97,19 +118,20 @@ function fill(endpoints: readonly Endpoint[], slices: readonly EndpointSlice[]):
   return fills;
 }
 
-/** The name is deterministic, which makes the create idempotent. */
+/** The first free name of a deterministic sequence, which makes the create idempotent. */
+export function sliceName(prefix: string, identity: readonly unknown[], isTaken: (name: string) => boolean, first = 0): string {
+  for (let ordinal = first; ; ordinal++) {
+    const name = `${prefix}-${nameHash([...identity, ordinal])}`;
+    if (!isTaken(name)) return name;
+  }
+}
+
 function newSlice(
   service: Persisted<Service>,
+  name: string,
   group: EndpointGroup,
-  endpoints: readonly Endpoint[],
-  names: Set<string>,
   triggerTime: string | undefined,
 ): EndpointSlice {
-  let name = '';
-  for (let ordinal = 0; name === '' || names.has(name); ordinal++) {
-    name = `${service.metadata.name}-${nameHash([service.metadata.uid, group.addressType, group.ports, ordinal])}`;
-  }
-  names.add(name);
   const { namespace } = service.metadata;
   return {
     apiVersion: 'discovery.k8s.io/v1',
@@ -124,21 +146,26 @@ function newSlice(
     },
     addressType: group.addressType,
     ports: group.ports,
-    endpoints,
+    endpoints: group.endpoints,
   };
+}
+
+/** The Service's labels. Proxies skip objects with the headless label, so only the spec decides it. */
+export function inheritedLabels({ metadata, spec }: Service): Readonly<Record<string, string>> {
+  const { [headlessLabel]: _reserved, ...labels } = metadata.labels ?? {};
+  return spec?.clusterIP === 'None' ? { ...labels, [headlessLabel]: '' } : labels;
 }
 
 function labelsOf(service: Persisted<Service>): Readonly<Record<string, string>> {
   return {
-    ...service.metadata.labels,
-    ...(service.spec?.clusterIP === 'None' && { [headlessLabel]: '' }),
+    ...inheritedLabels(service),
     [serviceNameLabel]: service.metadata.name,
     [managedByLabel]: manager,
   };
 }
 
 /** Five characters of an FNV-1a hash. */
-export function nameHash(parts: readonly unknown[]): string {
+function nameHash(parts: readonly unknown[]): string {
   let hash = 0x811c9dc5;
   for (const char of JSON.stringify(parts)) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193) >>> 0;
   return hash.toString(36).padStart(7, '0').slice(-5);

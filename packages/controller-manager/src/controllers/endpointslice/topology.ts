@@ -5,7 +5,7 @@ const zoneLabel = 'topology.kubernetes.io/zone';
 const near: ReadonlySet<string> = new Set(['PreferClose', 'PreferSameZone', 'PreferSameNode']);
 
 export function zoneOf(node: Node | undefined): string | undefined {
-  return node?.metadata.labels?.[zoneLabel];
+  return node?.metadata.labels?.[zoneLabel] || undefined;
 }
 
 /**

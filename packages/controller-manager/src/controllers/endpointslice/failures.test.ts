@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { kinds } from '@flotilla/api';
+import { eventually } from '@flotilla/testing';
+import { ready } from '../../testing/run-pods.js';
+import { startControllers } from '../../testing/running-controllers.js';
+import { endpointSliceController } from './index.js';
+
+const namespace = 'default';
+const web = { name: 'web', namespace };
+
+/** A Service with one pod on each of the nodes 1 and 2. */
+async function start(t: TestContext) {
+  const { cluster, stop } = await startControllers([endpointSliceController]);
+  t.after(stop);
+  const { storage } = cluster;
+  const addPod = (n: number, containerPort = 8080) => {
+    storage.create(kinds.nodes, '', { apiVersion: 'v1', kind: 'Node', metadata: { name: `n${n}` } });
+    storage.put(kinds.pods, {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: `p${n}`, namespace, labels: { app: 'web' } },
+      spec: { nodeName: `n${n}`, containers: [{ name: 'c', ports: [{ name: 'http', containerPort }] }] },
+      status: { ...ready, podIP: `10.0.0.${n}` },
+    });
+  };
+  addPod(1);
+  addPod(2);
+  storage.create(kinds.services, namespace, {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { ...web, finalizers: ['example.com/hold'] },
+    spec: { clusterIP: '10.96.0.2', selector: { app: 'web' }, ports: [{ port: 80, targetPort: 'http' }] },
+  });
+  const slices = () => storage.list(kinds.endpointSlices);
+  const sliced = (wanted: string) => {
+    const pods = () => slices().flatMap(({ endpoints = [] }) => endpoints.map(({ targetRef }) => targetRef?.name));
+    return eventually(`the slices have ${wanted}`, () => pods().sort().join() === wanted);
+  };
+  await sliced('p1,p2');
+  return { cluster, storage, addPod, slices, sliced };
+}
+
+test('removes the endpoints of a deleted Node', async (t) => {
+  const { storage, sliced } = await start(t);
+  storage.delete(kinds.nodes, '', 'n1', {});
+  await sliced('p2');
+});
+
+test('keeps the slices of a terminating Service up to date', async (t) => {
+  const { storage, sliced } = await start(t);
+  storage.delete(kinds.services, namespace, 'web', {});
+  storage.delete(kinds.pods, namespace, 'p1', {});
+  await sliced('p2');
+});
+
+test('a rejected slice blocks neither the other slices nor the Endpoints, and is reported', async (t) => {
+  const { cluster, storage, addPod, sliced } = await start(t);
+  cluster.fault = (line) => (/^POST .*endpointslices/.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
+  addPod(3, 9090);
+  await eventually('the Endpoints have both ports', () => storage.find(kinds.endpoints, namespace, 'web')?.subsets?.length === 2);
+  storage.delete(kinds.pods, namespace, 'p1', {});
+  await sliced('p2');
+  await eventually('an event', () => storage.list(kinds.events).some(({ reason }) => reason === 'FailedToUpdateEndpointSlices'));
+});
+
+test('creates another slice when a user takes one over', async (t) => {
+  const { storage, slices, sliced } = await start(t);
+  const slice = slices()[0]!;
+  storage.put(kinds.endpointSlices, { ...slice, metadata: { ...slice.metadata, labels: {} }, endpoints: [] });
+  await sliced('p1,p2');
+});
+
+test('deletes manually managed Endpoints with their Service, but not before it exists', async (t) => {
+  const { storage, sliced } = await start(t);
+  for (const name of ['db', 'early'])
+    storage.create(kinds.endpoints, namespace, { apiVersion: 'v1', kind: 'Endpoints', metadata: { name } });
+  const spec = { clusterIP: '10.96.0.3', ports: [{ port: 80 }] };
+  storage.create(kinds.services, namespace, { apiVersion: 'v1', kind: 'Service', metadata: { name: 'db' }, spec });
+  storage.delete(kinds.pods, namespace, 'p1', {});
+  await sliced('p2');
+  storage.delete(kinds.services, namespace, 'db', {});
+  await eventually('they are deleted', () => storage.find(kinds.endpoints, namespace, 'db') === undefined);
+  assert.ok(storage.find(kinds.endpoints, namespace, 'early'));
+});
