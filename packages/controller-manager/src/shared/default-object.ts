@@ -1,6 +1,6 @@
 import { hasReason, type KubernetesObject, type Persisted, resourceTypes } from '@flotilla/api';
 import { joinKey, type ResourceType } from '@flotilla/client';
-import { done, only } from '@flotilla/controller-kit';
+import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../controller.js';
 import type { ManagerSettings } from '../settings.js';
 
@@ -35,11 +35,13 @@ export function defaultObjectController<T extends KubernetesObject>(description:
             if (!hasReason(error, 'AlreadyExists')) throw error;
           });
         } else if (description.isRight?.(existing, wanted) === false) {
-          await resource.update({ ...existing, ...wanted, metadata: existing.metadata }, { signal });
+          const annotations = { ...existing.metadata.annotations, ...wanted.metadata.annotations };
+          await resource.update({ ...existing, ...wanted, metadata: { ...existing.metadata, annotations } }, { signal });
         }
         return done;
       };
-      return newController(name).for(namespaces).watches(objects, namespaceOf, only('update', 'delete')).complete(reconcile);
+      // Creations count too: another client may have won the race with different content.
+      return newController(name).for(namespaces).watches(objects, namespaceOf).complete(reconcile);
     },
   };
 }

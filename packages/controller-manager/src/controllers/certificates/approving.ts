@@ -150,8 +150,11 @@ async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): P
 async function mayCreate(client: ApiClient, { spec }: Request, subresource: string, signal: AbortSignal): Promise<boolean> {
   const { username, uid, groups, extra } = spec;
   const resourceAttributes = {
-    ...{ group: 'certificates.k8s.io', resource: 'certificatesigningrequests' },
-    ...{ verb: 'create', subresource },
+    group: 'certificates.k8s.io',
+    version: '*',
+    resource: 'certificatesigningrequests',
+    subresource,
+    verb: 'create',
   };
   const { status } = await client.request<{ readonly status?: { readonly allowed?: boolean } }>({
     method: 'POST',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CertificateSigningRequest, kinds } from '@flotilla/api';
@@ -70,16 +70,19 @@ test('a certificate has the requested duration, within the minimum and maximum',
   assert.deepEqual(of(864_000), [-5, 24 * 60 - 5]);
 });
 
-test('deletes decided CSRs after 1 h and pending ones after 24 h', () => {
+test('deletes finished CSRs after 1 h, and pending or unsigned ones after 24 h', () => {
   const nowMs = Date.parse('2026-01-02T00:00:00Z');
   const request = (status?: CertificateSigningRequest['status'], creationTimestamp = '2026-01-01T12:00:00Z') =>
     ({ metadata: { name: 'r', uid: 'r', resourceVersion: '1', creationTimestamp }, status }) as Request;
   const condition = (type: string, lastUpdateTime: string) => ({ conditions: [{ type, status: 'True', lastUpdateTime }] });
   const [old, young] = ['2026-01-01T22:59:00Z', '2026-01-01T23:01:00Z'];
-  for (const type of ['Approved', 'Denied', 'Failed']) {
+  for (const type of ['Denied', 'Failed']) {
     assert.equal(isOutdated(request(condition(type, old)), nowMs), true, type);
     assert.equal(isOutdated(request(condition(type, young)), nowMs), false, type);
   }
+  assert.equal(isOutdated(request({ ...condition('Approved', old), certificate: 'AAAA' }), nowMs), true);
+  assert.equal(isOutdated(request(condition('Approved', old)), nowMs), false);
+  assert.equal(isOutdated(request(condition('Approved', '2025-12-31T23:00:00Z')), nowMs), true);
   assert.equal(isOutdated(request(), nowMs), false);
   assert.equal(isOutdated(request(undefined, '2025-12-31T23:00:00Z'), nowMs), true);
   const garbage = { ...condition('Approved', young), certificate: 'AAAA' };
@@ -127,6 +130,22 @@ describe('CertificateSigningRequests', () => {
     assert.equal(issued.subject, 'O=sailors\nCN=jane');
     assert.deepEqual(issued.keyUsage, ['1.3.6.1.5.5.7.3.2']);
     assert.equal(await certificateOf('waiting'), undefined);
+  });
+
+  test('are not signed by an expired CA', async (t) => {
+    const install = ({ cert, key }: { cert: string; key: string }) => {
+      writeFileSync(signing.certFile, cert);
+      writeFileSync(signing.keyFile, key);
+    };
+    const valid = { cert: readFileSync(signing.certFile, 'utf8'), key: readFileSync(signing.keyFile, 'utf8') };
+    install((await Authority.create('expired', 1, Date.parse('2001-01-01'))).pair);
+    const loads = t.mock.method(Authority, 'load');
+    await ask('late', '/CN=late', apiServerClient, ['client auth']);
+    await decide('late', 'Approved');
+    await eventually('it is retried', () => loads.mock.callCount() > 1);
+    assert.equal(await certificateOf('late'), undefined);
+    install(valid);
+    await eventually('a new CA signs it', async () => (await certificateOf('late')) !== undefined);
   });
 
   test("are marked Failed if they violate the signer's rules, and ignored for other signers", async () => {

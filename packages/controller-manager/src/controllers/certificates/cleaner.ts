@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { hasReason, resourceTypes } from '@flotilla/api';
 import { AssertionError, sleep } from '@flotilla/base';
+import { tryEach } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { type ConditionType, hasCondition, isIssued, type Request } from './requests.js';
 
@@ -16,14 +17,13 @@ export const certificateCleanerController: Controller = {
   start({ client, informers, clock, log }) {
     const requests = informers.informer(resourceTypes.certificateSigningRequests);
     const resource = client.resource(resourceTypes.certificateSigningRequests);
-    const clean = async (signal: AbortSignal) => {
-      for (const request of requests.list()) {
-        if (!isOutdated(request, clock.wallMs())) continue;
-        const { name, uid } = request.metadata;
-        await resource.delete(name, { preconditions: { uid }, signal }).catch((error: unknown) => {
+    const clean = (signal: AbortSignal) => {
+      const outdated = requests.list().filter((request) => isOutdated(request, clock.wallMs()));
+      return tryEach(outdated, signal, ({ metadata: { name, uid } }) =>
+        resource.delete(name, { preconditions: { uid }, signal }).catch((error: unknown) => {
           if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
-        });
-      }
+        }),
+      );
     };
     return async (signal) => {
       while (!signal.aborted) {
@@ -39,13 +39,14 @@ export const certificateCleanerController: Controller = {
 
 export function isOutdated(request: Request, nowMs: number): boolean {
   const olderThan = (time: string | undefined, limitMs: number) => time !== undefined && nowMs - Date.parse(time) > limitMs;
-  const decided = (type: ConditionType) => {
+  const decided = (type: ConditionType, limitMs = decidedMaxMs) => {
     const condition = request.status?.conditions?.find((one) => one.type === type);
-    return olderThan(condition?.lastUpdateTime, decidedMaxMs);
+    return olderThan(condition?.lastUpdateTime, limitMs);
   };
   const pending = !(['Approved', 'Denied', 'Failed'] as const).some((type) => hasCondition(request, type));
   return (
-    decided('Approved') ||
+    // An approved request may still be waiting for a slow or manual signer.
+    decided('Approved', isIssued(request) ? decidedMaxMs : pendingMaxMs) ||
     decided('Denied') ||
     decided('Failed') ||
     (pending && olderThan(request.metadata.creationTimestamp, pendingMaxMs)) ||

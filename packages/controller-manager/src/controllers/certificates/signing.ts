@@ -62,6 +62,8 @@ async function sign(key: string, deps: SigningDeps, signal: AbortSignal): Promis
   // Read for every request, so that a replaced CA takes effect without a restart.
   const [cert, signingKey] = await Promise.all([readFile(signing.certFile, 'utf8'), readFile(signing.keyFile, 'utf8')]);
   const authority = await Authority.load({ cert, key: signingKey });
+  if (authority.validToMs <= nowMs)
+    throw new Error(`cannot sign csr "${key}": the CA has expired; replace --cluster-signing-cert-file and its key`);
   const issued = await authority.sign(asked, { usages, ...validity(expirationSeconds, signing.durationMs, nowMs) });
   const certificate = Buffer.from(issued).toString('base64');
   await updateStatus(client, { ...request, status: { ...request.status, certificate } }, signal);

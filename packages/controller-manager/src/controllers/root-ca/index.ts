@@ -1,5 +1,7 @@
-import { resourceTypes } from '@flotilla/api';
+import { equalJson, resourceTypes } from '@flotilla/api';
 import { defaultObjectController } from '../../shared/default-object.js';
+
+const description = 'kubernetes.io/description';
 
 /** Publishes the cluster's CA in a ConfigMap in every namespace, for pods that call the API. */
 export const rootCaController = defaultObjectController({
@@ -16,11 +18,12 @@ export const rootCaController = defaultObjectController({
             name: 'kube-root-ca.crt',
             namespace,
             annotations: {
-              'kubernetes.io/description':
+              [description]:
                 'Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.',
             },
           },
           data: { 'ca.crt': rootCa },
         },
-  isRight: (existing, wanted) => existing.data?.['ca.crt'] === wanted.data?.['ca.crt'],
+  isRight: (existing, wanted) =>
+    equalJson(existing.data, wanted.data) && (existing.metadata.annotations?.[description] ?? '') !== '',
 });
