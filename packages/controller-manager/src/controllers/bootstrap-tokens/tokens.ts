@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import type { Secret } from '@flotilla/api';
+import { parseTime, type Secret } from '@flotilla/api';
 
 /** The namespace and field selector of bootstrap token Secrets. */
 export const tokenSecrets = { namespace: 'kube-system', fieldSelector: 'type=bootstrap.kubernetes.io/token' } as const;
@@ -16,9 +16,7 @@ function textOf({ data = {} }: Secret, name: string): string {
 /** @returns Infinity if the token does not expire, undefined if its expiration is malformed */
 export function expiryMs(secret: Secret): number | undefined {
   const text = textOf(secret, 'expiration');
-  const ms = Date.parse(text);
-  if (text === '') return Infinity;
-  return Number.isNaN(ms) ? undefined : ms;
+  return text === '' ? Infinity : parseTime(text);
 }
 
 /** @returns undefined if the Secret is malformed, misnamed, expired or not enabled for signing */

@@ -1,4 +1,4 @@
-import { type Persisted, resourceTypes, type Secret, type ServiceAccount } from '@flotilla/api';
+import { type ObjectReference, type Persisted, resourceTypes, type Secret, type ServiceAccount } from '@flotilla/api';
 import { joinKey, keyOf, namespaceIndex, splitKey } from '@flotilla/client';
 import { done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
@@ -43,6 +43,12 @@ function planToken(
   };
 }
 
+/** A Secret without a UID annotation belongs to any account of the name that it gives. */
+function belongsTo({ metadata }: Secret, account: Persisted<ServiceAccount> | undefined): boolean {
+  const uid = metadata.annotations?.[uidAnnotation] ?? '';
+  return account !== undefined && (uid === '' || uid === account.metadata.uid);
+}
+
 /** Fills service account token Secrets with a token, and deletes them with their ServiceAccount. It requires a signing key. */
 export const serviceAccountTokenController: Controller = {
   name,
@@ -59,23 +65,44 @@ export const serviceAccountTokenController: Controller = {
         .filter(({ metadata }) => metadata.annotations?.[accountAnnotation] === account.name)
         .map(keyOf);
 
+    // By key, the deleted Secrets that their ServiceAccount may still list.
+    const deleted = new Map<string, Persisted<Secret>>();
+    secrets.addHandler({
+      added: (secret) => deleted.delete(keyOf(secret)),
+      deleted: (secret) => deleted.set(keyOf(secret), secret),
+    });
+    const removeReference = async (key: string, signal: AbortSignal) => {
+      const gone = deleted.get(key);
+      if (gone === undefined) return;
+      const account = accounts.get(joinKey(gone.metadata.namespace, gone.metadata.annotations?.[accountAnnotation] ?? ''));
+      const isGone = (reference: ObjectReference) => reference.name === gone.metadata.name;
+      if (account?.secrets?.some(isGone) && belongsTo(gone, account)) {
+        const remaining = account.secrets.filter((reference) => !isGone(reference));
+        await unlessGone(accounts.resource.update({ ...account, secrets: remaining }, { signal }));
+      }
+      deleted.delete(key);
+    };
+
     const reconcile = async (key: string, signal: AbortSignal) => {
       const secret = secrets.get(key);
+      if (secret === undefined) await removeReference(key, signal);
       const { namespace } = splitKey(key);
       const wanted = secret?.metadata.annotations?.[accountAnnotation] ?? '';
       if (secret === undefined || secret.metadata.deletionTimestamp !== undefined || wanted === '') return done;
-      const account =
-        accounts.get(joinKey(namespace, wanted)) ?? (await unlessGone(accounts.resource.get(wanted, { namespace, signal })));
-      const { uid, resourceVersion, annotations = {} } = secret.metadata;
-      if (account === undefined || (annotations[uidAnnotation] ?? account.metadata.uid) !== account.metadata.uid) {
+      const { uid, resourceVersion } = secret.metadata;
+      // The cache may still have an earlier account of this name, so only a live read proves absence.
+      const cached = accounts.get(joinKey(namespace, wanted));
+      const account = belongsTo(secret, cached) ? cached : await unlessGone(accounts.resource.get(wanted, { namespace, signal }));
+      if (account === undefined || !belongsTo(secret, account)) {
         const preconditions = { uid, resourceVersion };
         await unlessGone(secrets.resource.delete(secret.metadata.name, { namespace, preconditions, signal }));
         return done;
       }
       const plan = planToken(secret, account, rootCa, sign);
       if (plan === undefined) return done;
-      const patch = { metadata: { uid, resourceVersion, annotations: plan.annotations }, data: plan.data };
-      await unlessGone(secrets.resource.patch(secret.metadata.name, patch, { namespace, type: 'merge', signal }));
+      // An update, because Kubernetes' role for the controller manager cannot patch Secrets.
+      const metadata = { ...secret.metadata, annotations: { ...secret.metadata.annotations, ...plan.annotations } };
+      await unlessGone(secrets.resource.update({ ...secret, metadata, data: { ...secret.data, ...plan.data } }, { signal }));
       return done;
     };
     return newController(name, { workers: 5 }).for(secrets).watches(accounts, secretsOf, only('delete')).complete(reconcile);

@@ -11,6 +11,8 @@ const namespace = 'default';
 const pemOf = (key: KeyObject) => key.export({ type: 'pkcs8', format: 'pem' }).toString();
 const keys = {
   RS256: pemOf(generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey),
+  ES384: pemOf(generateKeyPairSync('ec', { namedCurve: 'P-384' }).privateKey),
+  ES512: pemOf(generateKeyPairSync('ec', { namedCurve: 'P-521' }).privateKey),
   ES256: pemOf(generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey),
 };
 const decode = (text = '') => JSON.parse(Buffer.from(text, 'base64url').toString()) as Record<string, string>;
@@ -20,7 +22,9 @@ for (const [algorithm, key] of Object.entries(keys)) {
     const [header, claims, signature = ''] = tokenSigner(key)({ sub: 'me' }).split('.');
     assert.deepEqual([decode(header)['alg'], decode(claims)], [algorithm, { sub: 'me' }]);
     const publicKey = { key: createPublicKey(key), dsaEncoding: 'ieee-p1363' } as const;
-    assert.ok(verify('sha256', Buffer.from(`${header}.${claims}`), publicKey, Buffer.from(signature, 'base64url')));
+    assert.ok(
+      verify(`sha${algorithm.slice(2)}`, Buffer.from(`${header}.${claims}`), publicKey, Buffer.from(signature, 'base64url')),
+    );
   });
 }
 
@@ -59,4 +63,30 @@ test('populates a token Secret, and deletes it with its ServiceAccount', async (
   await client.resource(kinds.serviceAccounts).delete('robot', { namespace });
   await eventually('both go', async () => (await names()).length === 0);
   await stop();
+});
+
+test('keeps the Secret of a recreated account that is not cached yet, and unlists a deleted Secret', async (t) => {
+  const { cluster, stop } = await startControllers([serviceAccountTokenController], {
+    settings: { serviceAccountKey: keys.ES256 },
+  });
+  t.after(stop);
+  const { storage } = cluster;
+  const robot = storage.put(kinds.serviceAccounts, {
+    apiVersion: 'v1',
+    kind: 'ServiceAccount',
+    metadata: { name: 'robot', namespace },
+    secrets: [{ name: 'blank' }, { name: 'other' }],
+  });
+  const populated = async (name: string, uid: string) => {
+    const annotations = { 'kubernetes.io/service-account.name': 'robot', 'kubernetes.io/service-account.uid': uid };
+    const type = 'kubernetes.io/service-account-token';
+    storage.create(kinds.secrets, namespace, { apiVersion: 'v1', kind: 'Secret', type, metadata: { name, annotations } });
+    await eventually('a token', () => storage.find(kinds.secrets, namespace, name)?.data?.['token'] !== undefined);
+  };
+  await populated('blank', '');
+  const recreated = { ...robot, metadata: { ...robot.metadata, uid: 'recreated' } };
+  cluster.proxied = (line) => (/^GET .*serviceaccounts\/robot/.test(line) ? recreated : undefined);
+  await populated('new', 'recreated');
+  storage.delete(kinds.secrets, namespace, 'blank', {});
+  await eventually('it is unlisted', () => storage.find(kinds.serviceAccounts, namespace, 'robot')?.secrets?.length === 1);
 });

@@ -8,7 +8,7 @@ import { ConfigError, errorMessage } from '@flotilla/base';
 export type TokenSigner = (claims: object) => string;
 
 /**
- * @param pem an RSA or ECDSA P-256 private key
+ * @param pem an RSA or ECDSA private key
  * @throws ConfigError for any other key
  */
 export function tokenSigner(pem: string): TokenSigner {
@@ -21,7 +21,7 @@ export function tokenSigner(pem: string): TokenSigner {
   const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url');
   return (claims) => {
     const text = `${encode({ alg: algorithm, kid: id })}.${encode(claims)}`;
-    const signature = sign('sha256', Buffer.from(text), { key, dsaEncoding: 'ieee-p1363' });
+    const signature = sign(`sha${algorithm.slice(2)}`, Buffer.from(text), { key, dsaEncoding: 'ieee-p1363' });
     return `${text}.${signature.toString('base64url')}`;
   };
 }
@@ -34,8 +34,14 @@ function readKey(pem: string): KeyObject {
   }
 }
 
+const curveAlgorithms: ReadonlyMap<string | undefined, string> = new Map([
+  ['prime256v1', 'ES256'],
+  ['secp384r1', 'ES384'],
+  ['secp521r1', 'ES512'],
+]);
+
 function algorithmOf(key: KeyObject): string {
-  if (key.asymmetricKeyType === 'rsa') return 'RS256';
-  if (key.asymmetricKeyDetails?.namedCurve === 'prime256v1') return 'ES256';
-  throw new ConfigError('--service-account-private-key-file: the key must be an RSA key, or an EC key on P-256');
+  const algorithm = key.asymmetricKeyType === 'rsa' ? 'RS256' : curveAlgorithms.get(key.asymmetricKeyDetails?.namedCurve);
+  if (algorithm !== undefined) return algorithm;
+  throw new ConfigError('--service-account-private-key-file: the key must be an RSA key, or an EC key on P-256, P-384 or P-521');
 }

@@ -1,5 +1,5 @@
 import { timingSafeEqual } from 'node:crypto';
-import type { KubernetesObject, Secret } from '@flotilla/api';
+import { type KubernetesObject, parseTime, type Secret } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { authenticatedGroup } from '../../../requests/user-info.js';
 import type { TokenAuthenticator } from '../authenticator.js';
@@ -49,7 +49,7 @@ function groupsOf(
   if (read('usage-bootstrap-authentication') !== 'true') return undefined;
   const expiration = read('expiration');
   // A malformed time counts as expired.
-  if (expiration !== '' && !(Date.parse(expiration) > nowMs)) return undefined;
+  if (expiration !== '' && !((parseTime(expiration) ?? 0) > nowMs)) return undefined;
   const extra = read('auth-extra-groups')
     .split(',')
     .map((group) => group.trim())
