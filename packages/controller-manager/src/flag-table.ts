@@ -18,7 +18,6 @@ export const flagTable: FlagTable = [
   rejectedFlags('leader migration is not implemented', 'enable-leader-migration=false leader-migration-config'),
   rejectedFlags('only HTTPS is served', 'port=0'),
   ignoredFlags('dual-stack is not supported, and nodes get IPv4 pod CIDRs only', 'node-cidr-mask-size-ipv6'),
-  ignoredFlags('it is not excluded from --cluster-cidr, so the two ranges must not overlap', 'service-cluster-ip-range'),
   ignoredFlags(
     'it concerns cloud controllers, which run in the cloud-controller-manager',
     'cloud-config cluster-name configure-cloud-routes=false external-cloud-volume-plugin route-reconciliation-period',

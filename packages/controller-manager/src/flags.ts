@@ -1,4 +1,4 @@
-import { errorMessage, ipv4Range, prefixOf } from '@flotilla/base';
+import { errorMessage, ipv4Range, parseIpv4Range, prefixOf } from '@flotilla/base';
 import type { ElectedDaemonFlags } from '@flotilla/controller-kit/daemon';
 import {
   addDelegatedAccessFlags,
@@ -23,6 +23,7 @@ export interface Flags extends ElectedDaemonFlags, NodeEvictionFlags {
   readonly nodeCidrMaskSizeIpv4?: number;
   readonly controllers: readonly string[];
   readonly clusterCidr: readonly string[];
+  readonly serviceClusterIpRange?: readonly string[];
   readonly nodeCidrMaskSize: number;
   readonly loadBalancerAddresses: readonly string[];
   readonly cloudProvider: string;
@@ -64,6 +65,7 @@ export function addFlags(command: Command, lease: string): void {
     '*',
   ]);
   listFlag(command, 'cluster-cidr', 'pod CIDR of the cluster');
+  listFlag(command, 'service-cluster-ip-range', 'Service CIDR, from which no pod CIDR is allocated');
   integerFlag(command, 'node-cidr-mask-size', "prefix length of each node's pod CIDR", 24, { min: 1, max: 32 });
   integerFlag(command, 'node-cidr-mask-size-ipv4', 'overrides --node-cidr-mask-size, unless 0', 0, { min: 0, max: 32 });
   listFlag(command, 'load-balancer-addresses', 'address pool for LoadBalancer Services: IP, FIRST-LAST or CIDR');
@@ -114,8 +116,13 @@ export function settingsOf(
       throw new ConfigError(`--cluster-cidr: ${errorMessage(error)}`);
     }
   }
+  const serviceCidrs = flags.allocateNodeCidrs ? (flags.serviceClusterIpRange ?? []) : [];
+  const malformed = serviceCidrs.find((cidr) => !cidr.includes(':') && parseIpv4Range(cidr) === undefined);
+  if (malformed !== undefined)
+    throw new ConfigError(`--service-cluster-ip-range: "${malformed}" is not a CIDR such as 10.96.0.0/16`);
   return {
     clusterCidrs: flags.clusterCidr,
+    serviceCidrs,
     nodeCidrMaskSize,
     loadBalancerAddresses: hasCloudController(flags.cloudProvider) ? [] : flags.loadBalancerAddresses,
     allocateNodeCidrs: flags.allocateNodeCidrs,

@@ -12,6 +12,8 @@ export interface SigningSettings {
 /** The settings derived from the controller manager's flags. Durations are in milliseconds. */
 export interface ManagerSettings {
   readonly clusterCidrs: readonly string[];
+  /** Ranges from which no pod CIDR is allocated. */
+  readonly serviceCidrs?: readonly string[];
   readonly nodeCidrMaskSize: number;
   readonly allocateNodeCidrs: boolean;
   /** Names of the controllers that `--controllers` leaves off. */

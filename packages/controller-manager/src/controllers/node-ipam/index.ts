@@ -1,4 +1,4 @@
-import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { hasReason, type Node, type Persisted, resourceTypes, StatusError } from '@flotilla/api';
 import { type Clock, type Ipv4Range, ipv4Range } from '@flotilla/base';
 import type { ObjectReader, ResourceClient } from '@flotilla/client';
 import { done, type EventRecorder, matching, type ReconcileResult } from '@flotilla/controller-kit';
@@ -14,6 +14,9 @@ interface NodeIpamDeps {
   readonly maskSize: number;
   /** CIDRs that are allocated but not yet in the node cache, by node name. */
   readonly given: Map<string, string>;
+  /** By CIDR, the name of the deleted node that had it last. */
+  readonly released: Map<string, string>;
+  readonly serviceCidrs: readonly string[];
 }
 
 /** How long to wait for a new node to report its address, which determines its preferred CIDR. */
@@ -31,6 +34,12 @@ export const nodeIpamController: Controller = {
     const hasCidr = (node: Persisted<Node>) => podCidrsOf(node).length > 0;
     const release = (node: Persisted<Node>) => given.delete(node.metadata.name);
     nodes.addHandler({ updated: (_before, node) => hasCidr(node) && release(node), deleted: release });
+    const released = new Map<string, string>();
+    nodes.addHandler({
+      deleted(node) {
+        for (const podCidr of podCidrsOf(node)) released.set(podCidr, node.metadata.name);
+      },
+    });
     const deps = {
       nodes,
       nodeClient: client.resource(resourceTypes.nodes),
@@ -39,6 +48,8 @@ export const nodeIpamController: Controller = {
       cluster: ipv4Range(cidr),
       maskSize: settings.nodeCidrMaskSize,
       given,
+      released,
+      serviceCidrs: settings.serviceCidrs ?? [],
     };
     // One worker, because two could allocate the same CIDR.
     return newController('node-ipam-controller')
@@ -63,8 +74,10 @@ async function reconcile(name: string, deps: NodeIpamDeps, signal: AbortSignal):
       node,
       cluster: deps.cluster,
       maskSize: deps.maskSize,
-      taken: [...others.flatMap(podCidrsOf), ...reserved],
+      taken: [...deps.serviceCidrs, ...others.flatMap(podCidrsOf), ...reserved],
       otherAddresses: others.flatMap(addressesOf),
+      // A node that joins again may have its CIDR back.
+      released: [...deps.released].filter(([, owner]) => owner !== name).map(([cidr]) => cidr),
     });
   if (podCIDR === undefined) {
     deps.recorder.warning(node, 'CIDRNotAvailable', `Node ${name} status is now: CIDRNotAvailable`);
@@ -73,6 +86,12 @@ async function reconcile(name: string, deps: NodeIpamDeps, signal: AbortSignal):
   deps.given.set(name, podCIDR);
   const { uid, resourceVersion } = node.metadata;
   const patch = { metadata: { uid, resourceVersion }, spec: { podCIDR, podCIDRs: [podCIDR] } };
-  await deps.nodeClient.patch(name, patch, { type: 'merge', signal });
+  try {
+    await deps.nodeClient.patch(name, patch, { type: 'merge', signal });
+  } catch (error) {
+    if (error instanceof StatusError && !hasReason(error, 'Conflict', 'NotFound'))
+      deps.recorder.warning(node, 'CIDRAssignmentFailed', `Node ${name} status is now: CIDRAssignmentFailed`);
+    throw error;
+  }
   return done;
 }

@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { kinds } from '@flotilla/api';
+import { eventually } from '@flotilla/testing';
+import { startControllers } from '../../testing/running-controllers.js';
+import { nodeIpamController } from './index.js';
+
+test("skips the Service CIDR, and keeps a deleted node's CIDR for that node while others are free", async (t) => {
+  const settings = { allocateNodeCidrs: true, clusterCidrs: ['10.0.0.0/22'], serviceCidrs: ['10.0.0.0/24'] };
+  const { cluster, stop } = await startControllers([nodeIpamController], { settings });
+  t.after(stop);
+  const { storage } = cluster;
+  const join = async (name: string) => {
+    const status = { addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] };
+    storage.put(kinds.nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {}, status });
+    const cidr = () => storage.find(kinds.nodes, '', name)?.spec?.podCIDR;
+    await eventually('it has a CIDR', () => cidr() !== undefined);
+    return cidr();
+  };
+  assert.equal(await join('a'), '10.0.1.0/24');
+  storage.delete(kinds.nodes, '', 'a', {});
+  assert.equal(await join('b'), '10.0.2.0/24');
+  assert.equal(await join('a'), '10.0.1.0/24');
+  storage.delete(kinds.nodes, '', 'a', {});
+  assert.deepEqual([await join('c'), await join('d')], ['10.0.3.0/24', '10.0.1.0/24']);
+});
