@@ -33,6 +33,7 @@ async function start(t: TestContext, provider: CloudProvider) {
   const node = (name: string) =>
     (cluster.storage.list(kinds.nodes, '') as unknown as Persisted<Node>[]).find(({ metadata }) => metadata.name === name);
   return {
+    cluster,
     client,
     nodes,
     node,
@@ -137,4 +138,44 @@ test('addresses are announced while a Service has them', async (t) => {
   await eventually('the Local policy gets a warning', () => reasons().includes('UnsupportedLoadBalancerSetting'));
   await services.delete('cluster', { namespace: 'default' });
   await eventually('one is released', () => announced.join() === '192.0.2.2');
+});
+
+test('a route that cannot be deleted and a node that cannot be updated block no other node', async (t) => {
+  const { cluster, addNode, node } = await start(t, {
+    routes: {
+      list: async () => [{ destination: '10.244.9.0/24', via: '10.0.0.9' }],
+      create: async () => {},
+      delete: () => Promise.reject(new Error('busy')),
+    },
+  });
+  cluster.fault = (line) => (line.includes('/nodes/a/status') ? { code: 403, reason: 'Forbidden' } : undefined);
+  await addNode('a', { podCIDR: '10.244.1.0/24' });
+  await addNode('b', { podCIDR: '10.244.2.0/24' });
+  await eventually(
+    'b has its route',
+    () => node('b')?.status?.conditions?.some(({ reason }) => reason === 'RouteCreated') === true,
+  );
+});
+
+test('a Service whose status is rejected gets an event, and blocks no other Service', async (t) => {
+  const { cluster, client, reasons } = await start(t, { loadBalancers: new AddressPool(['192.0.2.1', '192.0.2.2']) });
+  cluster.fault = (line) => (line.includes('/services/a/status') ? { code: 403, reason: 'Forbidden' } : undefined);
+  const services = client.resource<Service>(kinds.services);
+  const spec = { type: 'LoadBalancer', ports: [{ port: 80 }] };
+  for (const name of ['a', 'b'])
+    await services.create({ apiVersion: 'v1', kind: 'Service', metadata: { name, namespace: 'default' }, spec });
+  await eventually('a failed and b did not', () =>
+    ['SyncLoadBalancerFailed', 'EnsuredLoadBalancer'].every((one) => reasons().includes(one)),
+  );
+});
+
+test('initializes a node with a dual-stack --node-ip', async (t) => {
+  const addresses = ['10.0.0.2', 'fd00::1', '10.0.0.1'].map((address) => ({ type: 'InternalIP', address }));
+  const { nodes, node, reasons } = await start(t, {
+    instances: { metadata: async () => ({ providerId: 'test://a', addresses }), state: async () => 'running' },
+  });
+  const annotations = { 'alpha.kubernetes.io/provided-node-ip': '10.0.0.1,fd00::1' };
+  await nodes.create({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'a', annotations }, spec: { taints: [uninitialized] } });
+  await eventually('it is synced', () => reasons().includes('Synced'));
+  assert.deepEqual(node('a')?.status?.addresses, [addresses[2], addresses[1]]);
 });

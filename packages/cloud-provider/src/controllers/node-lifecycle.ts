@@ -1,4 +1,5 @@
-import { type Node, resourceTypes } from '@flotilla/api';
+import { hasReason, type Node, resourceTypes } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import { changed, done, type ManagerContext, type Runnable } from '@flotilla/controller-kit';
 import type { Instances } from '../provider.js';
 
@@ -19,7 +20,11 @@ export function startNodeLifecycleController(
     const state = isReady(node) ? 'running' : await instances.state(node);
     if (state === 'gone') {
       events.normal(node, 'DeletingNode', `Deleting node ${key} because it does not exist in the cloud provider`);
-      await nodes.resource.delete(key, { preconditions: { uid: node.metadata.uid }, signal });
+      await nodes.resource.delete(key, { preconditions: { uid: node.metadata.uid }, signal }).catch((error: unknown) => {
+        if (hasReason(error, 'NotFound', 'Conflict')) return;
+        events.warning(node, 'DeletingNodeFailed', `Failed deleting node ${key}: ${errorMessage(error)}`);
+        throw error;
+      });
       return done;
     }
     const taints = node.spec?.taints ?? [];

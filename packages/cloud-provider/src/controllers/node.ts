@@ -8,11 +8,12 @@ const providedIp = 'alpha.kubernetes.io/provided-node-ip';
 
 /** Initializes the nodes of kubelets with `--cloud-provider=external`, and keeps their addresses current. */
 export function startNodeController(
-  { informers, newController }: ManagerContext,
+  { informers, recorder, newController }: ManagerContext,
   instances: Instances,
   periodMs: number,
 ): Runnable {
   const nodes = informers.informer(resourceTypes.nodes);
+  const events = recorder(name);
   const reconcile = async (key: string, signal: AbortSignal) => {
     let node = nodes.get(key);
     if (node === undefined || (!isUninitialized(node) && node.spec?.providerID === undefined)) return done;
@@ -26,7 +27,10 @@ export function startNodeController(
     // Addresses come first: pods must not be scheduled to a node that has none.
     if (!equalJson(addresses, node.status?.addresses ?? []))
       node = await nodes.resource.updateStatus({ ...node, status: { ...node.status, addresses } }, { signal });
-    if (isUninitialized(node)) await nodes.resource.update(initialized(node, metadata), { signal });
+    if (isUninitialized(node)) {
+      await nodes.resource.update(initialized(node, metadata), { signal });
+      events.normal(node, 'Synced', 'Node synced successfully');
+    }
     return { requeueAfterMs: periodMs };
   };
   return newController(name)
@@ -38,14 +42,21 @@ function isUninitialized({ spec }: Node): boolean {
   return spec?.taints?.some(({ key }) => key === uninitialized) === true;
 }
 
-/** The kubelet's `--node-ip` must be one of the provider's addresses, and replaces the others of its type. */
+/**
+ * Each address of the kubelet's `--node-ip` must be one of the provider's, and replaces the others
+ * of its type. If the provider reports none, the node keeps its addresses.
+ */
 function addressesOf({ metadata, status }: Node, { addresses }: InstanceMetadata): readonly NodeAddress[] {
+  if (addresses.length === 0) return status?.addresses ?? [];
   const isHostname = ({ type }: NodeAddress) => type === 'Hostname';
   const all = addresses.some(isHostname) ? addresses : [...addresses, ...(status?.addresses?.filter(isHostname) ?? [])];
   const provided = metadata.annotations?.[providedIp];
   if (provided === undefined) return all;
-  const preferred = all.filter(({ address }) => address === provided);
-  if (preferred.length === 0) throw new Error(`the kubelet's --node-ip ${provided} is not among the provider's addresses`);
+  const preferred = provided.split(',').flatMap((ip) => {
+    const matching = all.filter(({ address }) => address === ip);
+    if (matching.length === 0) throw new Error(`the kubelet's --node-ip ${ip} is not among the provider's addresses`);
+    return matching;
+  });
   return [...preferred, ...all.filter(({ type }) => !preferred.some((one) => one.type === type))];
 }
 
@@ -60,6 +71,6 @@ function initialized(node: Persisted<Node>, { providerId, instanceType, zone, re
   return {
     ...node,
     metadata: { ...node.metadata, labels },
-    spec: { ...node.spec, providerID: node.spec?.providerID ?? providerId, taints },
+    spec: { ...node.spec, providerID: node.spec?.providerID || providerId, taints },
   };
 }

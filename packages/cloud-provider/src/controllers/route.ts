@@ -1,6 +1,6 @@
-import { equalJson, type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { errorMessage, inRange, ipv4Range, isIpv4 } from '@flotilla/base';
-import { changed, type ManagerContext, type Runnable, timestamp, withCondition } from '@flotilla/controller-kit';
+import { changed, type ManagerContext, type Runnable, timestamp, tryEach, withCondition } from '@flotilla/controller-kit';
 import type { Route, Routes } from '../provider.js';
 
 const name = 'node-route-controller';
@@ -19,7 +19,11 @@ export function startRouteController(context: ManagerContext, routes: Routes, cl
   const nodes = informers.informer(resourceTypes.nodes);
   const events = context.recorder('route_controller');
   const cluster = ipv4Range(clusterCidr);
-  const controller = newController(name).watches(nodes, () => [everything], changed(routeOf));
+  const controller = newController(name, { retry: { baseMs: 5, maxMs: periodMs } }).watches(
+    nodes,
+    () => [everything],
+    changed(routeOf),
+  );
   controller.queue.add(everything); // deletes stale routes even if there is no node
 
   const ensure = async (node: Persisted<Node>, route: Route): Promise<boolean> => {
@@ -37,22 +41,34 @@ export function startRouteController(context: ManagerContext, routes: Routes, cl
   };
   const reconcile = async (_key: string, signal: AbortSignal) => {
     const present = await routes.list();
-    const wanted = nodes.list().map(routeOf);
-    for (const route of present)
-      if (inRange(cluster, route.destination.replace(/\/.*/, '')) && !wanted.some((one) => equalJson(one, route)))
-        await routes.delete(route);
-    for (const node of nodes.list()) {
+    const wanted = new Set(
+      nodes
+        .list()
+        .flatMap((node) => routeOf(node) ?? [])
+        .map(routeText),
+    );
+    const existing = new Set(present.map(routeText));
+    const stale = present.filter(
+      (route) => inRange(cluster, route.destination.replace(/\/.*/, '')) && !wanted.has(routeText(route)),
+    );
+    const sync = async (node: Persisted<Node>) => {
       const route = routeOf(node);
-      if (route === undefined) continue;
-      const exists = present.some((one) => equalJson(one, route)) || (await ensure(node, route));
+      if (route === undefined) return;
+      const exists = existing.has(routeText(route)) || (await ensure(node, route));
       const before = node.status?.conditions ?? [];
       const conditions = withCondition(before, exists ? created : failed, timestamp(clock.wallMs()));
       if (conditions !== before)
         await nodes.resource.updateStatus({ ...node, status: { ...node.status, conditions } }, { signal });
-    }
+    };
+    const steps = [...stale.map((route) => () => routes.delete(route)), ...nodes.list().map((node) => () => sync(node))];
+    await tryEach(steps, signal, (step) => step());
     return { requeueAfterMs: periodMs };
   };
   return controller.complete(reconcile);
+}
+
+function routeText({ destination, via }: Route): string {
+  return `${destination} via ${via}`;
 }
 
 function routeOf({ spec, status }: Node): Route | undefined {

@@ -1,6 +1,8 @@
-import { equalJson, hasReason, resourceTypes, type Service } from '@flotilla/api';
-import { done, type ManagerContext, type Runnable, together } from '@flotilla/controller-kit';
-import type { LoadBalancers } from '../provider.js';
+import { equalJson, hasReason, type Persisted, resourceTypes, type Service } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import { keyOf } from '@flotilla/client';
+import { done, type ManagerContext, type Runnable, together, tryEach } from '@flotilla/controller-kit';
+import type { Assignment, LoadBalancers } from '../provider.js';
 
 const name = 'service-lb-controller';
 const everything = 'all';
@@ -15,27 +17,29 @@ export function startServiceController(
   const ifLoadBalancer = ({ spec, status }: Service) =>
     spec.type === 'LoadBalancer' || status?.loadBalancer?.ingress !== undefined ? [everything] : [];
 
-  const reconcile = async (_key: string, signal: AbortSignal) => {
-    for (const [key, assignment] of await loadBalancers.sync(services.list())) {
-      const service = services.get(key);
-      if (service === undefined) continue;
-      if ('error' in assignment) {
-        events.warning(service, 'SyncLoadBalancerFailed', `Error syncing load balancer: ${assignment.error}`);
-        continue;
-      }
-      const { ingress, warning } = assignment;
-      if (warning !== undefined) events.warning(service, 'UnsupportedLoadBalancerSetting', warning);
-      if (equalJson(ingress, service.status?.loadBalancer?.ingress ?? [])) continue;
-      try {
-        await services.resource.updateStatus(
-          { ...service, status: { ...service.status, loadBalancer: { ingress } } },
-          { signal },
-        );
-      } catch (error) {
-        if (!hasReason(error, 'NotFound')) throw error;
-      }
-      if (ingress.length > 0) events.normal(service, 'EnsuredLoadBalancer', 'Ensured load balancer');
+  const record = async (service: Persisted<Service>, assignment: Assignment, signal: AbortSignal) => {
+    const fail = (why: string) => events.warning(service, 'SyncLoadBalancerFailed', `Error syncing load balancer: ${why}`);
+    if ('error' in assignment) return fail(assignment.error);
+    const { ingress, warning } = assignment;
+    if (warning !== undefined) events.warning(service, 'UnsupportedLoadBalancerSetting', warning);
+    if (equalJson(ingress, service.status?.loadBalancer?.ingress ?? [])) return;
+    try {
+      await services.resource.updateStatus({ ...service, status: { ...service.status, loadBalancer: { ingress } } }, { signal });
+    } catch (error) {
+      if (hasReason(error, 'NotFound')) return;
+      if (!hasReason(error, 'Conflict') && !signal.aborted) fail(`failed to update load balancer status: ${errorMessage(error)}`);
+      throw error;
     }
+    if (ingress.length > 0) events.normal(service, 'EnsuredLoadBalancer', 'Ensured load balancer');
+  };
+
+  const reconcile = async (_key: string, signal: AbortSignal) => {
+    // Statuses are written to the versions that the provider saw, so a Service that has changed conflicts.
+    const seen = new Map(services.list().map((service) => [keyOf(service), service]));
+    await tryEach(await loadBalancers.sync([...seen.values()]), signal, async ([key, assignment]) => {
+      const service = seen.get(key);
+      if (service !== undefined) await record(service, assignment, signal);
+    });
     return done;
   };
   return together(newController(name).watches(services, ifLoadBalancer).complete(reconcile), (signal) =>
