@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { asStatusError, isRecord, parseJson, type Status, StatusError } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { Decision } from '../auth/authorizers/authorizer.js';
@@ -11,6 +12,9 @@ import type { AuditDecision, Stage } from './policy.js';
  * @returns whether the request may proceed, as a promise if a blocking backend is still writing
  */
 export type AuditSink = (event: AuditEvent) => boolean | Promise<boolean>;
+
+/** A longer User-Agent could push an event over the size limit, and so out of the log. */
+const userAgentLengthMax = 1_024;
 
 /** The audit context of one request. Emits an event at each stage that the policy does not omit. */
 export class AuditTrail {
@@ -58,7 +62,12 @@ export class AuditTrail {
     this.#impersonated = user;
   }
 
-  decided({ verdict, reason }: Decision): void {
+  decided({ verdict, reason, error }: Decision): void {
+    if (verdict !== 'allow' && error !== undefined) {
+      delete this.#annotations['authorization.k8s.io/decision'];
+      this.#annotations['authorization.k8s.io/reason'] = 'internal error';
+      return;
+    }
     this.#annotations['authorization.k8s.io/decision'] = verdict === 'allow' ? 'allow' : 'forbid';
     this.#annotations['authorization.k8s.io/reason'] = reason;
   }
@@ -141,7 +150,7 @@ export class AuditTrail {
       user: auditUser(this.#user),
       ...(this.#impersonated === undefined ? {} : { impersonatedUser: auditUser(this.#impersonated) }),
       sourceIPs: sourceIPs(this.#exchange),
-      ...(userAgent === undefined ? {} : { userAgent }),
+      ...(userAgent === undefined ? {} : { userAgent: shortened(userAgent) }),
       ...(info.isResourceRequest ? { objectRef: this.#objectRef() } : {}),
       ...(answered ? { responseStatus: this.#responseStatus(response.statusCode) } : {}),
       ...(this.#requestObject === undefined ? {} : { requestObject: this.#requestObject }),
@@ -184,11 +193,15 @@ function sourceIPs({ request }: Exchange): readonly string[] {
   const named = header
     .split(',')
     .map((address) => address.trim())
-    .filter((address) => address !== '');
+    .filter((address) => isIP(address) !== 0);
   const realIp = request.headers['x-real-ip'];
-  if (typeof realIp === 'string' && realIp !== '' && !named.includes(realIp)) named.push(realIp);
+  if (typeof realIp === 'string' && isIP(realIp) !== 0 && !named.includes(realIp)) named.push(realIp);
   const remote = (request.socket.remoteAddress ?? '').replace(/^::ffff:/, '');
   return remote === '' || named.at(-1) === remote ? named : [...named, remote];
+}
+
+function shortened(userAgent: string): string {
+  return userAgent.length > userAgentLengthMax ? `${userAgent.slice(0, userAgentLengthMax)}...TRUNCATED` : userAgent;
 }
 
 function onlyTexts<T extends Readonly<Record<string, unknown>>>(values: T): Partial<Record<keyof T, string>> {
@@ -198,13 +211,16 @@ function onlyTexts<T extends Readonly<Record<string, unknown>>>(values: T): Part
 }
 
 function withoutManagedFields(value: Record<string, unknown>): Record<string, unknown> {
-  const { metadata, items } = value;
+  const { kind, metadata, items, rows } = value;
+  const bareRow = (row: unknown) =>
+    isRecord(row) && isRecord(row['object']) ? { ...row, object: withoutManagedFields(row['object']) } : row;
   const kept = isRecord(metadata)
     ? { metadata: Object.fromEntries(Object.entries(metadata).filter(([name]) => name !== 'managedFields')) }
     : {};
   return {
     ...value,
     ...kept,
+    ...(kind === 'Table' && Array.isArray(rows) && { rows: rows.map(bareRow) }),
     ...(Array.isArray(items)
       ? { items: items.map((item: unknown) => (isRecord(item) ? withoutManagedFields(item) : item)) }
       : {}),

@@ -208,3 +208,19 @@ test('a request with a stale service account token is annotated', async () => {
   const [{ annotations }] = await events('stale', 1);
   assert.match(annotations['authentication.k8s.io/stale-token'], /^subject: system:serviceaccount:default:stale, seconds after/);
 });
+
+test('shortens the User-Agent, drops malformed source IPs, and omits the managed fields of table rows', async () => {
+  await server.call(configMaps, { method: 'POST', body: configMap('in-table') });
+  const headers = {
+    'audit-id': 'table-1',
+    'user-agent': 'x'.repeat(2_000),
+    'x-forwarded-for': 'nonsense, 10.1.1.1',
+    accept: 'application/json;as=Table;v=v1;g=meta.k8s.io',
+  };
+  assert.match((await server.call(configMaps, { headers })).text, /managedFields/);
+  const [, { userAgent, sourceIPs, responseObject }] = await events('table-1', 2);
+  assert.equal(userAgent, `${'x'.repeat(1_024)}...TRUNCATED`);
+  assert.deepEqual(sourceIPs, ['10.1.1.1', '127.0.0.1']);
+  assert.equal(responseObject.kind, 'Table');
+  assert.doesNotMatch(JSON.stringify(responseObject), /managedFields/);
+});

@@ -3,7 +3,7 @@ import type { AuditSink, AuditTools } from './audit.js';
 import { Batches } from './batches.js';
 import type { AuditEvent } from './event.js';
 import type { BackendOptions } from './flags.js';
-import { truncated } from './truncate.js';
+import { splitBatch, truncated } from './truncate.js';
 
 /** How long shutdown waits for pending events to be delivered. */
 const closeTimeoutMs = 5_000;
@@ -54,7 +54,7 @@ interface Passing {
 
 function buffered(
   backend: AuditBackend,
-  { batch }: BackendOptions,
+  { batch, truncate }: BackendOptions,
   { clock, lost }: Pick<AuditTools, 'clock' | 'lost'>,
 ): Passing {
   const limits = {
@@ -63,7 +63,9 @@ function buffered(
     waitMaxMs: batch.maxWaitMs,
     throttle: batch.throttleEnabled ? { perSecond: batch.throttleQps, burst: batch.throttleBurst } : undefined,
   };
-  const batches = new Batches(limits, clock, async (lines) => void (await backend.process(lines)));
+  const batches = new Batches(limits, clock, async (lines) => {
+    for (const part of truncate.enabled ? splitBatch(lines, truncate.batchBytesMax) : [lines]) await backend.process(part);
+  });
   return {
     pass(line) {
       if (!batches.add(line)) lost('buffered', 1, new Error('audit buffer queue blocked'));

@@ -36,7 +36,7 @@ export interface BackendOptions {
     readonly throttleQps: number;
     readonly throttleBurst: number;
   };
-  readonly truncate: { readonly enabled: boolean; readonly eventBytesMax: number };
+  readonly truncate: { readonly enabled: boolean; readonly eventBytesMax: number; readonly batchBytesMax: number };
 }
 
 /** Kubernetes' defaults. Batching speeds up a webhook, but not a log file. */
@@ -76,7 +76,7 @@ function addBackendFlags(command: Command, backend: 'log' | 'webhook'): void {
   integerFlag(command, `${batch}-throttle-burst`, 'maximum burst of batches', burst);
   booleanFlag(command, `${truncate}-enabled`, 'truncate oversized events and batches', false);
   integerFlag(command, `${truncate}-max-event-size`, "bytes above which an event's bodies are removed", 100 * 1024);
-  integerFlag(command, `${truncate}-max-batch-size`, 'maximum size of a batch in bytes', 10 * 1024 * 1024);
+  integerFlag(command, `${truncate}-max-batch-size`, 'bytes of events above which a batch is split', 10 * 1024 * 1024);
 }
 
 function parseNumber(text: string): number {
@@ -144,7 +144,10 @@ export function backendOptions(flags: AuditFlags, prefix: Prefix): BackendOption
       throttleQps: flags[`${prefix}BatchThrottleQps`],
       throttleBurst: flags[`${prefix}BatchThrottleBurst`],
     },
-    // No batch is ever split: as in Kubernetes, each event is truncated before it is batched.
-    truncate: { enabled: flags[`${prefix}TruncateEnabled`], eventBytesMax: flags[`${prefix}TruncateMaxEventSize`] },
+    truncate: {
+      enabled: flags[`${prefix}TruncateEnabled`],
+      eventBytesMax: flags[`${prefix}TruncateMaxEventSize`],
+      batchBytesMax: flags[`${prefix}TruncateMaxBatchSize`],
+    },
   };
 }

@@ -194,3 +194,16 @@ function parsed(...flags: readonly string[]): AuditFlags {
   command.parse([...flags, '--audit-webhook-config-file=x'], { from: 'user' });
   return command.opts<AuditFlags>();
 }
+
+test('splits a batch that exceeds --audit-webhook-truncate-max-batch-size', async () => {
+  hook.reset(() => '200 {}');
+  const flags = ['enabled', 'max-event-size=3000', 'max-batch-size=3000'].map((flag) => `--audit-webhook-truncate-${flag}`);
+  await recording(
+    [`--audit-webhook-config-file=${testFile('split.kubeconfig', hook.kubeconfig('/audit'))}`, ...flags],
+    async (server) => {
+      for (const name of ['a', 'b', 'c']) await create(server, name);
+    },
+  );
+  assert.equal(hook.reviews.flatMap(({ items }) => items).length, 6);
+  assert.ok(hook.reviews.every(({ items }) => JSON.stringify(items).length <= 3_001));
+});

@@ -1,3 +1,4 @@
+import { dns1123SubdomainProblems } from '@flotilla/api';
 import { type ConfigNode, readConfigDocument } from '../config-document.js';
 import { type AuditPolicy, type AuditRule, type Level, levels, type Stage, stages } from './policy.js';
 
@@ -42,6 +43,19 @@ function ruleOf(node: ConfigNode): AuditRule {
   for (const url of rule.nonResourceURLs) {
     if (url !== '*' && !url.startsWith('/')) {
       throw node.problem(`nonResourceURLs: Invalid value: "${url}": non-resource URL rules must begin with a '/' character`);
+    }
+    if (url.slice(0, -1).includes('*')) {
+      throw node.problem(
+        `nonResourceURLs: Invalid value: "${url}": non-resource URL wildcards '*' must be the final character of the rule`,
+      );
+    }
+  }
+  for (const { group, resources, resourceNames } of rule.resources) {
+    if (group !== '' && group !== '*' && dns1123SubdomainProblems(group).length > 0) {
+      throw node.problem(`resources.group: Invalid value: "${group}": want an API group without a version, such as "apps"`);
+    }
+    if (resourceNames.length > 0 && resources.length === 0) {
+      throw node.problem('resources.resourceNames: Invalid value: using resourceNames requires at least one resource');
     }
   }
   return rule;

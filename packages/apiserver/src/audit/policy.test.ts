@@ -26,6 +26,7 @@ rules:
     resources:
       - { group: "", resources: [pods, "pods/log", "*/scale", "services/*"] }
       - { group: apps, resources: ["*"] }
+      - { group: "*", resources: [cronjobs] }
 `;
 
 const table: readonly (readonly [UserInfo, string, string, string])[] = [
@@ -43,6 +44,7 @@ const table: readonly (readonly [UserInfo, string, string, string])[] = [
   [alice, 'GET', '/api/v1/namespaces/default/replicationcontrollers/x/scale', 'Metadata'],
   [alice, 'GET', '/api/v1/namespaces/default/services/x/status', 'Metadata'],
   [alice, 'GET', '/apis/apps/v1/namespaces/default/deployments', 'Metadata'],
+  [alice, 'GET', '/apis/batch/v1/namespaces/default/cronjobs', 'Metadata'],
   [alice, 'GET', '/apis/batch/v1/namespaces/default/jobs', 'None'],
 ];
 
@@ -76,6 +78,9 @@ const refused: readonly (readonly [string, RegExp])[] = [
     'apiVersion: audit.k8s.io/v1beta1\nkind: Policy\nrules: [{ level: None }]',
     /no kind "Policy" is registered for version "audit.k8s.io\/v1beta1"/,
   ],
+  [`${head}rules: [{ level: None, nonResourceURLs: ["/*/x"] }]`, /must be the final character/],
+  [`${head}rules: [{ level: None, resources: [{ group: apps/v1 }] }]`, /want an API group without a version/],
+  [`${head}rules: [{ level: None, resources: [{ resourceNames: [a] }] }]`, /requires at least one resource/],
   [`${head}rules: [`, /policy\.yaml/],
 ];
 for (const [text, message] of refused) {

@@ -72,7 +72,7 @@ function matchesResource(rule: AuditRule, info: RequestInfo): boolean {
   if (rule.namespaces.length > 0 && !rule.namespaces.includes(info.namespace)) return false;
   if (rule.resources.length === 0) return true;
   return rule.resources.some(({ group, resources, resourceNames }) => {
-    if (group !== info.apiGroup) return false;
+    if (group !== '*' && group !== info.apiGroup) return false;
     if (resources.length === 0) return true;
     if (resourceNames.length > 0 && !resourceNames.includes(info.name)) return false;
     return resources.some((resource) => resourceMatches(resource, info));

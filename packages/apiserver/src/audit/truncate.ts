@@ -14,6 +14,22 @@ export function truncated(event: AuditEvent, bytesMax: number): AuditEvent | und
   return sizeOf(smaller) <= bytesMax ? smaller : undefined;
 }
 
+/** Splits encoded events, in order, into batches of at most `bytesMax` with their separators. */
+export function splitBatch(lines: readonly string[], bytesMax: number): readonly (readonly string[])[] {
+  const parts: string[][] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const line of lines) {
+    const size = Buffer.byteLength(line) + 1;
+    if (bytes + size > bytesMax) {
+      parts.push([]);
+      bytes = 0;
+    }
+    parts.at(-1)?.push(line);
+    bytes += size;
+  }
+  return parts;
+}
+
 function sizeOf(event: AuditEvent): number {
   return Buffer.byteLength(jsonText(event)) + 1;
 }
