@@ -219,8 +219,9 @@ export const extensionRetryMaxMs = 3_000;
 export const statusRetryMinMs = 50;
 export const statusRetryMaxMs = 30_000;
 
-/** How long a request may be queued: a quarter of its timeout, as in Kubernetes. */
-export const queueWaitMsMax = requestTimeoutMs / 4;
+/** How long a request may be queued: a quarter of its timeout, up to a minute, as in Kubernetes. */
+export const queueWaitShare = 1 / 4;
+export const queueWaitMsMax = 60_000;
 /** How often seats are redistributed between priority levels, as in Kubernetes. */
 export const seatAdjustPeriodMs = 10_000;
 /** Objects per seat of a list request, and its maximum seats; as in Kubernetes. */

@@ -1,5 +1,5 @@
 import { type StatusError, statusErrors } from '@flotilla/api';
-import type { Attributes } from './authorizers/authorizer.js';
+import type { Attributes, Decision } from './authorizers/authorizer.js';
 
 /**
  * Returns the Forbidden error with Kubernetes' exact message, such as `pods is forbidden: User "x"
@@ -9,6 +9,11 @@ export function forbiddenError(attributes: Attributes, reason: string): StatusEr
   const message = reason === '' ? forbiddenText(attributes) : `${forbiddenText(attributes)}: ${reason}`;
   const resource = attributes.isResourceRequest ? { group: attributes.apiGroup, resource: attributes.resource } : undefined;
   return statusErrors.forbidden(resource, attributes.name, message);
+}
+
+/** The error for a request that was not allowed. An authorizer's failure is a 500, which clients retry. */
+export function notAllowedError(attributes: Attributes, { reason, error }: Decision): StatusError {
+  return error === undefined ? forbiddenError(attributes, reason) : statusErrors.internalError(error);
 }
 
 function forbiddenText({ user, verb, isResourceRequest, path, resource, subresource, apiGroup, namespace }: Attributes): string {

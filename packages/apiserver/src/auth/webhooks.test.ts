@@ -3,6 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { Command } from 'commander';
+import { TestServer } from '../testing/api-servers.js';
 import { testFile } from '../testing/files.js';
 import type { Loose } from '../testing/registries.js';
 import { WebhookServer } from '../testing/webhook-server.js';
@@ -162,4 +163,41 @@ test('an AuthorizationConfiguration sets the failure policy, and its match condi
     () => authorizerOf(config({ failurePolicy: 'Deny', matchConditions: [{ expression: 'true' }] })),
     /matchConditions is not supported/,
   );
+});
+
+test('an authorization webhook receives selectors, and its failure is a 500 unless another authorizer allows', async (t) => {
+  respond({ allowed: false });
+  const server = await TestServer.start('--authorization-mode=Webhook,RBAC', `--authorization-webhook-config-file=${kubeconfig}`);
+  t.after(() => server.close());
+  const ann = { headers: { 'impersonate-user': 'ann' } };
+  const review = async (resourceAttributes: object) => {
+    const body = {
+      apiVersion: 'authorization.k8s.io/v1',
+      kind: 'SubjectAccessReview',
+      spec: { user: 'ann', resourceAttributes },
+    };
+    return (await server.call('/apis/authorization.k8s.io/v1/subjectaccessreviews', { method: 'POST', body })).json.status;
+  };
+  const received = () => hook.reviews.at(-1).spec.resourceAttributes;
+  const labelSelector = {
+    requirements: [
+      { key: 'app', operator: 'In', values: ['web'] },
+      { key: 'old', operator: 'DoesNotExist' },
+    ],
+  };
+  const fieldSelector = { requirements: [{ key: 'spec.nodeName', operator: 'NotIn', values: ['n'] }] };
+  const pods = { verb: 'list', resource: 'pods', labelSelector, fieldSelector };
+  assert.equal((await server.call('/api/v1/pods?labelSelector=app%3Dweb,!old&fieldSelector=spec.nodeName!%3Dn', ann)).code, 403);
+  assert.deepEqual(received(), { ...pods, version: 'v1' });
+  await review(pods);
+  assert.deepEqual(received(), { ...pods, version: '*' });
+  await server.call('/api/v1/namespaces/a/pods/b?labelSelector=app%3Dweb', ann);
+  assert.equal(received().labelSelector, undefined, 'a get ignores the selector');
+
+  respond({ allowed: true, denied: true });
+  assert.equal((await server.call('/api/v1/services', ann)).code, 500);
+  hook.reset(() => '400 broken');
+  assert.equal((await server.call('/api/v1/secrets', ann)).code, 500);
+  assert.equal((await review({ verb: 'list', resource: 'secrets' })).evaluationError, 'the authorization webhook failed');
+  assert.equal((await server.call('/api', ann)).code, 200);
 });

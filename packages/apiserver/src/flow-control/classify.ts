@@ -56,5 +56,6 @@ function requestMatches({ resourceRules = [], nonResourceRules = [] }: Rule, inf
 
 function pathMatches(pattern: string, path: string): boolean {
   if (pattern === '*' || pattern === path) return true;
-  return pattern.endsWith('/*') && path.startsWith(pattern.slice(0, -1));
+  // Unlike in RBAC, a path also matches everything below it.
+  return path.startsWith(`${pattern.replace(/\/\*?$/, '')}/`);
 }

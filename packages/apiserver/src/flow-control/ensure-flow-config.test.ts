@@ -28,7 +28,17 @@ test('resets default FlowSchemas, deletes obsolete ones and keeps those that use
   await make('own', undefined);
   const probes = await client.get(kinds.flowSchemas, 'probes');
   await client.patch(kinds.flowSchemas, 'probes', { spec: { matchingPrecedence: 7 } });
+  await client.patch(kinds.flowSchemas, 'global-default', {
+    metadata: { annotations: { [autoupdateSpec]: null } },
+    spec: { matchingPrecedence: 8 },
+  });
+  await client.patch(kinds.flowSchemas, 'system-nodes', {
+    metadata: { annotations: { [autoupdateSpec]: 'False' } },
+    spec: { matchingPrecedence: 8 },
+  });
   await ensure();
+  for (const name of ['global-default', 'system-nodes'])
+    assert.equal((await client.get(kinds.flowSchemas, name)).spec.matchingPrecedence, 8);
   assert.deepEqual(await names(), [...shipped, 'own', 'taken-over'].sort());
   assert.deepEqual((await client.get(kinds.flowSchemas, 'probes')).spec, probes.spec);
 });

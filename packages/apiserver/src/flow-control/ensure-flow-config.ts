@@ -5,31 +5,19 @@ import {
   hasReason,
   type KubernetesObject,
   kinds,
-  mandatoryFlowSchemas,
-  mandatoryPriorityLevels,
   type PriorityLevelConfiguration,
 } from '@flotilla/api';
 import { ensureObjects, type Reconciled } from '../bootstrap/ensure.js';
 import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
-import { autoupdateSpec, suggestedFlowSchemas, suggestedPriorityLevels } from './suggested.js';
+import { autoupdateSpec, mandatoryLevels, mandatorySchemas, suggestedFlowSchemas, suggestedPriorityLevels } from './suggested.js';
 
-const apiVersion = 'flowcontrol.apiserver.k8s.io/v1';
-
-const ofCluster = (name: string) => ({ apiVersion, metadata: { name, annotations: { [autoupdateSpec]: 'true' } } });
-
-export const defaultFlowSchemas: readonly FlowSchema[] = [
-  ...[...mandatoryFlowSchemas].map(([name, spec]) => ({ ...ofCluster(name), kind: 'FlowSchema', spec })),
-  ...suggestedFlowSchemas,
-];
-export const defaultPriorityLevels: readonly PriorityLevelConfiguration[] = [
-  ...[...mandatoryPriorityLevels].map(([name, spec]) => ({ ...ofCluster(name), kind: 'PriorityLevelConfiguration', spec })),
-  ...suggestedPriorityLevels,
-];
+export const defaultFlowSchemas: readonly FlowSchema[] = [...mandatorySchemas, ...suggestedFlowSchemas];
+export const defaultPriorityLevels: readonly PriorityLevelConfiguration[] = [...mandatoryLevels, ...suggestedPriorityLevels];
 
 /**
- * Creates the default FlowSchemas and priority levels, and resets their specs unless the
- * `autoupdate-spec` annotation is `false`. Deletes former defaults whose annotation is `true`.
+ * Creates the default FlowSchemas and priority levels, and resets their specs unless a user has
+ * taken them over. Deletes former defaults whose `autoupdate-spec` annotation is true.
  */
 export async function ensureFlowConfig(registry: Registry, signal: AbortSignal): Promise<void> {
   const wanted = (definition: unknown, objects: readonly KubernetesObject[]) =>
@@ -62,7 +50,7 @@ async function removeOutdated(
   const names = new Set(shipped.map(({ metadata }) => metadata.name));
   for (const { metadata } of (await registry.cached(definition)).list()) {
     const { name = '', uid = '', resourceVersion = '', annotations } = metadata;
-    if (names.has(name) || annotations?.[autoupdateSpec] !== 'true') continue;
+    if (names.has(name) || autoupdates(annotations) !== true) continue;
     const options = { dryRun: false, preconditions: { uid, resourceVersion } };
     await registry.delete(definition, { user: apiServerUser, signal, name, options }).catch((error: unknown) => {
       // Another API server deleted it first, or a user has just modified it.
@@ -71,8 +59,17 @@ async function removeOutdated(
   }
 }
 
+/** @returns undefined if the annotation is absent or not one of Go's spellings of a boolean */
+function autoupdates(annotations: KubernetesObject['metadata']['annotations']): boolean | undefined {
+  const value = annotations?.[autoupdateSpec] ?? '';
+  if (/^(1|t|T|true|True|TRUE)$/.test(value)) return true;
+  return /^(0|f|F|false|False|FALSE)$/.test(value) ? false : undefined;
+}
+
 function reconcile(existing: KubernetesObject, wanted: object): Reconciled {
-  if (existing.metadata.annotations?.[autoupdateSpec] === 'false') return 'keep';
+  const { annotations, generation } = existing.metadata;
+  // Without the annotation, as after `kubectl replace`, a spec that was ever changed is the user's.
+  if (!(autoupdates(annotations) ?? generation === 1)) return 'keep';
   const { spec } = wanted as { readonly spec: object }; // a default schema or level
   const now = existing as KubernetesObject & { readonly spec: object }; // both kinds have a spec
   // Compare only the fields that the default sets. The others have been filled in by defaulting.

@@ -22,7 +22,8 @@ const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/x';
 const classifyTable: readonly (readonly [UserInfo, string, string, string])[] = [
   [user('root', 'system:masters'), 'GET', '/api/v1/pods', 'exempt'],
   [user('a'), 'GET', '/healthz', 'probes'],
-  [user('a'), 'GET', '/healthz/etcd', 'global-default'],
+  [user('a'), 'GET', '/healthz/etcd', 'probes'],
+  [user('a'), 'GET', '/healthzed', 'global-default'],
   [user('system:kube-scheduler'), 'PUT', leases, 'system-leader-election'],
   [user('system:kube-scheduler'), 'GET', '/api/v1/pods', 'kube-scheduler'],
   [account('x'), 'GET', leases, 'system-leader-election'],

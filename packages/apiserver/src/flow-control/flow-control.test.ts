@@ -194,11 +194,17 @@ test('a new FlowSchema and priority level take effect without a restart', async 
   await running.response;
 });
 
-test('with APF disabled, writes above --max-mutating-requests-inflight get 429 immediately', async () => {
-  const own = await TestServer.start('--enable-priority-and-fairness=false', '--max-mutating-requests-inflight=1');
+test('with APF disabled, writes above --max-mutating-requests-inflight get 429, except for system:masters', async () => {
+  const own = await TestServer.start(
+    '--enable-priority-and-fairness=false',
+    '--max-mutating-requests-inflight=1',
+    '--authorization-mode=AlwaysAllow',
+  );
   const { request, response } = slowWrite({}, adminPair, own.url);
-  const write = () => own.call(`${inDefault}/configmaps?dryRun=All`, { method: 'POST', body: configMap('x') });
+  const write = (as: Call = bob) =>
+    own.call(`${inDefault}/configmaps?dryRun=All`, { ...as, method: 'POST', body: configMap('x') });
   await until(async () => (await write()).code === 429);
+  assert.equal((await write({})).code, 201);
   const { headers, code } = await own.call(`${inDefault}/configmaps`);
   assert.deepEqual([code, headers['x-kubernetes-pf-flowschema-uid']], [200, undefined]);
   request.end('{}');

@@ -1,19 +1,21 @@
 import { type FlowSchema, type PriorityLevelConfiguration, type StatusError, statusErrors } from '@flotilla/api';
 import type { Cancel, Clock } from '@flotilla/base';
 import type { Exchange } from '../http/exchange.js';
+import { timeoutOf } from '../http/request-deadline.js';
 import type { RequestInfo } from '../http/request-info.js';
 import {
   classifiedPerUserMax,
   objectsPerSeat,
   queueWaitMsMax,
+  queueWaitShare,
   retryAfterSeconds,
   seatAdjustPeriodMs,
-  seatsPerRequestMax,
 } from '../limits.js';
 import type { UserInfo } from '../requests/user-info.js';
 import { distinguisher, inPrecedence, schemaMatches } from './classify.js';
 import { allocateSeats, seatBounds } from './concurrency.js';
 import { PriorityLevel, type Rejection, type Seat } from './priority-level.js';
+import { mandatoryLevels, mandatorySchemas } from './suggested.js';
 
 export interface FlowControlOptions {
   /** The server's total concurrency limit. */
@@ -25,7 +27,7 @@ export interface FlowControlOptions {
 
 /** A FlowSchema with its priority level and request counters. */
 export interface Flows {
-  readonly schema: FlowSchema;
+  schema: FlowSchema;
   readonly level: PriorityLevel;
   dispatched: number;
   readonly rejected: Map<Rejection, number>;
@@ -63,56 +65,58 @@ export class FlowControl {
   }
 
   /**
-   * Applies a new configuration. An unchanged level keeps its requests. A changed level is
-   * replaced, and its queued requests keep waiting in the old one.
+   * Applies a new configuration. Levels keep their executing and queued requests, and a deleted
+   * level drains. The mandatory objects apply even if they have been deleted.
    */
   configure(schemas: Iterable<FlowSchema>, configs: Iterable<PriorityLevelConfiguration>): void {
-    const wanted = [...configs];
-    for (const name of this.#levels.keys()) if (!wanted.some(({ metadata }) => metadata.name === name)) this.#levels.delete(name);
-    for (const config of wanted) {
-      const name = config.metadata.name ?? '';
-      if (this.#levels.get(name)?.config !== config) this.#levels.set(name, new PriorityLevel(config, this.#options.clock));
+    const wanted = byName([...mandatoryLevels, ...configs]);
+    for (const name of this.#levels.keys()) if (!wanted.has(name)) this.#levels.delete(name);
+    for (const [name, config] of wanted) {
+      const level = this.#levels.get(name) ?? new PriorityLevel(config, this.#options.clock);
+      level.config = config;
+      this.#levels.set(name, level);
     }
     const levels = [...this.#levels.values()];
     const bounds = seatBounds(
       this.#options.seats,
       levels.map((level) => level.shares),
     );
-    for (const [i, level] of levels.entries()) {
-      level.bounds = bounds[i] ?? level.bounds;
-      level.limit = level.bounds.nominal;
-    }
-    const before = new Map(this.#flows.map((flows) => [flows.schema, flows]));
-    this.#flows = inPrecedence(schemas).flatMap((schema) => {
+    for (const [i, level] of levels.entries()) level.configure(bounds[i] ?? level.bounds);
+    const before = new Map(this.#flows.map((flows) => [flows.schema.metadata.name, flows]));
+    this.#flows = inPrecedence(byName([...mandatorySchemas, ...schemas]).values()).flatMap((schema) => {
       const level = this.#levels.get(schema.spec.priorityLevelConfiguration.name);
       // A dangling schema is skipped, so its requests go to the next match.
       if (level === undefined) return [];
-      const known = before.get(schema);
-      return [known?.level === level ? known : { schema, level, dispatched: 0, rejected: new Map(), inQueue: 0, executing: 0 }];
+      const known = before.get(schema.metadata.name);
+      if (known?.level !== level) return [{ schema, level, dispatched: 0, rejected: new Map(), inQueue: 0, executing: 0 }];
+      known.schema = schema;
+      return [known];
     });
     this.#classified = new WeakMap();
   }
 
   /**
+   * @param timeoutMsMax the server's request timeout
    * @throws StatusError TooManyRequests if the request cannot be queued or times out in its queue
    */
-  enter(exchange: Exchange): Seat | Promise<Seat> {
+  enter(exchange: Exchange, timeoutMsMax: number): Seat | Promise<Seat> {
     const { info, user, response } = exchange;
     const flows = this.#classify(user, info);
     if (flows === undefined) return noSeat;
     const { schema, level } = flows;
     setUid(response, 'x-kubernetes-pf-flowschema-uid', schema);
     setUid(response, 'x-kubernetes-pf-prioritylevel-uid', level.config);
-    const seats = this.#seatsFor(exchange);
+    const seats = Math.min(level.seatsMax, this.#seatsFor(exchange));
     const seat = level.tryEnter(seats);
-    return seat === undefined ? this.#wait(exchange, flows, seats) : counted(flows, seat);
+    if (seat !== undefined) return counted(flows, seat);
+    return this.#wait(exchange, flows, seats, Math.min(queueWaitMsMax, timeoutOf(exchange, timeoutMsMax) * queueWaitShare));
   }
 
   close(): void {
     this.#cancelAdjust?.();
   }
 
-  async #wait(exchange: Exchange, flows: Flows, seats: number): Promise<Seat> {
+  async #wait(exchange: Exchange, flows: Flows, seats: number, waitMsMax: number): Promise<Seat> {
     const { clock } = this.#options;
     const waiting = flows.level.wait(
       `${flows.schema.metadata.name}/${distinguisher(flows.schema, exchange.user, exchange.info)}`,
@@ -123,7 +127,7 @@ export class FlowControl {
     const sinceMs = clock.monotonicMs();
     let executed = false;
     try {
-      const seat = await this.#seatInTime(waiting.seat, exchange, flows);
+      const seat = await this.#seatInTime(waiting.seat, exchange, flows, waitMsMax);
       executed = true;
       return counted(flows, seat);
     } catch (error) {
@@ -137,14 +141,14 @@ export class FlowControl {
     }
   }
 
-  #seatInTime(seat: Promise<Seat>, { signal }: Exchange, flows: Flows): Promise<Seat> {
+  #seatInTime(seat: Promise<Seat>, { signal }: Exchange, flows: Flows, waitMsMax: number): Promise<Seat> {
     return new Promise((resolve, fail) => {
       const aborted = () => {
         stop();
         reject(flows, 'cancelled');
         fail(signal.reason);
       };
-      const cancelTimeout = this.#options.clock.after(queueWaitMsMax, () => {
+      const cancelTimeout = this.#options.clock.after(waitMsMax, () => {
         stop();
         fail(reject(flows, 'time-out'));
       });
@@ -173,6 +177,7 @@ export class FlowControl {
     let flows = known.get(key);
     if (flows === undefined) {
       flows = this.#flows.find(({ schema }) => schemaMatches(schema, user, info));
+      flows ??= this.#flows.find(({ schema }) => schema.metadata.name === 'catch-all');
       if (flows === undefined) return undefined;
       if (known.size >= classifiedPerUserMax) known.clear();
       known.set(key, flows);
@@ -186,7 +191,7 @@ export class FlowControl {
     const limit = Number(query.get('limit') ?? 0);
     const count = this.#options.objectCount(info);
     const objects = limit > 0 ? Math.min(limit, count) : count;
-    return Math.min(seatsPerRequestMax, Math.max(1, Math.ceil(objects / objectsPerSeat)));
+    return Math.max(1, Math.ceil(objects / objectsPerSeat));
   }
 
   #scheduleAdjust(): void {
@@ -199,7 +204,7 @@ export class FlowControl {
   /** Reallocates seats, so that busy levels borrow from idle ones. */
   #adjust(): void {
     const levels = [...this.#levels.values()].filter(({ isExempt }) => !isExempt);
-    const demands = levels.map((level) => ({ ...level.bounds, demand: level.takeDemand() }));
+    const demands = levels.map((level) => level.takeDemand());
     const seats = allocateSeats(this.#options.seats, demands);
     for (const [i, level] of levels.entries()) {
       level.limit = seats[i] ?? level.bounds.nominal;
@@ -208,7 +213,12 @@ export class FlowControl {
   }
 }
 
-/** Admits a request that no FlowSchema matches, which happens only while there are no schemas. */
+/** Later objects replace earlier ones of the same name. */
+function byName<T extends FlowSchema | PriorityLevelConfiguration>(objects: readonly T[]): ReadonlyMap<string, T> {
+  return new Map(objects.map((object) => [object.metadata.name ?? '', object]));
+}
+
+/** Admits a request that arrives before the first configuration. */
 const noSeat: Seat = { release() {} };
 
 /** Wraps a seat to update the counters and make `release` idempotent. */

@@ -1,5 +1,6 @@
-import type { PriorityLevelConfiguration } from '@flotilla/api';
+import { equalJson, type PriorityLevelConfiguration } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import { seatsPerRequestMax } from '../limits.js';
 import type { SeatBounds, Shares } from './concurrency.js';
 import { QueueSet, type Waiter } from './queue-set.js';
 
@@ -14,31 +15,52 @@ export type Rejection = 'concurrency-limit' | 'queue-full' | 'time-out' | 'cance
 
 /** KEP-1040's smoothing coefficient: the decay of past demand per adjustment period. */
 const demandDecay = 0.977;
+/** The fraction of a level's nominal seats that one request may be charged, as in Kubernetes. */
+const requestShareMax = 0.15;
 
 /** The executing and queued requests of one priority level. */
 export class PriorityLevel {
-  readonly config: PriorityLevelConfiguration;
-  readonly isExempt: boolean;
+  config: PriorityLevelConfiguration;
+  isExempt = false;
   bounds: SeatBounds = { nominal: 0, min: 0, max: 0 };
   /** The current limit: the nominal seats, minus those lent or plus those borrowed. */
   limit = 0;
   executing = 0;
+  /** The most seats that one request is charged, so that it cannot block the level. */
+  seatsMax = seatsPerRequestMax;
   #demand = 0;
   #demandMax = 0;
-  readonly #queues: QueueSet | undefined;
+  #isQueuing = false;
+  /** Kept when the level stops queuing, for the requests that still wait. */
+  #queues: QueueSet | undefined;
   readonly #clock: Clock;
 
   constructor(config: PriorityLevelConfiguration, clock: Clock) {
     this.config = config;
-    this.isExempt = config.spec.type === 'Exempt';
     this.#clock = clock;
-    const queuing = config.spec.limited?.limitResponse?.queuing;
-    const { queues = 64, handSize = 8, queueLengthLimit = 50 } = queuing ?? {};
-    this.#queues = queuing === undefined ? undefined : new QueueSet({ queues, handSize, queueLengthLimit });
+  }
+
+  /** Applies `config` and the seats computed from it. Executing and queued requests are kept. */
+  configure(bounds: SeatBounds): void {
+    this.isExempt = this.config.spec.type === 'Exempt';
+    if (!equalJson(bounds, this.bounds)) this.limit = bounds.nominal;
+    this.bounds = bounds;
+    const queuing = this.config.spec.limited?.limitResponse?.queuing;
+    this.#isQueuing = queuing !== undefined;
+    this.seatsMax = seatsPerRequestMax;
+    if (queuing !== undefined) {
+      const { queues = 64, handSize = 8, queueLengthLimit = 50 } = queuing;
+      const limits = { queues, handSize, queueLengthLimit };
+      this.#queues ??= new QueueSet(limits);
+      this.#queues.configure(limits);
+      const share = Math.min(Math.ceil(bounds.nominal * requestShareMax), Math.floor(bounds.nominal / handSize));
+      this.seatsMax = Math.max(1, Math.min(seatsPerRequestMax, share));
+    }
+    this.dispatch();
   }
 
   get shares(): Shares {
-    const { nominalConcurrencyShares = this.isExempt ? 0 : 30, lendablePercent = 0 } =
+    const { nominalConcurrencyShares = this.config.spec.type === 'Exempt' ? 0 : 30, lendablePercent = 0 } =
       this.config.spec.limited ?? this.config.spec.exempt ?? {};
     return { nominalConcurrencyShares, lendablePercent, borrowingLimitPercent: this.config.spec.limited?.borrowingLimitPercent };
   }
@@ -49,13 +71,12 @@ export class PriorityLevel {
 
   /**
    * Takes the seats if they are free and no request is queued. A request that needs more than the
-   * limit may run when the level is idle.
+   * limit may run when the level is idle, even if the level has lent all of its seats.
    */
   tryEnter(seats: number): Seat | undefined {
     if (!this.isExempt) {
       if (this.waiting > 0) return undefined;
       if (this.executing + seats > this.limit && this.executing > 0) return undefined;
-      if (this.limit === 0) return undefined;
     }
     return this.#occupy(seats, undefined);
   }
@@ -66,7 +87,7 @@ export class PriorityLevel {
    */
   wait(flow: string, seats: number): { readonly seat: Promise<Seat>; cancel(): void } | Rejection {
     const queues = this.#queues;
-    if (queues === undefined) return 'concurrency-limit';
+    if (queues === undefined || !this.#isQueuing) return 'concurrency-limit';
     const queue = queues.queueFor(flow);
     let enter: (seat: Seat) => void = () => {};
     const seat = new Promise<Seat>((resolve) => {
@@ -83,19 +104,23 @@ export class PriorityLevel {
   dispatch(): void {
     const queues = this.#queues;
     if (queues === undefined) return;
-    while (queues.waiting > 0 && this.limit > 0) {
-      const free = this.executing === 0 ? Number.POSITIVE_INFINITY : this.limit - this.executing;
+    while (queues.waiting > 0) {
+      const free = this.executing === 0 || this.isExempt ? Number.POSITIVE_INFINITY : this.limit - this.executing;
       const next = queues.dequeue(free);
       if (next === undefined) return;
       next.waiter.dispatch();
     }
   }
 
-  /** Returns the smoothed peak seat demand, and starts a new measurement period. */
-  takeDemand(): number {
+  /**
+   * Returns the level's claim on seats, and starts a new measurement period. The nominal seats that
+   * it needed in this period are guaranteed, whatever other levels demand.
+   */
+  takeDemand(): SeatBounds & { readonly demand: number } {
+    const min = Math.max(this.bounds.min, Math.min(this.bounds.nominal, this.#demandMax));
     this.#demand = Math.max(this.#demandMax, this.#demand * demandDecay);
     this.#demandMax = this.executing + (this.#queues?.waitingSeats ?? 0);
-    return this.#demand;
+    return { ...this.bounds, min, demand: this.#demand };
   }
 
   #occupy(seats: number, queue: number | undefined): Seat {

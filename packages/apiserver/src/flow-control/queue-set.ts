@@ -31,15 +31,21 @@ const estimatedMs = 3;
  * other flows send.
  */
 export class QueueSet {
-  readonly #limits: QueueLimits;
-  readonly #queues: Queue[];
+  #limits: QueueLimits;
+  readonly #queues: Queue[] = [];
   #virtualTime = 0;
   #waiting = 0;
   #waitingSeats = 0;
 
   constructor(limits: QueueLimits) {
     this.#limits = limits;
-    this.#queues = Array.from({ length: limits.queues }, () => ({ waiting: [], executing: 0, due: 0 }));
+    this.configure(limits);
+  }
+
+  /** Queues beyond the new number get no more requests, but are still served. */
+  configure(limits: QueueLimits): void {
+    this.#limits = limits;
+    while (this.#queues.length < limits.queues) this.#queues.push({ waiting: [], executing: 0, due: 0 });
   }
 
   get waiting(): number {

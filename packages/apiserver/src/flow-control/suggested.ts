@@ -1,4 +1,4 @@
-import type { FlowSchema, PriorityLevelConfiguration } from '@flotilla/api';
+import { type FlowSchema, mandatoryFlowSchemas, mandatoryPriorityLevels, type PriorityLevelConfiguration } from '@flotilla/api';
 
 type Subject = NonNullable<NonNullable<FlowSchema['spec']['rules']>[number]['subjects']>[number];
 type Rule = NonNullable<FlowSchema['spec']['rules']>[number];
@@ -71,6 +71,20 @@ function level(
     },
   };
 }
+
+const named = (name: string) => ({ apiVersion: 'flowcontrol.apiserver.k8s.io/v1', metadata: metadata(name) });
+
+/** The objects `exempt` and `catch-all`, which every cluster has. */
+export const mandatorySchemas: readonly FlowSchema[] = [...mandatoryFlowSchemas].map(([name, spec]) => ({
+  ...named(name),
+  kind: 'FlowSchema',
+  spec,
+}));
+export const mandatoryLevels: readonly PriorityLevelConfiguration[] = [...mandatoryPriorityLevels].map(([name, spec]) => ({
+  ...named(name),
+  kind: 'PriorityLevelConfiguration',
+  spec,
+}));
 
 /** Kubernetes' suggested priority levels, which isolate nodes, components and workloads. */
 export const suggestedPriorityLevels: readonly PriorityLevelConfiguration[] = [

@@ -35,14 +35,15 @@ export class InFlight {
 
   /**
    * Takes a slot, which the caller must release with `leave`.
+   * @param isExempt lets an administrator exceed the limit, to repair an overloaded cluster
    * @throws StatusError TooManyRequests
    */
-  enter(info: RequestInfo): void {
+  enter(info: RequestInfo, isExempt = false): void {
     if (mutatingVerbs.has(info.verb)) {
-      if (this.#writes >= this.#writesMax) throw tooMany();
+      if (this.#writes >= this.#writesMax && !isExempt) throw tooMany();
       this.#writes += 1;
     } else {
-      if (this.#reads >= this.#readsMax) throw tooMany();
+      if (this.#reads >= this.#readsMax && !isExempt) throw tooMany();
       this.#reads += 1;
     }
   }

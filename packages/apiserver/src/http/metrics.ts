@@ -17,7 +17,7 @@ export interface RequestMetrics {
    * @param username undefined if authentication failed
    */
   identified(username: string | undefined): void;
-  authorized(verdict: 'allowed' | 'denied'): void;
+  authorized(verdict: 'allowed' | 'denied' | 'error'): void;
   /** Whether any client has requested this version of the resource. */
   wasRequested(group: string, version: string, resource: string): boolean;
 }

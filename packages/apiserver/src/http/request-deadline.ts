@@ -10,10 +10,15 @@ import { isLongRunning } from './in-flight.js';
  */
 export function startDeadline(exchange: Exchange, maxMs: number): void {
   if (isLongRunning(exchange.info)) return;
-  const wantedMs = requestedTimeoutMs(exchange.query);
-  const timeoutMs = wantedMs > 0 ? Math.min(wantedMs, maxMs) : maxMs;
+  const timeoutMs = timeoutOf(exchange, maxMs);
   const expire = () => exchange.abort(statusErrors.timeout('request did not complete within the allotted timeout'));
   exchange.cleanups.push(exchange.clock.after(timeoutMs, expire));
+}
+
+/** The request's timeout in milliseconds. A long-running request's `?timeout=` does not count. */
+export function timeoutOf({ info, query }: Exchange, maxMs: number): number {
+  const wantedMs = isLongRunning(info) ? 0 : requestedTimeoutMs(query);
+  return wantedMs > 0 ? Math.min(wantedMs, maxMs) : maxMs;
 }
 
 function requestedTimeoutMs(query: URLSearchParams): number {

@@ -1,6 +1,6 @@
 import type { Logger } from '@flotilla/base';
 import type { Attributes, Authorizer } from '../auth/authorizers/authorizer.js';
-import { forbiddenError } from '../auth/forbidden.js';
+import { notAllowedError } from '../auth/forbidden.js';
 import type { Exchange } from '../http/exchange.js';
 import { execWithGet, keepsLegacy, legacyAnnotation, legacyWarning } from '../requests/legacy-behaviors.js';
 import type { Registry } from '../requests/registry.js';
@@ -28,8 +28,8 @@ function asCreate({ info, user }: Exchange): Attributes {
  */
 export async function authorizeCreate(exchange: Exchange, authorizer: Authorizer): Promise<void> {
   const attributes = asCreate(exchange);
-  const { verdict, reason } = await authorizer.authorize(attributes);
-  if (verdict !== 'allow') throw forbiddenError(attributes, reason);
+  const decision = await authorizer.authorize(attributes);
+  if (decision.verdict !== 'allow') throw notAllowedError(attributes, decision);
 }
 
 /**
@@ -45,7 +45,7 @@ export async function authorizeSession(exchange: Exchange, options: SessionOptio
   if (decision.verdict === 'allow') return;
   if (options.sessionsNeedCreate === true || !(await keepsLegacy(options.registry, execWithGet))) {
     exchange.audit?.decided(decision);
-    throw forbiddenError(attributes, decision.reason);
+    throw notAllowedError(attributes, decision);
   }
   // Few WebSocket clients show warnings, so the log and the audit log name the user too.
   const warning = legacyWarning(execWithGet);

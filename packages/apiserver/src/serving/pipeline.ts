@@ -7,7 +7,7 @@ import type { Audit } from '../audit/audit.js';
 import type { Authenticator } from '../auth/authenticators/authenticator.js';
 import { authenticate } from '../auth/authenticators/chain.js';
 import type { Attributes, Authorizer } from '../auth/authorizers/authorizer.js';
-import { forbiddenError } from '../auth/forbidden.js';
+import { notAllowedError } from '../auth/forbidden.js';
 import { impersonate } from '../auth/impersonation.js';
 import type { FlowControl } from '../flow-control/flow-control.js';
 import { AcceptQueue } from '../http/accept-queue.js';
@@ -17,7 +17,7 @@ import { type InFlight, isLongRunning } from '../http/in-flight.js';
 import type { RequestMetrics } from '../http/metrics.js';
 import { startDeadline } from '../http/request-deadline.js';
 import { respondError, respondText } from '../http/respond.js';
-import { anonymousUser, type UserInfo } from '../requests/user-info.js';
+import { anonymousUser, systemMasters, type UserInfo } from '../requests/user-info.js';
 import { RequestTrace } from '../tracing/request-trace.js';
 import { isForwardable } from './route-table.js';
 
@@ -54,6 +54,8 @@ const unauthenticated: UserInfo = { username: '', uid: '', groups: [], extra: {}
 
 /** Probes need a response before roles are loaded, and without credentials. */
 const alwaysAllowed = /^\/(healthz|livez|readyz)(\/|$)/;
+
+const selectingVerbs: ReadonlySet<string> = new Set(['list', 'watch', 'deletecollection']);
 
 /**
  * The handler chain: authenticate, authorize, wait for capacity, and only then read the body and
@@ -112,11 +114,11 @@ async function acquireCapacity(exchange: Exchange, options: PipelineOptions): Pr
   const { inFlight, flowControl } = options;
   const { info, cleanups } = exchange;
   if (!isLongRunning(info)) {
-    inFlight.enter(info);
+    inFlight.enter(info, exchange.user.groups.includes(systemMasters));
     cleanups.push(() => inFlight.leave(info));
   } else if (info.verb !== 'watch') return;
   if (flowControl === undefined) return;
-  const entering = flowControl.enter(exchange);
+  const entering = flowControl.enter(exchange, options.requestTimeoutMs);
   const seat = entering instanceof Promise ? await exchange.elsewhere(entering) : entering;
   // A watch holds its seat only until it is established.
   exchange.onStarted = () => seat?.release();
@@ -180,13 +182,15 @@ async function authorize(exchange: Exchange, options: PipelineOptions): Promise<
   const { authorizer, metrics } = options;
   const { info, user } = exchange;
   if (!info.isResourceRequest && alwaysAllowed.test(info.path)) return;
-  const attributes: Attributes = { ...info, user };
+  const labelSelector =
+    selectingVerbs.has(info.verb) && info.shape === 'collection' ? (exchange.query.get('labelSelector') ?? '') : '';
+  const attributes: Attributes = { ...info, user, labelSelector };
   const asked = authorizer.authorize(attributes);
   const decision = asked instanceof Promise ? await asked : asked;
   exchange.audit?.decided(decision);
   if (decision.verdict === 'allow') return metrics.authorized('allowed');
-  metrics.authorized('denied');
-  throw forbiddenError(attributes, decision.reason);
+  metrics.authorized(decision.error === undefined ? 'denied' : 'error');
+  throw notAllowedError(attributes, decision);
 }
 
 function fail(exchange: Exchange, error: unknown, log: Logger): void {

@@ -9,6 +9,7 @@ import type { ProxyClient } from '../aggregation/extension-client.js';
 import { openAudit } from '../audit/audit.js';
 import { readAuthentication, tokenIssuer } from '../auth/authentication.js';
 import { authorization } from '../auth/authorization.js';
+import { readAuthorizationModes } from '../auth/authorization-flags.js';
 import type { Authorizer } from '../auth/authorizers/authorizer.js';
 import { tokenRequestHandler } from '../auth/token-request.js';
 import { keepAuthenticationInfo } from '../bootstrap/authentication-info.js';
@@ -100,17 +101,17 @@ export class TestServer {
 
   /** @param more additional API server flags */
   static async start(...more: readonly string[]): Promise<TestServer> {
-    const { authorizer, load, complete } = authorization(['Node', 'RBAC'], systemClock);
+    // The daemon framework parses this flag, not the server's own table.
+    const gatesFlag = '--feature-gates=';
+    const flags = testFlags(more.filter((flag) => !flag.startsWith(gatesFlag)));
+    const { authorizer, load, complete } = authorization(readAuthorizationModes(flags), systemClock);
     const registries = new Registries(1, systemClock, (store) => store, authorizer);
     const { registry } = registries.at();
     const [catalogue = new LiveCatalogue([])] = registries.catalogues;
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
     const tools = { clock: systemClock, random: seededRandom(3), log: silentLogger };
-    // The daemon framework parses this flag, not the server's own table.
-    const gatesFlag = '--feature-gates=';
     const gates = more.filter((flag) => flag.startsWith(gatesFlag)).map((flag) => flag.slice(gatesFlag.length));
-    const flags = testFlags(more.filter((flag) => !flag.startsWith(gatesFlag)));
     const tracer = await tracerOf(flags, tools);
     const webhooks = new WebhookClient(tools.clock, tools.random);
     stop.signal.addEventListener('abort', () => void webhooks.close());

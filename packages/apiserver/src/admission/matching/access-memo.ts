@@ -63,8 +63,8 @@ export class AccessMemo {
   }
 }
 
-function answerOf({ verdict, reason }: Decision): Answer {
-  return { allowed: verdict === 'allow', reason };
+function answerOf({ verdict, reason, error }: Decision): Answer {
+  return { allowed: verdict === 'allow', reason, ...(error !== undefined && { error }) };
 }
 
 function failed(error: unknown): Answer {
@@ -74,8 +74,8 @@ function failed(error: unknown): Answer {
 function attributesOf(question: AccessQuestion, requester: UserInfo): Attributes {
   const user = question.serviceAccount === undefined ? requester : serviceAccountUser(question.serviceAccount);
   if ('path' in question) return { ...noResource, user, isResourceRequest: false, path: question.path, verb: question.verb };
-  const { group: apiGroup, resource, subresource, namespace, name, verb, fieldSelector } = question;
-  const target = { apiGroup, apiVersion: '*', resource, subresource, namespace, name, verb, fieldSelector };
+  const { group: apiGroup, resource, subresource, namespace, name, verb, fieldSelector, labelSelector } = question;
+  const target = { apiGroup, apiVersion: '*', resource, subresource, namespace, name, verb, fieldSelector, labelSelector };
   return { user, isResourceRequest: true, path: '', ...target };
 }
 

@@ -17,6 +17,8 @@ export interface Attributes
     | 'fieldSelector'
   > {
   readonly user: UserInfo;
+  /** In query string syntax, where it narrows a list, watch or deletecollection. */
+  readonly labelSelector?: string;
 }
 
 type Verdict = 'allow' | 'deny' | 'no-opinion';
@@ -25,6 +27,8 @@ export interface Decision {
   readonly verdict: Verdict;
   /** A human-readable reason, shown in the Forbidden message and in SubjectAccessReviews. */
   readonly reason: string;
+  /** Set if an authorizer failed. A request that is not allowed then gets 500 instead of 403. */
+  readonly error?: string;
 }
 
 export const noOpinion: Decision = { verdict: 'no-opinion', reason: '' };

@@ -5,8 +5,8 @@ const mastersDecision: Decision = { verdict: 'allow', reason: '' };
 
 /**
  * Calls each authorizer in order; the first that allows or denies decides. If none has an opinion,
- * the request is not allowed and the reasons are joined. Members of system:masters are always
- * allowed.
+ * the request is not allowed and the reasons and errors are joined. Members of system:masters are
+ * always allowed.
  */
 export function authorizerChain(authorizers: readonly Authorizer[]): Authorizer {
   return {
@@ -31,19 +31,19 @@ function askFrom(
   authorizers: readonly Authorizer[],
   from: number,
   attributes: Attributes,
-  reasons: string[],
+  remarks: Decision[],
 ): Decision | Promise<Decision> {
   for (let i = from; i < authorizers.length; i++) {
     const decision = authorizers[i]?.authorize(attributes) ?? noOpinion;
     if (decision instanceof Promise) {
-      return decision.then((settled) => {
-        if (settled.verdict !== 'no-opinion') return settled;
-        if (settled.reason !== '') reasons.push(settled.reason);
-        return askFrom(authorizers, i + 1, attributes, reasons);
-      });
+      return decision.then((settled) =>
+        settled.verdict === 'no-opinion' ? askFrom(authorizers, i + 1, attributes, [...remarks, settled]) : settled,
+      );
     }
     if (decision.verdict !== 'no-opinion') return decision;
-    if (decision.reason !== '') reasons.push(decision.reason);
+    if (decision !== noOpinion) remarks.push(decision);
   }
-  return reasons.length === 0 ? noOpinion : { verdict: 'no-opinion', reason: reasons.join(', ') };
+  const reason = remarks.flatMap((one) => one.reason || []).join('\n');
+  const error = [...new Set(remarks.flatMap((one) => one.error ?? []))].join(', ');
+  return { verdict: 'no-opinion', reason, ...(error !== '' && { error }) };
 }

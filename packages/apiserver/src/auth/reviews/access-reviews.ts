@@ -88,19 +88,20 @@ function questionOf({ metadata, spec }: Asked, user: UserInfo, scope: Scope): Qu
   // Kubernetes' message omits the kind.
   if (problems.length > 0) throw statusErrors.invalid({ group, kind: '' }, '', problems);
   const source: Record<string, unknown> = resource ?? nonResource ?? {};
-  const { fieldSelector, ignored } = readSelectors(source);
+  const { fieldSelector, labelSelector, ignored } = readSelectors(source);
   const attributes = {
     user,
     isResourceRequest: resource !== undefined,
     verb: text(source['verb']),
     path: text(source['path']),
     apiGroup: text(source['group']),
-    apiVersion: text(source['version']),
+    apiVersion: text(source['version']) || '*',
     resource: text(source['resource']),
     subresource: text(source['subresource']),
     namespace: text(source['namespace']),
     name: text(source['name']),
     fieldSelector,
+    labelSelector,
   };
   return { attributes, ignored };
 }
@@ -128,7 +129,10 @@ function attributesProblems(resource: Json | undefined, nonResource: Json | unde
 /**
  * Reviews are not stored, so their metadata must be empty, except for a local review's namespace.
  */
-function metadataProblems({ creationTimestamp: _, ...metadata }: Json, { namespace }: Scope): FieldError[] {
+function metadataProblems(
+  { creationTimestamp: _, managedFields: _managed, ...metadata }: Json,
+  { namespace }: Scope,
+): FieldError[] {
   const { namespace: _own, ...others } = metadata;
   if (Object.keys(namespace === undefined ? metadata : others).length === 0) return [];
   const exception = namespace === undefined ? '' : ' except for namespace';
@@ -163,11 +167,12 @@ function subjectOf(spec: Record<string, unknown>): UserInfo {
 }
 
 async function accessStatus({ attributes, ignored }: Question, { authorizer }: ReviewContext): Promise<object> {
-  const { verdict, reason } = await authorizer.authorize(attributes);
+  const { verdict, reason, error } = await authorizer.authorize(attributes);
+  const errors = error === undefined ? ignored : [error, ...ignored];
   return {
     allowed: verdict === 'allow',
     ...(verdict === 'deny' ? { denied: true } : {}),
     ...(reason === '' ? {} : { reason }),
-    ...(ignored.length === 0 ? {} : { evaluationError: ignored.join('; ') }),
+    ...(errors.length === 0 ? {} : { evaluationError: errors.join('; ') }),
   };
 }

@@ -4,6 +4,7 @@ import {
   fieldSelectorText,
   invalid,
   isRecord,
+  labelSelectorText,
   parseFieldSelector,
   parseLabelSelector,
   required,
@@ -59,19 +60,18 @@ function problemsOf(
 export interface AskedSelectors {
   /** In query string syntax. */
   readonly fieldSelector: string;
+  readonly labelSelector: string;
   readonly ignored: readonly string[];
 }
 
 export function readSelectors(resource: Json): AskedSelectors {
   const fields = readRequirements(resource['fieldSelector'], parseFieldSelector, fieldRequirement);
-  const labels = readRequirements<unknown>(resource['labelSelector'], parseLabelSelector, ({ operator }) =>
-    ['In', 'NotIn', 'Exists', 'DoesNotExist'].includes(operator) ? operator : undefined,
-  );
+  const labels = readRequirements(resource['labelSelector'], rawLabelSelector, labelRequirement);
   const ignored = Object.entries({ fieldSelector: fields, labelSelector: labels }).flatMap(([member, { known, complete }]) => {
     const how = known.length > 0 ? 'partially ignored' : 'ignored';
     return complete ? [] : [`spec.resourceAttributes.${member} ${how} due to parse error`];
   });
-  return { fieldSelector: fieldSelectorText(fields.known), ignored };
+  return { fieldSelector: fieldSelectorText(fields.known), labelSelector: labels.known.join(','), ignored };
 }
 
 function readRequirements<T>(
@@ -95,6 +95,16 @@ function readRequirements<T>(
 function fieldRequirement({ key, operator, values: [value, ...more] }: Requirement): FieldRequirement | undefined {
   const known = operator === 'In' ? '=' : operator === 'NotIn' ? '!=' : undefined;
   return known === undefined || value === undefined || more.length > 0 ? undefined : { field: key, operator: known, value };
+}
+
+/** @throws SelectorError */
+function rawLabelSelector(raw: string): readonly string[] {
+  return parseLabelSelector(raw).length === 0 ? [] : [raw];
+}
+
+function labelRequirement(requirement: Requirement): string | undefined {
+  const isKnown = ['In', 'NotIn', 'Exists', 'DoesNotExist'].includes(requirement.operator);
+  return isKnown ? labelSelectorText({ matchExpressions: [requirement] }) : undefined;
 }
 
 function requirementsOf(selector: Json): readonly Requirement[] {

@@ -87,7 +87,7 @@ async function may(
   authorizer: Authorizer,
 ): Promise<boolean> {
   const decision = await authorizer.authorize({
-    ...{ user, verb, namespace, resource, name, apiGroup: group, apiVersion: 'v1', subresource: '' },
+    ...{ user, verb, namespace, resource, name, apiGroup: group, apiVersion: '*', subresource: '' },
     ...{ isResourceRequest: true, path: '', fieldSelector: '' },
   });
   return decision.verdict === 'allow';

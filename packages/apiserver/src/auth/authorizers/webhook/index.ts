@@ -3,6 +3,7 @@ import type { RemoteServer } from '../../../webhooks/kubeconfig.js';
 import { ReviewClient } from '../../../webhooks/review-client.js';
 import { text } from '../../reviews/review.js';
 import type { Attributes, Authorizer } from '../authorizer.js';
+import { selectorsOf } from './selectors.js';
 
 export interface AuthorizationWebhook {
   readonly server: RemoteServer;
@@ -14,6 +15,9 @@ export interface AuthorizationWebhook {
   /** When the webhook fails, deny the request instead of consulting the next authorizer. */
   readonly denyOnFailure: boolean;
 }
+
+/** Clients get no details, which would reveal the webhook's address. They are in the log. */
+const failure = 'the authorization webhook failed';
 
 /** Sends every decision to a webhook as a SubjectAccessReview. */
 export function webhookAuthorizer(webhook: AuthorizationWebhook, clock: Clock, log: Logger): Authorizer {
@@ -28,10 +32,16 @@ export function webhookAuthorizer(webhook: AuthorizationWebhook, clock: Clock, l
     async authorize(attributes) {
       try {
         const { allowed, denied, reason } = await client.review(specOf(attributes, webhook.version));
+        if (denied === true && allowed === true)
+          return {
+            verdict: 'deny',
+            reason: text(reason),
+            error: 'the authorization webhook both allowed and denied the request',
+          };
         return { verdict: denied === true ? 'deny' : allowed === true ? 'allow' : 'no-opinion', reason: text(reason) };
       } catch (error) {
-        log.error({ error: errorMessage(error) }, 'the authorization webhook failed');
-        return { verdict: webhook.denyOnFailure ? 'deny' : 'no-opinion', reason: 'the authorization webhook failed' };
+        log.error({ error: errorMessage(error) }, failure);
+        return { verdict: webhook.denyOnFailure ? 'deny' : 'no-opinion', reason: failure, error: failure };
       }
     },
     rulesFor: () => ({ rules: [], incomplete: true, error: 'webhook authorizer does not support user rule resolution' }),
@@ -44,7 +54,12 @@ function specOf(attributes: Attributes, version: string): object {
     Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== ''));
   return {
     ...(attributes.isResourceRequest
-      ? { resourceAttributes: set({ namespace, verb, group, version: apiVersion, resource, subresource, name }) }
+      ? {
+          resourceAttributes: {
+            ...set({ namespace, verb, group, version: apiVersion, resource, subresource, name }),
+            ...selectorsOf(attributes),
+          },
+        }
       : { nonResourceAttributes: { path, verb } }),
     ...set({ user: user.username, uid: user.uid }),
     [version === 'v1' ? 'groups' : 'group']: user.groups,

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { LimitedPriorityLevelConfiguration, PriorityLevelConfiguration } from '@flotilla/api';
+import { ManualClock } from '@flotilla/base';
+import type { Exchange } from '../http/exchange.js';
+import { parseRequestInfo } from '../http/request-info.js';
+import { seatAdjustPeriodMs } from '../limits.js';
+import { defaultFlowSchemas, defaultPriorityLevels } from './ensure-flow-config.js';
+import { FlowControl } from './flow-control.js';
+
+function start(seats: number, levels = defaultPriorityLevels) {
+  const clock = new ManualClock();
+  const control = new FlowControl({ seats, clock, objectCount: () => 100_000 });
+  control.configure(defaultFlowSchemas, levels);
+  const enter = (group: string, target = '/version') => {
+    const { pathname, searchParams: query } = new URL(target, 'https://x');
+    const exchange = {
+      info: parseRequestInfo('GET', pathname, query),
+      query,
+      user: { username: 'ann', uid: '', groups: [group], extra: {} },
+      signal: new AbortController().signal,
+    };
+    return control.enter(exchange as unknown as Exchange, 60_000);
+  };
+  const level = (name = 'global-default') => [...control.levels].find(({ config }) => config.metadata.name === name)!;
+  return { clock, control, enter, level };
+}
+
+const users = 'system:authenticated';
+
+function withDefaultLevel(limited: LimitedPriorityLevelConfiguration): readonly PriorityLevelConfiguration[] {
+  return defaultPriorityLevels.map((one) =>
+    one.metadata.name === 'global-default' ? { ...one, spec: { type: 'Limited', limited } } : one,
+  );
+}
+
+test('a reconfigured level keeps its executing and queued requests', async () => {
+  const { control, enter, level } = start(1);
+  const first = await enter(users);
+  const queued = enter(users);
+  control.configure(structuredClone(defaultFlowSchemas), withDefaultLevel({ limitResponse: { type: 'Reject' } }));
+  assert.deepEqual([level().executing, level().waiting], [1, 1]);
+  await assert.rejects(async () => enter(users), /Too many requests/);
+  first.release();
+  (await queued).release();
+  assert.equal(control.flows.find(({ schema }) => schema.metadata.name === 'global-default')?.dispatched, 2);
+});
+
+test('a level that has lent all of its seats still runs one request, and gets seats back', async () => {
+  const { clock, enter, level } = start(600, withDefaultLevel({ lendablePercent: 100, limitResponse: { type: 'Reject' } }));
+  clock.advance(seatAdjustPeriodMs);
+  assert.equal(level().limit, 0);
+  await enter(users);
+  clock.advance(seatAdjustPeriodMs);
+  assert.ok(level().limit > 0);
+});
+
+test('a flooded level cannot borrow the nominal seats that another level needs', async () => {
+  const { clock, enter, level } = start(245);
+  for (let i = 0; i < 80; i++) void enter('system:serviceaccounts');
+  for (let i = 0; i < 300; i++) void enter(users);
+  clock.advance(seatAdjustPeriodMs);
+  assert.ok(level('workload-low').limit >= 80);
+});
+
+test('a large list is charged only a small share of its level', async () => {
+  const { enter, level } = start(245);
+  await enter(users, '/api/v1/pods');
+  assert.deepEqual([level().bounds.nominal, level().executing], [20, 3]);
+});
+
+test('a request waits for a quarter of its own timeout', async () => {
+  const { clock, enter } = start(1);
+  await enter(users);
+  const queued = enter(users, '/version?timeout=4s');
+  clock.advance(1_000);
+  await assert.rejects(async () => queued, /Too many requests/);
+});
+
+test('exempt and catch-all apply even after deletion, and catch-all takes unmatched requests', async () => {
+  const { control, enter, level } = start(10);
+  control.configure([], []);
+  await enter('system:masters');
+  await enter('unknown');
+  assert.deepEqual([level('exempt').executing, level('catch-all').executing], [1, 1]);
+});
