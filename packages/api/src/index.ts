@@ -106,6 +106,7 @@ export {
   parseApiVersion,
 } from './objects.js';
 export { applyPatch, applyPatchType, type PatchType, patchTypes } from './patch/apply-patch.js';
+export { jsonMergePatch } from './patch/json-merge-patch.js';
 export type { PodParts, Violation } from './pod-security/check.js';
 export { podSecurityViolations, violationDetails, violationReasons } from './pod-security/evaluate.js';
 export {

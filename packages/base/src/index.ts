@@ -13,6 +13,7 @@ export { ConfigError } from './config-error.js';
 export { errorMessage } from './error-message.js';
 export { escapeHtml } from './escape-html.js';
 export { parseDurationNanos, parseGoDuration } from './go-duration.js';
+export { ignoreCodes } from './ignore-codes.js';
 export {
   type Address,
   bitsOf,

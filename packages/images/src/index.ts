@@ -16,3 +16,4 @@ export { type RegistryHostSettings, type RegistrySettings, readRegistryHosts } f
 export type { RemovedImage } from './store/image-index.js';
 export { ImageStore, type ImageStoreOptions, type PullOptions } from './store/image-store.js';
 export { type CollectionPlan, type CollectionPolicy, type Disk, planCollection, urgent } from './store/plan-collection.js';
+export { type PullIntent, PullRecords } from './store/pull-records.js';

@@ -7,6 +7,7 @@ import { ConfigError, hasCloudController, requiredFlag, tlsPolicy } from '@floti
 import { readThresholds, type Threshold } from './configuration/eviction-thresholds.js';
 import { withFieldFlags } from './configuration/field-flags.js';
 import { fieldsFromFlags } from './configuration/fields-from-flags.js';
+import { checkImagePullSettings } from './configuration/image-pulls.js';
 import { type KubeletSettings, kubeletConfiguration } from './configuration/kubelet-configuration.js';
 import { resolveConfiguration } from './configuration/resolve.js';
 import { endedLogsByDefault } from './limits.js';
@@ -17,6 +18,7 @@ import { realPath } from './real-path.js';
 /** The flags as parsed by commander. */
 export interface KubeletFlags {
   readonly config?: string;
+  readonly configDir?: string;
   readonly kubeconfig?: string;
   readonly master?: string;
   readonly hostnameOverride?: string;
@@ -121,6 +123,9 @@ export function readConfig(flags: KubeletFlags, given: GivenConfiguration = {}):
   const nodeIp = flags.nodeIp ?? defaultAddress();
   if (nodeIp?.includes(',')) throw new ConfigError(`--node-ip: dual-stack is not supported; want one address, not "${nodeIp}"`);
   tlsPolicy(settings);
+  checkImagePullSettings(settings);
+  if (settings.enableSystemLogQuery && !settings.enableSystemLogHandler)
+    throw new ConfigError('--config: enableSystemLogQuery needs enableSystemLogHandler');
   if (nodeIp === undefined || isIP(nodeIp) === 0)
     throw new ConfigError(
       `--node-ip: ${nodeIp === undefined ? 'this host has only loopback addresses; set one explicitly' : `"${nodeIp}" is not an IP address`}`,

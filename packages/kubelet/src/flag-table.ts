@@ -3,7 +3,6 @@ import { componentFlagRules, type FlagTable, ignoredFlags, rejectedFlags } from 
 /** The flags of Kubernetes' kubelet that this one does not implement. */
 export const flagTable: FlagTable = [
   ...componentFlagRules,
-  rejectedFlags('drop-in files are not merged; put their fields into --config', 'config-dir'),
   rejectedFlags('static pods are read from --pod-manifest-path only', 'manifest-url manifest-url-header'),
   rejectedFlags('the kubelet always runs as a daemon', 'runonce=false'),
   rejectedFlags('the node is always registered', 'register-node=true'),
@@ -53,7 +52,7 @@ export const flagTable: FlagTable = [
   ),
   ignoredFlags(
     'this limit or interval is fixed',
-    `event-burst event-qps registry-burst registry-qps serialize-image-pulls=false runtime-request-timeout=2m|2m0s http-check-frequency
+    `event-burst event-qps registry-burst registry-qps runtime-request-timeout=2m|2m0s http-check-frequency
      maximum-dead-containers maximum-dead-containers-per-container minimum-container-ttl-duration volume-stats-agg-period`,
   ),
   ignoredFlags(

@@ -300,6 +300,7 @@ export class Kubelet {
       readiness: () => this.#readiness,
       pressures: () => this.#eviction.conditions,
       images: () => images.list(),
+      capabilities: () => this.#monitor.capabilities,
       volumesInUse: () => this.#csi.volumesInUse(),
     });
   }
@@ -310,6 +311,10 @@ export class Kubelet {
     return openCsi({
       ...{ client, nodeName, rootDir, clock, log, canOwn: this.#runtime.ownRoot },
       report: () => this.#agent.report(),
+      rejectPod: (pod) => {
+        const message = 'Node has reached its volume attachment limit, rejecting pod';
+        void this.#workers.terminate(pod, { reason: 'VolumeAttachmentLimitExceeded', message, graceSeconds: 1 });
+      },
     });
   }
 
@@ -379,6 +384,7 @@ export class Kubelet {
         nodeName,
         rootDir,
         systemLogDir: settings.enableSystemLogHandler ? '/var/log' : undefined,
+        systemLogQuery: settings.enableSystemLogQuery,
         debuggingHandlers: settings.enableDebuggingHandlers,
         endedLogs: this.#endedLogs,
         clock,

@@ -34,6 +34,9 @@ export const nodeWaitMs = 1_000;
 /** Flotilla's: maximum concurrent sandbox and container starts, which are CPU-bound. */
 export const podSyncsMax = 10;
 
+/** Flotilla's: the largest file that a `fileKeyRef` may name. */
+export const envFileBytesMax = 1024 * 1024;
+
 /** Maximum bytes read from a probe's response body. */
 export const probeBodyBytesMax = 10_240;
 
@@ -100,6 +103,8 @@ export const runtimeSilenceMaxMs = 30_000;
 export const csiTimeoutMs = 120_000;
 /** Flotilla's: rescan interval of the plugin directory, which retries failed registrations. */
 export const pluginLookMs = 10_000;
+/** Flotilla's: how soon a change to `nodeAllocatableUpdatePeriodSeconds` is noticed. */
+export const csiDriverRereadMs = 60_000;
 /** How long a pod waits for its volumes to be attached before the timeout is reported. */
 export const attachWaitMs = 123_000;
 /** Flotilla's: polling interval while a pod waits for its volumes to be attached. */

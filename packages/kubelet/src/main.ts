@@ -1,4 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
+import type { Logger } from '@flotilla/base';
 import {
   defineDaemon,
   durationFlag,
@@ -12,8 +13,9 @@ import {
 import { type KubeletFlags, readConfig } from './config.js';
 import { alwaysEnabledGates, checkGatesOfFile } from './configuration/feature-gates.js';
 import { addFieldFlags } from './configuration/field-flags.js';
+import { legacyVerificationWarning, predatesVerification } from './configuration/image-pulls.js';
 import { configKind } from './configuration/kubelet-configuration.js';
-import { readConfigurationFile } from './configuration/read-file.js';
+import { readConfigurationFile, withDropIns } from './configuration/read-file.js';
 import { flagTable } from './flag-table.js';
 import { tracerOf } from './tracing/tracer-of.js';
 
@@ -26,6 +28,7 @@ export const daemon = defineDaemon<KubeletFlags>({
   options(command) {
     command
       .option('--kubeconfig <file>', 'kubeconfig with the API server address and the credentials of the node')
+      .option('--config-dir <dir>', 'directory of KubeletConfiguration files, named *.conf, that are merged into --config')
       .option('--master <url>', "the API server's URL; overrides the one in the kubeconfig")
       .option('--hostname-override <name>', 'node name (default: the hostname)')
       .option('--node-ip <address>', 'IP address of the node (default: the first non-loopback address)')
@@ -91,7 +94,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     const signal = AbortSignal.any([stopped, terminated.signal]);
     process.umask(0o022); // containers of any user read what the kubelet creates
     keepHeapSmall();
-    const members = flags.config === undefined ? {} : await readConfigurationFile(flags.config);
+    const members = await readFields(flags, log);
     const config = readConfig(flags, {
       members,
       ...(isGiven !== undefined && { isGiven }),
@@ -146,6 +149,16 @@ export const daemon = defineDaemon<KubeletFlags>({
     }
   },
 });
+
+/** The fields of `--config` and `--config-dir`, over the defaults that an upgraded node keeps. */
+async function readFields({ config, configDir, rootDir }: KubeletFlags, log: Logger): Promise<Readonly<Record<string, unknown>>> {
+  const ofFile = config === undefined ? {} : await readConfigurationFile(config);
+  const onSkipped = (file: string) => log.warn({ file }, 'ignoring a file in --config-dir: its name must end in .conf');
+  const fields = configDir ? await withDropIns(ofFile, configDir, onSkipped) : ofFile;
+  if (fields['imagePullCredentialsVerificationPolicy'] || !predatesVerification(rootDir)) return fields;
+  log.warn({}, legacyVerificationWarning(rootDir));
+  return { ...fields, imagePullCredentialsVerificationPolicy: 'NeverVerify' };
+}
 
 /**
  * V8's young generation grows with every burst of pods and never shrinks, which costs a mostly idle process 40 MB. Keeping its initial

@@ -6,6 +6,7 @@ import type { Housekeeping } from '@flotilla/runtimes';
 import { type ContainerRuntime, RuntimeError, runtimeDir } from '@flotilla/runtimes';
 import type { Tracer } from '@flotilla/tracing';
 import type { KubeletConfig } from './config.js';
+import { markNewNode } from './configuration/image-pulls.js';
 import type { KubeletSettings } from './configuration/kubelet-configuration.js';
 import type { NodeCredentials } from './credentials/node-credentials.js';
 import { settleRuntime } from './runtime-choice.js';
@@ -33,6 +34,7 @@ export async function openRuntime(
   const housekeeping = housekeepingOf(settings);
   const { bytesMax: logBytesMax, filesMax: logFilesMax } = housekeeping.logs;
   try {
+    markNewNode(rootDir);
     const runtime = await settleRuntime(config, clock, log);
     if (runtime === 'cri') {
       const { openCri, rememberPods } = await import('@flotilla/runtimes/cri');

@@ -117,7 +117,7 @@ test('gates and an emulated version that earlier releases accepted only warn', a
     'feature gate SizeMemoryBackedVolumes=true',
     'feature gate UserNamespacesPodSecurityStandards=false',
   ]);
-  await read('--feature-gates=StrictIPCIDRValidation=false,MutatingAdmissionPolicy=false,KubeletEnsureSecretPulledImages=false');
+  await read('--feature-gates=StrictIPCIDRValidation=false,MutatingAdmissionPolicy=false');
 });
 
 test('--v sets the log level unless --log-level does', async () => {

@@ -130,26 +130,17 @@ export const missingFeatures = names(`
   ContainerRestartRules InPlacePodLevelResourcesVerticalScaling
   InPlacePodVerticalScalingInitContainers RestartAllContainersOnContainerExits
 
-  # Pod fields
-  EnvFiles HostnameOverride ImageVolume
-
   # Workloads, Services and scheduling
   ClearingNominatedNodeNameAfterBinding DeploymentReplicaSetTerminatingReplicas
   HPAConfigurableTolerance MutablePodResourcesForSuspendedJobs
   MutableSchedulingDirectivesForSuspendedJobs NodeDeclaredFeatures NominatedNodeNameForExpectation
   PodTopologyLabelsAdmission RelaxedServiceNameValidation StrictIPCIDRValidation
 
-  # CSI
-  CSIServiceAccountTokenSecrets MutableCSINodeAllocatableCount
-
-  # Image pulls
-  KubeletEnsureSecretPulledImages
-
   # Other parts of the kubelet
   CPUManagerPolicyBetaOptions CPUManagerPolicyOptions ContainerCheckpoint CustomCPUCFSQuotaPeriod
-  DisableCPUQuotaWithExclusiveCPUs ExtendWebSocketsToKubelet KubeletPSI
+  DisableCPUQuotaWithExclusiveCPUs
   KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletPodResourcesListUseActivePods
-  NodeLogQuery NodeSwap SystemdWatchdog TopologyManagerPolicyBetaOptions
+  NodeSwap SystemdWatchdog TopologyManagerPolicyBetaOptions
   TopologyManagerPolicyOptions
 
   # Device allocation
@@ -165,7 +156,7 @@ export const missingFeatures = names(`
 /** Settings that restrict what clients or pods may do, and so must not be ignored. */
 export const restrictingSettings = names(`
   AllowParsingUserUIDFromCertAuth=false AllowServiceExternalIPs=false
-  KubeletEnsureSecretPulledImages=true KubeletFineGrainedAuthz=false
+  KubeletFineGrainedAuthz=false
   KubeletServiceAccountTokenForCredentialProviders=false MutatingAdmissionPolicy=true
   ProcMountType=false RemoteRequestHeaderUID=false StrictIPCIDRValidation=true
   UserNamespacesSupport=false

@@ -1,9 +1,10 @@
+export { ignoreCodes } from '@flotilla/base';
 export { bindPinned } from './bind-mount.js';
 export { chooseRuntime } from './choose-runtime.js';
 export type { Housekeeping } from './housekeeping.js';
 export { mountNfs, mountTmpfs, readMounts, shareMountOf, unmountBelow } from './mount-table.js';
 export { findLogDirectory } from './pinned/log-directory.js';
-export { type EntryName, ignoreCodes, PinnedPath } from './pinned/pinned-path.js';
+export { type EntryName, PinnedPath } from './pinned/pinned-path.js';
 export { removeEntry, removeTree, walkTree } from './pinned/walk-tree.js';
 export { formatResolvConf } from './resolv-conf.js';
 export type * from './runtime.js';

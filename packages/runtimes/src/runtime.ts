@@ -16,6 +16,8 @@ export interface ContainerRuntime {
   status(): Promise<RuntimeStatus>;
   /** What the runtime can enforce for pods of a RuntimeClass handler (empty: the default). If absent, it enforces none of the features. */
   features?(handler: string): Promise<RuntimeFeatures>;
+  /** The names of the RuntimeClass handlers, including the empty one of the default. */
+  handlers?(): Promise<readonly string[]>;
   /** Sets the node's pod CIDR, at startup and whenever it changes. A runtime with another source of pod IPs ignores it. */
   updateRuntimeConfig(podCidr: string): Promise<void>;
 
@@ -99,6 +101,9 @@ export interface RuntimeFeatures {
   readonly seccomp: boolean;
   /** CPU and memory limits are enforced by cgroups. */
   readonly resourceLimits: boolean;
+  /** `Mount.image` is supported. */
+  readonly imageVolumes?: boolean;
+  readonly imageVolumeSubPaths?: boolean;
 }
 
 export interface PodSandboxConfig {
@@ -265,7 +270,10 @@ export interface EnvEntry {
 }
 
 export interface Mount {
+  /** Empty for an image volume. */
   readonly hostPath: string;
+  /** An image that is present on the node. Its files are mounted read-only. */
+  readonly image?: { readonly reference: string; readonly subPath: string };
   readonly containerPath: string;
   readonly readOnly: boolean;
   /** Mount propagation; if undefined, the mount is private. */
@@ -321,6 +329,8 @@ export interface ImageSpec {
 }
 
 export interface Image {
+  /** The digest of its configuration, the same under every name. Absent without real images. */
+  readonly id?: string;
   /** What `containerStatuses[].imageID` shows. */
   readonly ref: string;
   readonly sizeBytes: number;

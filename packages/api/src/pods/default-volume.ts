@@ -1,6 +1,7 @@
 import type { DownwardAPIVolumeFile, Volume, VolumeProjection } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { defaultVolumeSource } from './default-volume-source.js';
+import { isLatest } from './image-tag.js';
 
 /** Kubernetes' default for `defaultMode`. */
 const fileMode = 0o644;
@@ -13,6 +14,7 @@ export function defaultVolume(volume: Draft<Volume>): void {
     if (source !== undefined) source.defaultMode ??= fileMode;
   }
   defaultVolumeSource(volume);
+  if (volume.image !== undefined) volume.image.pullPolicy ||= isLatest(volume.image.reference ?? '') ? 'Always' : 'IfNotPresent';
   for (const item of volume.downwardAPI?.items ?? []) defaultReferences(item);
   for (const source of volume.projected?.sources ?? []) defaultProjection(source);
   if (volume.ephemeral?.volumeClaimTemplate?.spec !== undefined)

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created, updated } from '../testing/refusal.js';
+import { created, updated } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1' };
 const rules = [{ action: 'Restart', exitCodes: { operator: 'In', values: [1] } }];
-const reader = { name: 'KEY', valueFrom: { fileKeyRef: { volumeName: 'v', path: 'p', key: 'k' } } };
 
 /** Returns the stored values of the given spec fields, for a pod and for a pod template. */
 function stored(members: object): readonly unknown[] {
@@ -24,10 +23,8 @@ const defaults = {
   terminationMessagePath: '/dev/termination-log',
   terminationMessagePolicy: 'File',
 };
-const mounts = (...names: string[]) => names.map((name) => ({ name, mountPath: `/${name}` }));
 
 const cases: readonly [string, object, object][] = [
-  ['a host name of its own', { hostnameOverride: 'x' }, { hostnameOverride: undefined }],
   [
     'restarts of single containers',
     { containers: [{ ...container, restartPolicy: 'Never', restartPolicyRules: rules }] },
@@ -59,17 +56,6 @@ const cases: readonly [string, object, object][] = [
     { containers: [{ ...container, ...defaults, lifecycle: { preStop: { exec: { command: ['x'] } } } }] },
   ],
   [
-    'volumes of images, and what mounts them',
-    {
-      volumes: [
-        { name: 'a', image: { reference: 'i:1' } },
-        { name: 'b', emptyDir: {} },
-      ],
-      containers: [{ ...container, volumeMounts: mounts('a', 'b') }],
-    },
-    { volumes: [{ name: 'b', emptyDir: {} }], containers: [{ ...container, ...defaults, volumeMounts: mounts('b') }] },
-  ],
-  [
     'bundles of trust and certificates of pods',
     {
       volumes: [
@@ -93,13 +79,6 @@ for (const [name, members, wanted] of cases) {
     for (const found of stored(members)) assert.deepEqual(found, wanted);
   });
 }
-
-test('rejects an env var whose only source is the dropped fileKeyRef', () => {
-  assert.equal(
-    complaint(kinds.pods, { spec: { containers: [{ ...container, env: [reader] }] } }),
-    'spec.containers[0].env[0].valueFrom: Invalid value: "": must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef` or `secretKeyRef`',
-  );
-});
 
 test('drops restartPolicy and restartPolicyRules from ephemeral containers', () => {
   const pod = created(kinds.pods, { spec: { containers: [container] } });

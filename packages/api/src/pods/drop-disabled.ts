@@ -7,8 +7,6 @@ import { containersOf } from './visit-containers.js';
  * pod templates.
  */
 export function dropDisabledFields(spec: Draft<PodSpec>): void {
-  delete spec.hostnameOverride;
-  dropImageVolumes(spec);
   for (const { projected } of spec.volumes ?? []) {
     for (const source of projected?.sources ?? []) {
       delete source.clusterTrustBundle;
@@ -25,25 +23,10 @@ export function dropDisabledFields(spec: Draft<PodSpec>): void {
 
 function dropFromContainer(container: Draft<Container>): void {
   delete container.restartPolicyRules;
-  for (const { valueFrom } of container.env ?? []) delete valueFrom?.fileKeyRef;
   const { lifecycle } = container;
   if (lifecycle?.stopSignal === undefined) return;
   delete lifecycle.stopSignal;
   if (Object.values(lifecycle).every((handler) => handler === undefined)) delete container.lifecycle;
-}
-
-/** Drops image volumes and their volume mounts. */
-function dropImageVolumes(spec: Draft<PodSpec>): void {
-  const names = new Set((spec.volumes ?? []).filter(({ image }) => image !== undefined).map(({ name = '' }) => name));
-  if (names.size === 0) return;
-  const volumes = (spec.volumes ?? []).filter(({ image }) => image === undefined);
-  if (volumes.length > 0) spec.volumes = volumes;
-  else delete spec.volumes;
-  for (const container of containersOf(spec)) {
-    const mounts = (container.volumeMounts ?? []).filter(({ name = '' }) => !names.has(name));
-    if (mounts.length > 0) container.volumeMounts = mounts;
-    else delete container.volumeMounts;
-  }
 }
 
 /** The legacy annotations that held init containers before `spec.initContainers` existed. */

@@ -1,15 +1,26 @@
-import { type FieldError, invalid, notSupported, required } from '../errors/field-error.js';
-import type { EnvFromSource, EnvVar, EnvVarSource, ObjectFieldSelector, ResourceFieldSelector } from '../generated/types.js';
+import { type FieldError, invalid, notFound, notSupported, required } from '../errors/field-error.js';
+import type {
+  EnvFromSource,
+  EnvVar,
+  EnvVarSource,
+  FileKeySelector,
+  ObjectFieldSelector,
+  PodSpec,
+  ResourceFieldSelector,
+} from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { problemsOf } from '../validation/check.js';
 import {
   configKeyProblems,
+  dns1123LabelProblems,
   dns1123SubdomainProblems,
   envVarNameProblems,
   maskTrailingDash,
   qualifiedNameProblems,
 } from '../validation/names.js';
 import { canonicalQuantity, compareQuantities } from '../values/quantity.js';
+import { noBacksteps } from './paths.js';
+import { containersWithPaths } from './visit-containers.js';
 
 const envFields = [
   'metadata.name',
@@ -49,7 +60,7 @@ export function validateEnv(variables: readonly Draft<EnvVar>[], field: string):
 }
 
 function validateSource(source: Draft<EnvVarSource>, value: string, field: string): FieldError[] {
-  const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef } = source;
+  const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = source;
   const errors: FieldError[] = [];
   if (fieldRef !== undefined) errors.push(...validateFieldRef(fieldRef, envFields, `${field}.fieldRef`));
   if (resourceFieldRef !== undefined) {
@@ -57,13 +68,38 @@ function validateSource(source: Draft<EnvVarSource>, value: string, field: strin
   }
   if (configMapKeyRef !== undefined) errors.push(...validateKeyReference(configMapKeyRef, `${field}.configMapKeyRef`));
   if (secretKeyRef !== undefined) errors.push(...validateKeyReference(secretKeyRef, `${field}.secretKeyRef`));
-  const given = [fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef].filter((one) => one !== undefined).length;
+  if (fileKeyRef !== undefined) errors.push(...validateFileKeyRef(fileKeyRef, `${field}.fileKeyRef`));
+  const given = [fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef].filter((one) => one !== undefined).length;
   if (given === 0) {
-    const choice = 'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef` or `secretKeyRef`';
+    const choice = 'must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`';
     return [...errors, invalid(field, '', choice)];
   }
   if (value !== '') return [...errors, invalid(field, '', 'may not be specified when `value` is not empty')];
   return given > 1 ? [...errors, invalid(field, '', 'may not have more than one field specified at a time')] : errors;
+}
+
+function validateFileKeyRef({ key = '', volumeName = '', path = '' }: Draft<FileKeySelector>, field: string): FieldError[] {
+  return [
+    ...(key === '' ? [required(`${field}.key`)] : problemsOf(`${field}.key`, key, envVarNameProblems(key))),
+    ...(volumeName === ''
+      ? [required(`${field}.volumeName`)]
+      : problemsOf(`${field}.volumeName`, volumeName, dns1123LabelProblems(volumeName))),
+    ...(path === '' ? [required(`${field}.path`)] : noBacksteps(path, `${field}.path`)),
+  ];
+}
+
+/** Each `fileKeyRef` must name an emptyDir volume of the pod. */
+export function validateEnvFileVolumes(spec: Draft<PodSpec>, field: string): FieldError[] {
+  return [...containersWithPaths(spec, field)].flatMap(([container, path]) =>
+    (container.env ?? []).flatMap(({ valueFrom }, index) => {
+      if (valueFrom?.fileKeyRef === undefined) return [];
+      const { volumeName = '' } = valueFrom.fileKeyRef;
+      const at = `${path}.env[${index}].valueFrom.fileKeyRef.volumeName`;
+      const volume = spec.volumes?.findLast(({ name }) => name === volumeName);
+      if (volume === undefined) return [notFound(at, volumeName)];
+      return volume.emptyDir === undefined ? [invalid(at, volumeName, 'referenced volume must be of type emptyDir')] : [];
+    }),
+  );
 }
 
 function validateKeyReference(

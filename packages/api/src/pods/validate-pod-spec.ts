@@ -1,4 +1,4 @@
-import { duplicate, type FieldError, forbidden, invalid, notSupported, required } from '../errors/field-error.js';
+import { duplicate, type FieldError, forbidden, invalid, notSupported, required, tooLong } from '../errors/field-error.js';
 import { goForm } from '../errors/go-form.js';
 import type { PodResourceClaim, PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
@@ -8,6 +8,7 @@ import { validateLabels } from '../validation/object-meta.js';
 import { repeated } from '../validation/repeated.js';
 import { type ContainerContext, validateContainers } from './validate-containers.js';
 import { validateDns, validateHostAliases } from './validate-dns.js';
+import { validateEnvFileVolumes } from './validate-env.js';
 import { validateEphemeralContainers } from './validate-ephemeral-containers.js';
 import { validateHostNetworkPorts } from './validate-ports.js';
 import { validatePodResources, validateResources } from './validate-resources.js';
@@ -20,6 +21,7 @@ const restartPolicies = ['Always', 'OnFailure', 'Never'];
 const dnsPolicies = ['ClusterFirstWithHostNet', 'ClusterFirst', 'Default', 'None'];
 const preemptionPolicies = ['PreemptLowerPriority', 'Never'];
 const systems = ['linux', 'windows'];
+const hostnameBytesMax = 64;
 const int32Max = 2_147_483_647;
 const goClaim = { Name: '', ResourceClaimName: null, ResourceClaimTemplateName: null } as const;
 
@@ -65,9 +67,11 @@ export function validatePodSpec(spec: Draft<PodSpec>, field: string, pod?: PodCo
     ...validateTopologySpread(spec.topologySpreadConstraints ?? [], `${field}.topologySpreadConstraints`),
     ...validateHostProcess(spec, field),
     ...validateHostUsers(spec, field),
+    ...validateHostnameOverride(spec, `${field}.hostnameOverride`),
     ...validateNames(spec, field),
     ...validateRest(spec, field),
     ...validateSystem(spec, field),
+    ...validateEnvFileVolumes(spec, field),
   ];
 }
 
@@ -104,6 +108,17 @@ function validateGates({ readinessGates = [], schedulingGates = [] }: Draft<PodS
       const at = `${field}.schedulingGates[${index}]`;
       return [...problemsOf(at, name, qualifiedNameProblems(name)), ...(gates.has(index) ? [duplicate(at, name)] : [])];
     }),
+  ];
+}
+
+function validateHostnameOverride(spec: Draft<PodSpec>, field: string): FieldError[] {
+  const { hostnameOverride: name } = spec;
+  if (name === undefined) return [];
+  const conflicts = (['setHostnameAsFQDN', 'hostNetwork'] as const).filter((other) => spec[other] === true);
+  return [
+    ...conflicts.map((other) => forbidden(field, `may not be specified when ${other} is true`)),
+    ...(name.length > hostnameBytesMax ? [tooLong(field, hostnameBytesMax)] : []),
+    ...problemsOf(field, name, dns1123SubdomainProblems(name)),
   ];
 }
 

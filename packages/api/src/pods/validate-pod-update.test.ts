@@ -50,7 +50,7 @@ test('a pod stored without newer defaults, and with fields of disabled features,
   const env = [{ name: 'A', valueFrom }];
   const pod = created(kinds.pods, { spec: { containers: [{ ...container, env }] } });
   const { containers, ...rest } = Reflect.get(pod, 'spec');
-  const old = { ...pod, spec: { ...rest, hostnameOverride: 'x', containers: [{ ...containers[0], env }] } };
+  const old = { ...pod, spec: { ...rest, containers: [{ ...containers[0], env, lifecycle: { stopSignal: 'SIGUSR1' } }] } };
   const now = updated(kinds.pods, old, { metadata: { ...old.metadata, labels: { a: 'b' } } });
-  assert.equal(Reflect.get(now, 'spec').hostnameOverride, undefined);
+  assert.equal(Reflect.get(now, 'spec').containers[0].lifecycle, undefined);
 });

@@ -1,7 +1,7 @@
 import { duplicate, type FieldError, forbidden, invalid, required } from '../errors/field-error.js';
 import type { Volume } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { problemsOf } from '../validation/check.js';
+import { oneOf, problemsOf } from '../validation/check.js';
 import { validateDriverName } from '../validation/driver-name.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../validation/names.js';
 import { compareQuantities } from '../values/quantity.js';
@@ -24,11 +24,7 @@ import {
 
 const iscsiNameMax = 64;
 
-/**
- * Excludes image volumes: their feature gate is off in Kubernetes 1.34, so they are dropped before
- * validation.
- */
-type SourceName = Exclude<keyof Volume, 'name' | 'image'>;
+type SourceName = Exclude<keyof Volume, 'name'>;
 type Validate<K extends SourceName> = (source: Draft<NonNullable<Volume[K]>>, at: string) => FieldError[];
 
 /** In Kubernetes' order. The first source that is set is validated, and any others are errors. */
@@ -92,6 +88,7 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
     template === undefined
       ? [required(`${at}.volumeClaimTemplate`)]
       : validateClaimTemplate(template, `${at}.volumeClaimTemplate`),
+  image: ({ pullPolicy }, at) => oneOf(`${at}.pullPolicy`, pullPolicy, ['Always', 'IfNotPresent', 'Never']),
 };
 
 const sourceNames = Object.keys(validators) as SourceName[]; // the table has no other keys
@@ -105,12 +102,10 @@ interface ValidatedVolumes {
   readonly valid: ReadonlyMap<string, Draft<Volume>>;
 }
 
-/** @param pod the pod's name, which prefixes the PVCs of ephemeral volumes; empty for templates */
-export function validateVolumes(volumes: readonly Draft<Volume>[], field: string, pod = ''): ValidatedVolumes {
+/** @param pod the pod's name, which prefixes the PVCs of ephemeral volumes; undefined for templates */
+export function validateVolumes(volumes: readonly Draft<Volume>[], field: string, pod?: string): ValidatedVolumes {
   const valid = new Map<string, Draft<Volume>>();
-  const claims = new Set(
-    volumes.flatMap(({ name, ephemeral }) => (pod !== '' && ephemeral !== undefined ? [`${pod}-${name}`] : [])),
-  );
+  const claims = new Set(volumes.flatMap(({ name, ephemeral }) => (pod && ephemeral !== undefined ? [`${pod}-${name}`] : [])));
   const errors = volumes.flatMap((volume, index) => {
     const at = `${field}[${index}]`;
     const { name = '', persistentVolumeClaim } = volume;
@@ -128,7 +123,7 @@ export function validateVolumes(volumes: readonly Draft<Volume>[], field: string
   return { errors, valid };
 }
 
-function validateSource(volume: Draft<Volume>, at: string, pod: string): FieldError[] {
+function validateSource(volume: Draft<Volume>, at: string, pod: string | undefined): FieldError[] {
   const given = sourceNames.filter((name) => volume[name] !== undefined);
   const [first, ...others] = given;
   if (first === undefined) return [required(at, 'must specify a volume type')];
@@ -139,8 +134,10 @@ function validateSource(volume: Draft<Volume>, at: string, pod: string): FieldEr
     errors.push(invalid(`${at}.name`, name, why));
   }
   return [
+    // As with a container's image, a template may leave it to an admission webhook.
+    ...(first === 'image' && pod !== undefined ? needs(volume.image ?? {}, `${at}.image`, 'reference') : []),
     ...errors,
-    ...(first === 'ephemeral' && pod !== '' && name !== '' ? validateClaimName(name, pod, `${at}.name`) : []),
+    ...(first === 'ephemeral' && pod && name !== '' ? validateClaimName(name, pod, `${at}.name`) : []),
     ...others.map((other) => forbidden(`${at}.${misspelt[other] ?? other}`, 'may not specify more than 1 volume type')),
   ];
 }

@@ -21,9 +21,7 @@ export function warnOfDisabledFields(model: string, object: unknown): string[] {
   const check = (value: unknown, path: string, gate: string) => {
     if (value !== undefined) warnings.push(`${path}: ignored, because the ${gate} feature gate is not supported`);
   };
-  check(spec.hostnameOverride, `${at}.hostnameOverride`, 'HostnameOverride');
-  for (const [i, { image, projected }] of (spec.volumes ?? []).entries()) {
-    check(image, `${at}.volumes[${i}].image`, 'ImageVolume');
+  for (const [i, { projected }] of (spec.volumes ?? []).entries()) {
     for (const [j, source] of (projected?.sources ?? []).entries()) {
       const path = `${at}.volumes[${i}].projected.sources[${j}]`;
       check(source.clusterTrustBundle, `${path}.clusterTrustBundle`, 'ClusterTrustBundleProjection');
@@ -35,8 +33,6 @@ export function warnOfDisabledFields(model: string, object: unknown): string[] {
     if (!isSidecar) check(container.restartPolicy, `${path}.restartPolicy`, 'ContainerRestartRules');
     check(container.restartPolicyRules, `${path}.restartPolicyRules`, 'ContainerRestartRules');
     check(container.lifecycle?.stopSignal, `${path}.lifecycle.stopSignal`, 'ContainerStopSignals');
-    for (const [i, { valueFrom }] of (container.env ?? []).entries())
-      check(valueFrom?.fileKeyRef, `${path}.env[${i}].valueFrom.fileKeyRef`, 'EnvFiles');
   }
   check(spec.schedulingGroup, `${at}.schedulingGroup`, 'GenericWorkload');
   return warnings;

@@ -7,7 +7,13 @@ test('a field of a disabled feature causes a warning, never an error', () => {
   for (const fieldValidation of ['Strict', 'Warn', 'Ignore'] as const) {
     const warnings: string[] = [];
     const notes = { warn: (text: string) => warnings.push(text) } as never; // only warn() is called
-    decodeBody(kinds.pods, { spec: { hostnameOverride: 'x' } }, { options: { fieldValidation }, notes });
-    assert.deepEqual(warnings, ['spec.hostnameOverride: ignored, because the HostnameOverride feature gate is not supported']);
+    decodeBody(
+      kinds.pods,
+      { spec: { containers: [{ lifecycle: { stopSignal: 'SIGUSR1' } }] } },
+      { options: { fieldValidation }, notes },
+    );
+    assert.deepEqual(warnings, [
+      'spec.containers[0].lifecycle.stopSignal: ignored, because the ContainerStopSignals feature gate is not supported',
+    ]);
   }
 });

@@ -14,6 +14,7 @@ import { InUse } from './in-use.js';
 import { inheritedDirectories } from './inherited-directories.js';
 import { LayerDirectories, layerName } from './layer-directories.js';
 import { type CollectionPlan, type CollectionPolicy, planCollection } from './plan-collection.js';
+import { PullRecords } from './pull-records.js';
 
 export interface RemovedImage {
   /** The names that were removed. */
@@ -29,6 +30,7 @@ export interface RemovedImage {
 export class ImageIndex {
   readonly layers: LayerDirectories;
   readonly records: ImageRecords;
+  readonly pulls: PullRecords;
   readonly #inUse: InUse;
   readonly #dir: string;
   readonly #clock: Clock;
@@ -40,6 +42,7 @@ export class ImageIndex {
   constructor(dir: string, clock: Clock) {
     this.layers = new LayerDirectories(dir);
     this.records = new ImageRecords(dir);
+    this.pulls = new PullRecords(dir);
     this.#inUse = new InUse(dir);
     this.#dir = dir;
     this.#clock = clock;
@@ -98,6 +101,7 @@ export class ImageIndex {
       for (const one of untagged) await this.records.removeName(one);
       if (!isLast) return { untagged };
       await this.records.removeImage(image.id);
+      await this.pulls.forget(image.id);
       return { untagged, deleted: image.id };
     });
   }

@@ -106,6 +106,8 @@ export class ImageStore {
       for (const image of await readImages(folder, this.#unpacker)) {
         added.push(await this.#index.add(image.names.length === 0 ? { ...image, names } : image, signal));
       }
+      // Every pod may use an image that was loaded by hand.
+      for (const { id } of added) await this.#index.pulls.forget(id);
       return added;
     };
     try {

@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { ConfigError } from '@flotilla/process';
 import { type KubeletFlags, readConfig } from '../config.js';
+import { markNewNode, predatesVerification } from './image-pulls.js';
 import { kubeletConfiguration } from './kubelet-configuration.js';
+import { withDropIns } from './read-file.js';
 import { resolveConfiguration } from './resolve.js';
 
 const resolve = (given: Readonly<Record<string, unknown>>) => resolveConfiguration(kubeletConfiguration, given);
@@ -103,4 +108,48 @@ test("flags override single fields of the file, and keep the fields' siblings", 
   assert.throws(() => readConfig({ ...flags, ...{ kubeReserved: ['cpu'] } }), /--kube-reserved: invalid entry "cpu"/);
   assert.throws(() => readConfig(flags, { members: { tlsCipherSuites: ['strong'] } }), /unknown cipher suite/);
   assert.throws(() => readConfig({ ...flags, nodeIp: '10.0.0.1,fd00::1' }), /dual-stack is not supported/);
+});
+
+test('--config-dir merges .conf files in the order of their names', async (t) => {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-drop-ins-'));
+  t.after(() => rm(dir, { recursive: true }));
+  const head = 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n';
+  await mkdir(join(dir, '20-more'));
+  await writeFile(join(dir, '10.conf'), `${head}maxPods: 1\nclusterDNS: [10.0.0.2]\nkubeReserved: {cpu: "1"}`);
+  await writeFile(join(dir, '20-more/a.conf'), `${head}maxPods: 2\npodsPerCore: null`);
+  await writeFile(join(dir, '30.yaml'), `${head}maxPods: 3`);
+  const skipped: string[] = [];
+  const file = { podsPerCore: 5, clusterDNS: ['10.0.0.1'], kubeReserved: { memory: '1Gi' } };
+  const merge = (from: string) => withDropIns(file, from, (path) => skipped.push(path));
+  assert.deepEqual(await merge(dir), { maxPods: 2, clusterDNS: ['10.0.0.2'], kubeReserved: { cpu: '1', memory: '1Gi' } });
+  assert.deepEqual(skipped, [join(dir, '30.yaml')]);
+  await writeFile(join(dir, '40.conf'), 'maxPods: 4');
+  await assert.rejects(merge(dir), /--config-dir: .*40.conf: want a KubeletConfiguration/);
+  await assert.rejects(merge(join(dir, 'missing')), /--config-dir: .*ENOENT/);
+});
+
+test('rejects contradictory or invalid image pull settings', () => {
+  const allowing = (pattern: string) => ({
+    imagePullCredentialsVerificationPolicy: 'NeverVerifyAllowlistedImages',
+    preloadedImagesVerificationAllowlist: [pattern],
+  });
+  for (const pattern of ['example.org:5000/*', 'example.org:5000/app']) readConfig(flags, { members: allowing(pattern) });
+  for (const members of [
+    { serializeImagePulls: true, maxParallelImagePulls: 2 },
+    { imagePullCredentialsVerificationPolicy: 'Sometimes' },
+    { preloadedImagesVerificationAllowlist: ['app'] },
+    ...['/*', 'a*', '*.example.org/*', 'app:1', ' app', ''].map(allowing),
+  ])
+    assert.throws(() => readConfig(flags, { members }), ConfigError, JSON.stringify(members));
+});
+
+test('only a root directory of an earlier release predates credential verification', async (t) => {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-roots-'));
+  t.after(() => rm(dir, { recursive: true }));
+  markNewNode(join(dir, 'new'));
+  for (const name of ['new', 'old']) {
+    await mkdir(join(dir, name, 'pods'), { recursive: true });
+    markNewNode(join(dir, name));
+    assert.equal(predatesVerification(join(dir, name)), name === 'old');
+  }
 });

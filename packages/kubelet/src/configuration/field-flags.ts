@@ -35,6 +35,7 @@ const fieldFlags: readonly (readonly [flag: string, path: string, type: ValueTyp
   ['pod-max-pids', 'podPidsLimit', 'integer'],
   ['pods-per-core', 'podsPerCore', 'integer'],
   ['seccomp-default', 'seccompDefault', 'boolean'],
+  ['serialize-image-pulls', 'serializeImagePulls', 'boolean'],
   ['sync-frequency', 'syncFrequency', 'string'],
   ['system-reserved', 'systemReserved', '='],
   ['tls-cipher-suites', 'tlsCipherSuites', 'list'],

@@ -39,6 +39,16 @@ export function plainText(byDefault: string): Field<string> {
   return new Field(byDefault, readText);
 }
 
+/** One of several strings. The first is the default. */
+export function oneOf<const T extends string>(...values: readonly T[]): Field<T> {
+  const read = (value: unknown) => {
+    const found = values.find((one) => one === value);
+    if (found === undefined) throw new RangeError(`${JSON.stringify(value)} is not one of ${values.join(', ')}`);
+    return found;
+  };
+  return new Field(values[0], read, (value) => value === '');
+}
+
 /** In milliseconds. */
 export function duration(byDefault: string): Field<number> {
   const read = (value: unknown) => {

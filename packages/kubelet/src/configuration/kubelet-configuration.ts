@@ -6,6 +6,7 @@ import {
   integer,
   members,
   noEffect,
+  oneOf,
   plainText,
   taints,
   text,
@@ -74,9 +75,21 @@ export const kubeletConfiguration = {
     webhook: { cacheAuthorizedTTL: duration('5m0s'), cacheUnauthorizedTTL: duration('30s') },
   },
   enableSystemLogHandler: boolean(true),
+  enableSystemLogQuery: boolean(false),
 
   // OpenTelemetry.
   tracing: members(),
+
+  // Image pulls. By default, any number run concurrently.
+  serializeImagePulls: boolean(false),
+  maxParallelImagePulls: integer(0, count),
+  imagePullCredentialsVerificationPolicy: oneOf(
+    'NeverVerifyPreloadedImages',
+    'NeverVerify',
+    'NeverVerifyAllowlistedImages',
+    'AlwaysVerify',
+  ),
+  preloadedImagesVerificationAllowlist: texts(),
 
   // Image garbage collection and log rotation.
   imageMinimumGCAge: duration('2m0s'),
@@ -124,7 +137,6 @@ export const kubeletConfiguration = {
   enableControllerAttachDetach: noEffect(true),
   enableDebugFlagsHandler: noEffect(false),
   enableProfilingHandler: noEffect(false),
-  enableSystemLogQuery: noEffect(false),
   enforceNodeAllocatable: noEffect(),
   eventBurst: noEffect(),
   eventRecordQPS: noEffect(),
@@ -134,7 +146,6 @@ export const kubeletConfiguration = {
   healthzBindAddress: noEffect(),
   healthzPort: noEffect(),
   httpCheckFrequency: noEffect(),
-  imagePullCredentialsVerificationPolicy: noEffect('NeverVerify'),
   imageServiceEndpoint: noEffect(),
   iptablesDropBit: noEffect(),
   iptablesMasqueradeBit: noEffect(),
@@ -146,14 +157,12 @@ export const kubeletConfiguration = {
   logging: noEffect(),
   makeIPTablesUtilChains: noEffect(false),
   maxOpenFiles: noEffect(),
-  maxParallelImagePulls: noEffect(),
   memoryManagerPolicy: noEffect('None'),
   memoryReservationPolicy: noEffect('None'),
   memorySwap: noEffect(),
   memoryThrottlingFactor: noEffect(),
   oomScoreAdj: noEffect(),
   podCIDR: noEffect(),
-  preloadedImagesVerificationAllowlist: noEffect(),
   protectKernelDefaults: noEffect(false),
   qosReserved: noEffect(),
   readOnlyPort: noEffect(0),
@@ -165,7 +174,6 @@ export const kubeletConfiguration = {
   rotateCertificates: noEffect(false),
   runOnce: noEffect(false),
   runtimeRequestTimeout: noEffect('2m0s'),
-  serializeImagePulls: noEffect(false),
   serverTLSBootstrap: noEffect(false),
   showHiddenMetricsForVersion: noEffect(),
   staticPodURL: noEffect(),

@@ -2,8 +2,8 @@ import type { Stats } from 'node:fs';
 import { copyFile, lstat, mkdir, readdir, readFile, rename, rm, rmdir, statfs, utimes, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Pod } from '@flotilla/api';
-import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
-import { findLogDirectory, ignoreCodes, type PinnedPath, removeTree } from '@flotilla/runtimes';
+import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
+import { findLogDirectory, type PinnedPath, removeTree } from '@flotilla/runtimes';
 import { diskKeptFreeBytes, endedLogsLookMs } from '../limits.js';
 
 interface EndedLogsOptions {

@@ -1,7 +1,8 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { type FileHandle, lstat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { findLogDirectory, ignoreCodes } from '@flotilla/runtimes';
+import { ignoreCodes } from '@flotilla/base';
+import { findLogDirectory } from '@flotilla/runtimes';
 import { LogRenderer } from './cri-log.js';
 
 export interface LogOptions {

@@ -60,6 +60,7 @@ test('times out a hung Lease renewal, then rereads the Node and restores its Rea
   // Stale, as if its watch had died silently.
   const informer = { get: () => seen, hasSynced: true } as unknown as Informer<Node>;
   const agent = new NodeAgent({
+    capabilities: () => undefined,
     ...{
       facts,
       rootDir: '/',

@@ -6,6 +6,7 @@ import { heartbeatTimeoutMs, leaseRenewMs } from '../limits.js';
 import { apiMicroTime } from '../status/api-time.js';
 import { readMachine } from './machine.js';
 import { type NodeFacts, newNode, nodeStatus, nodeStatusPatch, type Readiness, statusKey } from './node-object.js';
+import type { RuntimeCapabilities } from './runtime-capabilities.js';
 
 export interface NodeAgentOptions {
   readonly facts: NodeFacts;
@@ -23,6 +24,7 @@ export interface NodeAgentOptions {
   readonly log: Logger;
   readiness(): Readiness;
   images(): readonly ContainerImage[];
+  capabilities(): RuntimeCapabilities | undefined;
   /** The node's active pressure conditions. */
   pressures(): ReadonlySet<PressureCondition>;
   /** Attached volumes that must not be detached. */
@@ -164,7 +166,7 @@ export class NodeAgent {
 
   async #currentStatus(old: NodeStatus | undefined): Promise<NodeStatus> {
     const { facts, rootDir, clock, readiness, pressures, images, volumesInUse } = this.#options;
-    const state = { ...readiness(), pressures: pressures(), images: images() };
+    const state = { ...readiness(), pressures: pressures(), images: images(), capabilities: this.#options.capabilities() };
     const status = nodeStatus(facts, await readMachine(rootDir), state, old, clock.wallMs());
     this.#allocatable = status.allocatable ?? {};
     return { ...status, volumesInUse: volumesInUse() };

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NodeStatus } from '@flotilla/api';
+import { HollowRuntime } from '../testing/hollow-runtime.js';
 import type { Machine } from './machine.js';
 import { type NodeFacts, newNode, nodeStatus, nodeStatusPatch, statusKey } from './node-object.js';
+import { readCapabilities } from './runtime-capabilities.js';
 
 const facts = {
   name: 'node-1',
@@ -58,4 +60,24 @@ test("with an external cloud provider, registers with the uninitialized taint an
   const given = registered('10.0.0.1');
   assert.equal(given.node.metadata.annotations?.['alpha.kubernetes.io/provided-node-ip'], '10.0.0.1');
   assert.equal(given.status.addresses?.[0]?.address, '10.0.0.1');
+});
+
+test("the status shows the runtime's features and handlers, and keeps them until it responds", async () => {
+  const runtime = Object.assign(new HollowRuntime(() => {}), { handlers: async () => ['runc', ''] });
+  const state = {
+    ready: true,
+    message: '',
+    pressures: new Set<never>(),
+    images: [],
+    capabilities: await readCapabilities(runtime),
+  };
+  const status = nodeStatus(facts, machine, state, undefined, 0);
+  const features = { recursiveReadOnlyMounts: true, userNamespaces: true };
+  assert.deepEqual(status.features, { supplementalGroupsPolicy: true });
+  assert.deepEqual(
+    status.runtimeHandlers,
+    ['', 'runc'].map((name) => ({ name, features })),
+  );
+  assert.notEqual(statusKey(status), statusKey(statusAfter(undefined)));
+  assert.equal(statusKey(status), statusKey(statusAfter(status)));
 });

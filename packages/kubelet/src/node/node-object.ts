@@ -4,6 +4,7 @@ import type { KubeletConfig } from '../config.js';
 import type { PressureCondition } from '../configuration/eviction-thresholds.js';
 import { apiTime } from '../status/api-time.js';
 import type { Machine, MachineInfo } from './machine.js';
+import type { RuntimeCapabilities } from './runtime-capabilities.js';
 
 export interface NodeFacts {
   readonly name: string;
@@ -25,6 +26,8 @@ export interface NodeFacts {
 export interface NodeState extends Readiness {
   readonly pressures: ReadonlySet<PressureCondition>;
   readonly images: readonly ContainerImage[];
+  /** Undefined until the runtime has responded; the status keeps its values meanwhile. */
+  readonly capabilities?: RuntimeCapabilities | undefined;
 }
 
 export interface Readiness {
@@ -97,6 +100,7 @@ export function nodeStatus(
     conditions: conditions(state, old, nowMs),
     addresses: addressesOf(facts, old?.addresses ?? []),
     images: state.images,
+    ...(state.capabilities ?? { features: old?.features, runtimeHandlers: old?.runtimeHandlers }),
     daemonEndpoints: { kubeletEndpoint: { Port: facts.port } },
     nodeInfo: {
       ...facts.info,
@@ -155,6 +159,8 @@ export function statusKey(status: NodeStatus | undefined): string {
     conditionKeys.sort(),
     status?.volumesInUse ?? [],
     status?.images ?? [],
+    status?.features?.supplementalGroupsPolicy,
+    (status?.runtimeHandlers ?? []).map(({ name = '', features }) => [name, sorted(features)]),
   ]);
 }
 

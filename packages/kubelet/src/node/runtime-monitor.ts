@@ -2,6 +2,7 @@ import { type Cancel, type Clock, errorMessage, type Logger, sleep } from '@flot
 import { type ContainerRuntime, RuntimeError, type RuntimeStatus } from '@flotilla/runtimes';
 import { runtimeCheckMs, runtimeSilenceMaxMs } from '../limits.js';
 import type { Readiness } from './node-object.js';
+import { type RuntimeCapabilities, readCapabilities } from './runtime-capabilities.js';
 
 export interface RuntimeMonitorOptions {
   readonly runtime: ContainerRuntime;
@@ -17,6 +18,7 @@ export class RuntimeMonitor {
   #podCidr: string | undefined;
   #toldCidr: string | undefined;
   #status: RuntimeStatus | undefined;
+  #capabilities: RuntimeCapabilities | undefined;
   #answeredAtMs = 0;
   #isSilent = false;
   #check: Promise<void> | undefined;
@@ -30,6 +32,11 @@ export class RuntimeMonitor {
 
   get readiness(): Readiness {
     return this.#readiness;
+  }
+
+  /** Undefined until the runtime has responded. */
+  get capabilities(): RuntimeCapabilities | undefined {
+    return this.#capabilities;
   }
 
   /** Polls the runtime's status until the signal aborts. */
@@ -108,7 +115,9 @@ export class RuntimeMonitor {
       const podCidr = this.#podCidr;
       if (podCidr !== undefined && podCidr !== this.#toldCidr) await runtime.updateRuntimeConfig(podCidr);
       this.#toldCidr = podCidr;
-      this.#status = await runtime.status();
+      const status = await runtime.status();
+      this.#capabilities ??= await readCapabilities(runtime);
+      this.#status = status;
       this.#answeredAtMs = clock.monotonicMs();
       this.#isSilent = false;
     } catch (error) {

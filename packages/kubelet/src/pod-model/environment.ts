@@ -1,6 +1,8 @@
-import type { Container, EnvVar, EnvVarSource, Pod } from '@flotilla/api';
+import type { Container, EnvVar, EnvVarSource, FileKeySelector, Pod } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import type { EnvEntry } from '@flotilla/runtimes';
 import { containerResource, podField } from './downward-fields.js';
+import { envFileValue } from './env-file.js';
 import { expand } from './expansion.js';
 
 /** Reads ConfigMaps and Secrets for `valueFrom` and `envFrom`. May throw a StatusError. */
@@ -28,6 +30,8 @@ export interface EnvironmentInput {
   /** Service variables, such as `FOO_SERVICE_HOST`. */
   readonly serviceEnv: readonly EnvEntry[];
   readonly config: ConfigSource;
+  /** Reads a file in one of the pod's volumes. Undefined if it is missing. */
+  readFile(volume: string, path: string): Promise<string | undefined>;
 }
 
 /** The container's configuration cannot be built. Reported as `CreateContainerConfigError`. */
@@ -110,7 +114,20 @@ async function valueFrom(input: EnvironmentInput, source: EnvVarSource): Promise
     );
     return value === undefined ? undefined : decode(value);
   }
-  return '';
+  return source.fileKeyRef === undefined ? '' : fileValue(input, source.fileKeyRef);
+}
+
+/** As in Kubernetes, an empty value counts as missing. */
+async function fileValue(input: EnvironmentInput, selector: FileKeySelector): Promise<string | undefined> {
+  const { volumeName, path, key, optional } = selector;
+  const file = `file "${path}" of volume "${volumeName}"`;
+  let value: string | undefined;
+  try {
+    value = envFileValue((await input.readFile(volumeName, path)) ?? '', key);
+  } catch (error) {
+    throw new ContainerConfigError(`couldn't parse env ${file}: ${errorMessage(error)}`);
+  }
+  return present(value || undefined, optional, `environment variable key "${key}" not found in ${file}`);
 }
 
 function present(value: string | undefined, optional: boolean | undefined, problem: string): string | undefined {

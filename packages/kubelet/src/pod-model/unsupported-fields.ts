@@ -55,6 +55,13 @@ export function containerProblem(pod: Pod, container: Container, features: NodeF
   const recursive = container.volumeMounts?.find(({ recursiveReadOnly }) => recursiveReadOnly === 'Enabled');
   if (recursive !== undefined && !features.recursiveReadOnlyMounts)
     return `volume "${recursive.name}" requested recursive read-only mode, but it is not supported by the runtime; use IfPossible to run without it`;
+  for (const { name, subPath, subPathExpr } of container.volumeMounts ?? []) {
+    if (!pod.spec.volumes?.some((volume) => volume.name === name && volume.image !== undefined)) continue;
+    if (!features.imageVolumes)
+      return `cannot mount image volume "${name}": it needs the built-in runtime, containerd 2.1 or CRI-O 1.31`;
+    if ((subPath || subPathExpr) && !features.imageVolumeSubPaths)
+      return `cannot mount a subPath of image volume "${name}": it needs the built-in runtime, containerd 2.2 or CRI-O 1.33`;
+  }
   return featureRefusal(pod, features, [container])?.message; // ephemeral containers are added after admission
 }
 

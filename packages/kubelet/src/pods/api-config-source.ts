@@ -2,6 +2,11 @@ import { type ConfigMap, hasReason, type Secret } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
 import type { ConfigSource } from '../pod-model/environment.js';
 
+interface ApiConfigSource extends ConfigSource {
+  /** @returns undefined when there is no such object */
+  secretObject(namespace: string, name: string): Promise<Secret | undefined>;
+}
+
 /** Maximum number of objects cached for API server outages. */
 const rememberedMax = 1_000;
 
@@ -10,7 +15,7 @@ const rememberedMax = 1_000;
  * `Get`). While the API is unreachable it returns the last response, so that crashed containers can
  * still restart.
  */
-export function apiConfigSource(configMaps: ResourceClient<ConfigMap>, secrets: ResourceClient<Secret>): ConfigSource {
+export function apiConfigSource(configMaps: ResourceClient<ConfigMap>, secrets: ResourceClient<Secret>): ApiConfigSource {
   const known = new Map<string, unknown>();
   const read = async <T>(key: string, get: () => Promise<T>): Promise<T | undefined> => {
     try {
@@ -22,13 +27,16 @@ export function apiConfigSource(configMaps: ResourceClient<ConfigMap>, secrets: 
       return known.get(key) as T | undefined; // the key includes the kind
     }
   };
+  const secretObject = (namespace: string, name: string) =>
+    read(`secret/${namespace}/${name}`, () => secrets.get(name, { namespace }));
   return {
+    secretObject,
     async configMap(namespace, name) {
       const map = await read(`configmap/${namespace}/${name}`, () => configMaps.get(name, { namespace }));
       return map === undefined ? undefined : { data: map.data ?? {}, binaryData: map.binaryData ?? {} };
     },
     async secret(namespace, name) {
-      const secret = await read(`secret/${namespace}/${name}`, () => secrets.get(name, { namespace }));
+      const secret = await secretObject(namespace, name);
       return secret === undefined ? undefined : (secret.data ?? {});
     },
   };

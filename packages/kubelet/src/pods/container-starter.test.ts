@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Container, Pod } from '@flotilla/api';
+import type { Container, Pod, Volume } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import type { ContainerConfig, ImageSpec } from '@flotilla/runtimes';
 import { RuntimeConfigError, RuntimeError } from '@flotilla/runtimes';
+import type { EventSink } from '../pod-model/event-sink.js';
 import { HollowRuntime } from '../testing/hollow-runtime.js';
 import { ContainerStarter } from './container-starter.js';
+import { ImagePuller } from './image-puller.js';
 
 const clock = new ManualClock();
 
@@ -32,19 +34,25 @@ class Runtime extends HollowRuntime {
  * Tries to start a container `times` times.
  * @returns the events and start errors, in order
  */
-async function start(more: Partial<Container>, times = 1): Promise<readonly string[]> {
+async function start(more: Partial<Container>, times = 1, volumes: Volume[] = []): Promise<readonly string[]> {
   const told: string[] = [];
   const runtime = new Runtime(() => {});
   const container: Container = { name: 'main', image: 'here:1', ...more };
   const pod: Pod = {
     ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', namespace: 'default', uid: 'u' } },
-    spec: { containers: [container] },
+    spec: { containers: [container], volumes },
   };
+  const events: EventSink = { record: (_pod, type, reason, message) => told.push(`${type} ${reason}: ${message}`) };
   const starter = new ContainerStarter({
-    ...{ runtime, clock, hostIp: '', seccompDefault: false },
-    events: { record: (_pod, type, reason, message) => told.push(`${type} ${reason}: ${message}`) },
+    runtime,
+    images: new ImagePuller({ runtime, clock, events, verifier: undefined, pullsMax: 0, logins: async () => [] }),
+    hostIp: '',
+    seccompDefault: false,
+    events,
     config: { configMap: async () => undefined, secret: async () => undefined },
-    ...{ nodeAllocatable: () => ({}), serviceEnv: () => [], mounts: async () => [], credentials: async () => [] },
+    nodeAllocatable: () => ({}),
+    serviceEnv: () => [],
+    mounts: async () => [],
     logPath: () => '',
   });
   // No other fields are read.
@@ -58,8 +66,11 @@ async function start(more: Partial<Container>, times = 1): Promise<readonly stri
 }
 
 test("records Kubernetes' events for present, pulled, failing and never-pulled images", async () => {
-  const started = ['Normal Created: Created container: main', 'Normal Started: Started container main'];
-  assert.deepEqual(await start({}), ['Normal Pulled: Container image "here:1" already present on machine', ...started]);
+  const started = ['Normal Created: Container created', 'Normal Started: Container started'];
+  assert.deepEqual(await start({}), [
+    'Normal Pulled: Container image "here:1" already present on machine and can be accessed by the pod',
+    ...started,
+  ]);
   assert.deepEqual(await start({ image: 'there:1' }), [
     'Normal Pulling: Pulling image "there:1"',
     'Normal Pulled: Successfully pulled image "there:1" in 1.5s (1.5s including waiting). Image size: 42 bytes.',
@@ -86,4 +97,16 @@ test('a runAsNonRoot violation names the pod and the container', async () => {
   const why = 'it would be root (pod: "web_default(u)", container: main)';
   const told = await start({ securityContext: { runAsNonRoot: true } });
   assert.deepEqual(told.slice(1), [`Warning Failed: Error: ${why}`, `StartError: ${why}`]);
+});
+
+test('pulls the images of mounted image volumes by their own pull policies', async () => {
+  const volumeMounts = [{ name: 'data', mountPath: '/data' }];
+  const unused = { name: 'unused', image: { reference: 'none:2' } };
+  const withVolume = (reference: string, pullPolicy: 'Always' | 'Never') =>
+    start({ volumeMounts }, 1, [unused, { name: 'data', image: { reference, pullPolicy } }]);
+  const pulled = await withVolume('there:1', 'Always');
+  assert.equal(pulled[0], 'Normal Pulling: Pulling image "there:1"');
+  assert.match(pulled.at(-1) ?? '', /cannot mount image volume "data": it needs the built-in runtime, containerd 2.1/);
+  assert.equal((await withVolume('here:1', 'Always')).at(-1), 'StartError: not found');
+  assert.match((await withVolume('there:1', 'Never')).at(-1) ?? '', /"there:1" is not present with pull policy of Never/);
 });

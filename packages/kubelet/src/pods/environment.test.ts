@@ -56,6 +56,7 @@ function input(container: Partial<Container>): EnvironmentInput {
     hostIp: '127.1.0.1',
     nodeAllocatable: { cpu: '4', memory: '8Gi', 'ephemeral-storage': '10Gi' },
     serviceEnv: [{ name: 'DB_SERVICE_HOST', value: '127.96.0.9' }],
+    readFile: async () => undefined,
     config: {
       configMap: async (_namespace, name) =>
         name === 'settings' ? { data: { color: 'blue', 'odd.key': '1' }, binaryData: {} } : undefined,

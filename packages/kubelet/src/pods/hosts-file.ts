@@ -45,7 +45,7 @@ export function podHostname(
   { metadata, spec }: Pod,
   clusterDomain: string,
 ): { readonly hostname: string; readonly domain: string } {
-  const hostname = (spec.hostname || (metadata.name ?? '')).slice(0, 63).replace(/[-.]+$/, '');
-  const domain = spec.subdomain ? `${spec.subdomain}.${metadata.namespace}.svc.${clusterDomain}` : '';
+  const hostname = (spec.hostnameOverride || spec.hostname || (metadata.name ?? '')).slice(0, 63).replace(/[-.]+$/, '');
+  const domain = spec.subdomain && !spec.hostnameOverride ? `${spec.subdomain}.${metadata.namespace}.svc.${clusterDomain}` : '';
   return { hostname, domain };
 }

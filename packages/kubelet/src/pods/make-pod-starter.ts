@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { resourceTypes, type Service } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
+import { PullRecords } from '@flotilla/images';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
 import type { NodeCredentials } from '../credentials/node-credentials.js';
@@ -14,9 +15,11 @@ import { TokenCache } from '../volumes/service-account-token.js';
 import { VolumeManager } from '../volumes/volume-manager.js';
 import { apiConfigSource } from './api-config-source.js';
 import { ContainerStarter } from './container-starter.js';
+import { ImagePuller } from './image-puller.js';
 import { kubeletMounts } from './kubelet-mounts.js';
 import { PodStarter } from './pod-starter.js';
 import { pullCredentials } from './pull-credentials.js';
+import { PullVerifier } from './pull-verifier.js';
 import { RestartBackoff } from './restart-backoff.js';
 import { serviceEnv } from './service-environment.js';
 
@@ -66,9 +69,24 @@ export function makePodStarter({
     nodeAllocatable,
     forgetTokens: (pod) => tokens.forget(pod),
   });
-  const containers = new ContainerStarter({
+  const records = new PullRecords(config.imageDir);
+  const images = new ImagePuller({
     runtime,
     clock,
+    events,
+    verifier: runtime.ownRoot ? new PullVerifier({ settings, records, runtime, nodeName, clock, log }) : undefined,
+    pullsMax: settings.serializeImagePulls ? 1 : settings.maxParallelImagePulls,
+    async logins(pod, image) {
+      const ofPod = await pullCredentials(pod, image, source.secretObject, events);
+      const ofNode = (await credentials?.(image)) ?? [];
+      // An expired login of the node must not block a public image.
+      const shared = ofNode.length === 0 ? [] : [...ofNode, {}];
+      return [...ofPod, ...shared.map((one) => ({ credentials: one, secretUids: [] }))];
+    },
+  });
+  const containers = new ContainerStarter({
+    runtime,
+    images,
     events,
     config: source,
     hostIp,
@@ -80,11 +98,6 @@ export function makePodStarter({
       ...(await volumes.mounts(pod, container, place.volumes, place.env, place.features)),
       ...(runtime.ownRoot ? await kubeletMounts(volumes.podDir(pod), pod, container, place, dns.domain) : []),
     ],
-    credentials: async (pod, image) => {
-      const ofPod = await pullCredentials(pod, image, source, events);
-      const ofNode = (await credentials?.(image)) ?? [];
-      return ofNode.length === 0 ? ofPod : [...ofPod, ...ofNode, {}]; // an expired login must not block a public image
-    },
     logPath: (pod, container, attempt) => logs.fileOf(pod, container, attempt),
   });
   const backoff = new RestartBackoff(clock, {

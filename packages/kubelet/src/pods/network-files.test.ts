@@ -63,3 +63,9 @@ test('truncates a long pod name to a valid hostname', () => {
   const long = { ...pod({}), metadata: { name: `${'a'.repeat(62)}-${'b'.repeat(20)}`, namespace: 'shop' } };
   assert.equal(podHostname(long, 'cluster.local').hostname, 'a'.repeat(62));
 });
+
+test('hostnameOverride replaces the hostname and the subdomain', () => {
+  const named = pod({ hostnameOverride: 'mail.example.org', hostname: 'a', subdomain: 'db' });
+  assert.equal(kernelHostname(named, 'cluster.local'), 'mail.example.org');
+  assert.match(hostsFile(named, ['10.244.1.5'], 'cluster.local', ''), /\n10\.244\.1\.5\tmail\.example\.org\n$/);
+});

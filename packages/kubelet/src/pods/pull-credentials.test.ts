@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Pod } from '@flotilla/api';
+import type { Pod, Secret } from '@flotilla/api';
 import { pullCredentials } from './pull-credentials.js';
 
 test('skips a missing image pull Secret with a Warning event', async () => {
@@ -10,16 +10,14 @@ test('skips a missing image pull Secret with a Warning event', async () => {
   };
   const auths = { 'registry.example': { username: 'ada', password: 'secret' } };
   const mine = { '.dockerconfigjson': Buffer.from(JSON.stringify({ auths })).toString('base64') };
-  const config = {
-    configMap: async () => undefined,
-    secret: async (_: string, name: string) => (name === 'mine' ? mine : undefined),
-  };
+  const secret: Secret = { apiVersion: 'v1', kind: 'Secret', metadata: { uid: 'uid-1' }, data: mine };
+  const getSecret = async (_: string, name: string) => (name === 'mine' ? secret : undefined);
   const told: string[] = [];
   const events = {
     record: (_: Pod, type: string, reason: string, message: string) => told.push(`${type} ${reason}: ${message}`),
   };
-  const found = await pullCredentials(pod, 'registry.example/app:1', config, events);
-  assert.equal(found.length, 1);
+  const found = await pullCredentials(pod, 'registry.example/app:1', getSecret, events);
+  assert.deepEqual(found, [{ credentials: auths['registry.example'], secretUids: ['uid-1'] }]);
   assert.deepEqual(told, [
     'Warning FailedToRetrieveImagePullSecret: Unable to retrieve some image pull secrets (none); attempting to pull the image may not succeed.',
   ]);

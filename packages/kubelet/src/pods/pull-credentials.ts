@@ -1,27 +1,35 @@
-import type { Pod } from '@flotilla/api';
+import { equalJson, hasReason, type Pod, type Secret } from '@flotilla/api';
 import { credentialsFor } from '@flotilla/images';
-import type { RegistryCredentials } from '@flotilla/runtimes';
-import type { ConfigSource } from '../pod-model/environment.js';
 import type { EventSink } from '../pod-model/event-sink.js';
+import type { PullLogin } from './pull-verifier.js';
 
 /**
- * Returns the credentials for an image from the pod's `imagePullSecrets`. A missing Secret is
- * skipped with a Warning event, as in Kubernetes.
+ * Returns the credentials for an image from the pod's `imagePullSecrets`. A Secret that is missing
+ * or forbidden is skipped with a Warning event, as in Kubernetes.
  */
 export async function pullCredentials(
   pod: Pod,
   image: string,
-  config: ConfigSource,
+  getSecret: (namespace: string, name: string) => Promise<Secret | undefined>,
   events: EventSink,
-): Promise<readonly RegistryCredentials[]> {
-  const names = (pod.spec.imagePullSecrets ?? []).flatMap(({ name }) => (name === undefined || name === '' ? [] : [name]));
-  const secrets = await Promise.all(names.map((name) => config.secret(pod.metadata.namespace ?? '', name)));
+): Promise<readonly PullLogin[]> {
+  const names = (pod.spec.imagePullSecrets ?? []).flatMap(({ name }) => name || []);
+  const get = (name: string) =>
+    getSecret(pod.metadata.namespace ?? '', name).catch((error: unknown) => {
+      if (hasReason(error, 'Forbidden')) return undefined;
+      throw error;
+    });
+  const secrets = await Promise.all(names.map(get));
   const missing = names.filter((_, i) => secrets[i] === undefined).join(', ');
   const advice = `Unable to retrieve some image pull secrets (${missing}); attempting to pull the image may not succeed.`;
   if (missing !== '') events.record(pod, 'Warning', 'FailedToRetrieveImagePullSecret', advice);
-  const texts = secrets.flatMap((secret) => {
-    const data = secret?.['.dockerconfigjson'] ?? secret?.['.dockercfg'];
-    return data === undefined ? [] : [Buffer.from(data, 'base64').toString('utf8')];
+  const configs = secrets.flatMap((secret) => {
+    const data = secret?.data?.['.dockerconfigjson'] ?? secret?.data?.['.dockercfg'];
+    return data === undefined ? [] : [{ uid: secret?.metadata.uid ?? '', text: Buffer.from(data, 'base64').toString('utf8') }];
   });
-  return credentialsFor(image, texts);
+  const texts = configs.map(({ text }) => text);
+  return credentialsFor(image, texts).map((credentials) => {
+    const holders = configs.filter(({ text }) => credentialsFor(image, [text]).some((one) => equalJson(one, credentials)));
+    return { credentials, secretUids: holders.map(({ uid }) => uid) };
+  });
 }

@@ -23,6 +23,8 @@ export interface RouteDeps {
   readonly rootDir: string;
   /** Undefined if `enableSystemLogHandler` is off. */
   readonly systemLogDir: string | undefined;
+  /** `enableSystemLogQuery` */
+  readonly systemLogQuery?: boolean;
   /** Enables logs, exec, attach, port forwarding and `/configz`. */
   readonly debuggingHandlers: boolean;
   readonly endedLogs: EndedLogs;
@@ -68,6 +70,6 @@ export function addRoutes(app: FastifyInstance, deps: RouteDeps): void {
   app.get('/configz', async () => ({ kubeletconfig: deps.configuration }));
   addContainerLogRoute(app, deps);
   addEndedLogRoute(app, deps.endedLogs);
-  addSystemLogRoutes(app, deps.systemLogDir);
+  addSystemLogRoutes(app, deps.systemLogDir, deps.systemLogQuery);
   addStreamRoutes(app, deps);
 }

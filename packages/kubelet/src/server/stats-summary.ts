@@ -1,4 +1,5 @@
 import type { ContainerStats, ContainerStatus } from '@flotilla/runtimes';
+import { cgroupStalls, nodeStalls, type Stalls } from './pressure-stall.js';
 import { readUsage, type StatsDeps } from './read-usage.js';
 
 /** The Summary API (`stats/v1alpha1`): CPU and memory usage of the node, pods and containers. */
@@ -7,32 +8,45 @@ export async function statsSummary(deps: StatsDeps): Promise<object> {
   const volumes = await deps.volumeStats();
   const { stats, containers, machine, cpuMs, atMs } = await readUsage(deps);
   const time = new Date(atMs).toISOString();
+  const ofNode = nodeStalls();
   return {
     node: {
       nodeName,
       startTime: time,
-      cpu: { time, usageCoreNanoSeconds: cpuMs * 1e6 },
-      memory: memory(time, machine.memoryBytes - machine.memoryAvailableBytes, machine.memoryAvailableBytes),
+      cpu: { time, usageCoreNanoSeconds: cpuMs * 1e6, psi: ofNode.cpu },
+      memory: {
+        ...memory(time, machine.memoryBytes - machine.memoryAvailableBytes, ofNode),
+        availableBytes: machine.memoryAvailableBytes,
+      },
+      io: io(time, ofNode),
+      rlimit: { time, maxpid: machine.pidsMax, curproc: machine.pids },
       fs: {
         time,
         availableBytes: machine.diskAvailableBytes,
         capacityBytes: machine.diskBytes,
         usedBytes: machine.diskBytes - machine.diskAvailableBytes,
+        inodes: machine.inodes,
+        inodesFree: machine.inodesFree,
+        inodesUsed: machine.inodes - machine.inodesFree,
       },
     },
     pods: pods().map(({ metadata: { name, namespace, uid } }) => {
       const own = containers.filter((status) => status.podUid === uid && stats.has(status.id));
-      const all = own.map((status) => containerSummary(time, status, stats.get(status.id)));
+      const stalls = own.map(({ id }) => cgroupStalls(stats.get(id)?.pid, id));
+      const ofPod = stalls[0]?.pod ?? {};
+      const all = own.map((status, i) => containerSummary(time, status, stats.get(status.id), stalls[i]?.container));
       const sum = (of: (one: ContainerStats) => number) => own.reduce((total, { id }) => total + of(stats.get(id) ?? nothing), 0);
       return {
         podRef: { name, namespace, uid },
         containers: all,
         volume: volumes.get(uid ?? '') ?? [],
-        cpu: { time, usageCoreNanoSeconds: sum((one) => one.cpuNanos) },
+        cpu: { time, usageCoreNanoSeconds: sum((one) => one.cpuNanos), psi: ofPod.cpu },
         memory: memory(
           time,
           sum((one) => one.memoryBytes),
+          ofPod,
         ),
+        io: io(time, ofPod),
         process_stats: { process_count: sum((one) => one.processes) },
       };
     }),
@@ -41,21 +55,26 @@ export async function statsSummary(deps: StatsDeps): Promise<object> {
 
 const nothing: ContainerStats = { cpuNanos: 0, memoryBytes: 0, processes: 0, pid: undefined, written: undefined };
 
-function containerSummary(time: string, status: ContainerStatus, stats: ContainerStats = nothing) {
+function containerSummary(time: string, status: ContainerStatus, stats: ContainerStats = nothing, stalls: Stalls = {}) {
   return {
     name: status.name,
     startTime: new Date(status.startedAtMs ?? status.createdAtMs).toISOString(),
-    cpu: { time, usageCoreNanoSeconds: stats.cpuNanos },
-    memory: memory(time, stats.memoryBytes),
+    cpu: { time, usageCoreNanoSeconds: stats.cpuNanos, psi: stalls.cpu },
+    memory: memory(time, stats.memoryBytes, stalls),
+    io: io(time, stalls),
   };
 }
 
-function memory(time: string, usageBytes: number, availableBytes?: number) {
+function memory(time: string, usageBytes: number, stalls: Stalls) {
   return {
     time,
     usageBytes,
     workingSetBytes: usageBytes,
     rssBytes: usageBytes,
-    ...(availableBytes !== undefined && { availableBytes }),
+    psi: stalls.memory,
   };
+}
+
+function io(time: string, { io: psi }: Stalls) {
+  return psi && { time, psi };
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -50,4 +51,32 @@ test('/logs serves files and directory listings, and nothing outside the log dir
 test('/logs responds with 405 when enableSystemLogHandler is off', async (t) => {
   const get = await serve(t, undefined);
   assert.deepEqual(await get('/logs/'), { code: 405, location: null, text: 'logs endpoint is disabled.' });
+});
+
+test('a log query reads a file or the journal, and only if it is enabled', async (t) => {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-log-query-'));
+  const path = process.env['PATH'];
+  t.after(() => {
+    process.env['PATH'] = path;
+    return rm(dir, { recursive: true });
+  });
+  process.env['PATH'] = dir;
+  await writeFile(join(dir, 'journalctl'), '#!/bin/sh\nshift 3; echo "$@"\n', { mode: 0o755 });
+  await writeFile(join(dir, 'app.log'), 'a line\n');
+  const get = async (query: string, allowsQuery = true) => {
+    const app = fastify().setErrorHandler((error: HttpError, _request, reply) => reply.code(error.code).send(error.message));
+    addSystemLogRoutes(app, dir, allowsQuery);
+    const { statusCode, body } = await app.inject(`/logs/?${query}`);
+    return `${statusCode} ${body}`;
+  };
+  assert.equal(await get('query=/app.log'), '200 a line\n');
+  assert.equal(await get('query=app'), '200 a line\n');
+  assert.equal(
+    await get('query=a&query=--b&sinceTime=1970-01-01T00:01:00Z&tailLines=5&boot=-1&pattern=--x'),
+    '200 --unit=a --unit=--b --since=@60 --lines=5 --boot=-1 --grep=--x\n',
+  );
+  assert.match(await get('query=../../etc/passwd'), /^404/);
+  assert.match(await get('query=app', false), /^400 log queries are disabled/);
+  for (const query of ['query=', 'query=a*', 'query=/app.log&tailLines=1', 'query=a&boot=1', 'query=a&sinceTime=today'])
+    assert.match(await get(query), /^400/, query);
 });

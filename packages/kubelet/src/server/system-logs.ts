@@ -4,16 +4,25 @@ import { compareText, escapeHtml } from '@flotilla/base';
 import { PinnedPath } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { HttpError } from './http-error.js';
+import { parseLogQuery, readJournal } from './log-query.js';
 
 /**
  * `GET /logs/PATH` serves the files under the host's `/var/log`, and a directory as a page of links. Symlinks that point outside are not
  * followed, because pods may have created them.
  * @param dir undefined if `enableSystemLogHandler` is off
+ * @param allowsQuery `enableSystemLogQuery`
  */
-export function addSystemLogRoutes(app: FastifyInstance, dir: string | undefined): void {
+export function addSystemLogRoutes(app: FastifyInstance, dir: string | undefined, allowsQuery = false): void {
   const serve = async (path: string, reply: FastifyReply) => {
     if (dir === undefined) throw new HttpError(405, 'logs endpoint is disabled.');
-    return sendPath(dir, path, reply).catch((error: unknown) => Promise.reject(withStatus(error)));
+    const parameters = new URLSearchParams(reply.request.url.replace(/^[^?]*/, ''));
+    if (!allowsQuery && parameters.has('query'))
+      throw new HttpError(400, "log queries are disabled; set enableSystemLogQuery in the kubelet's configuration");
+    const query = parseLogQuery(parameters, dir);
+    if (query !== undefined && path.length > 1) throw new HttpError(406, 'path not allowed in query mode');
+    if (query !== undefined && 'journalArguments' in query)
+      return reply.type('text/plain; charset=utf-8').send(await readJournal(query.journalArguments));
+    return sendPath(dir, query?.file ?? path, reply).catch((error: unknown) => Promise.reject(withStatus(error)));
   };
   app.get('/logs', (_request, reply) => serve('', reply));
   app.get<{ Params: { '*': string } }>('/logs/*', ({ params }, reply) => serve(`/${params['*']}`, reply));

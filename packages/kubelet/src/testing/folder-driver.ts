@@ -36,6 +36,7 @@ export interface DriverCall {
 /** A CSI node plugin for tests, including plugin registration. Its volumes are directories. */
 export class FolderDriver {
   readonly calls: DriverCall[] = [];
+  maxVolumes: number;
   /** The error of each registration status notification; empty on success. */
   readonly told: string[] = [];
   readonly #options: FolderDriverOptions;
@@ -46,15 +47,8 @@ export class FolderDriver {
 
   constructor(options: FolderDriverOptions) {
     this.#options = options;
-    const {
-      name,
-      nodeId,
-      rootDir,
-      seenRootDir = rootDir,
-      topology,
-      maxVolumes = 0,
-      capabilities = ['STAGE_UNSTAGE_VOLUME'],
-    } = options;
+    this.maxVolumes = options.maxVolumes ?? 0;
+    const { name, nodeId, rootDir, seenRootDir = rootDir, topology, capabilities = ['STAGE_UNSTAGE_VOLUME'] } = options;
     this.#registration
       .on(registration.getInfo, () => ({
         type: 'CSIPlugin',
@@ -68,7 +62,7 @@ export class FolderDriver {
       });
     this.#driver
       .on(node.getInfo, () => ({
-        ...{ nodeId, maxVolumesPerNode: maxVolumes },
+        ...{ nodeId, maxVolumesPerNode: this.maxVolumes },
         ...(topology !== undefined && { accessibleTopology: { segments: topology } }),
       }))
       .on(node.getCapabilities, () => ({ capabilities: capabilities.map((type) => ({ rpc: { type } })) }))

@@ -39,7 +39,7 @@ export class HollowRuntime implements ContainerRuntime {
 
   async features() {
     const security = { appArmor: true, seLinux: true, seccomp: true, userNamespaces: true, supplementalGroupsPolicy: true };
-    return { ...security, recursiveReadOnlyMounts: true, resourceLimits: true };
+    return { ...security, recursiveReadOnlyMounts: true, resourceLimits: true, imageVolumes: true, imageVolumeSubPaths: true };
   }
 
   async updateRuntimeConfig(): Promise<void> {}

@@ -16,12 +16,12 @@ const container = `args command env envFrom image imagePullPolicy lifecycle live
 export const podFieldClasses: Readonly<Record<string, Partial<Record<FieldClass, string>>>> = {
   PodSpec: {
     applied: `activeDeadlineSeconds containers dnsConfig dnsPolicy enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID
-      hostname imagePullSecrets initContainers nodeName os overhead priority readinessGates resources restartPolicy runtimeClassName
+      hostname hostnameOverride imagePullSecrets initContainers nodeName os overhead priority readinessGates resources restartPolicy runtimeClassName
       securityContext serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain terminationGracePeriodSeconds volumes`,
     controlPlane: `affinity automountServiceAccountToken nodeSelector preemptionPolicy priorityClassName schedulerName schedulingGates
       serviceAccount tolerations topologySpreadConstraints`,
     stops: 'hostUsers resourceClaims',
-    dropped: 'hostnameOverride schedulingGroup',
+    dropped: 'schedulingGroup',
   },
   Container: { applied: container, dropped: 'restartPolicyRules' },
   EphemeralContainer: { applied: `${container} targetContainerName`, dropped: 'restartPolicyRules' },
@@ -45,10 +45,12 @@ export const podFieldClasses: Readonly<Record<string, Partial<Record<FieldClass,
     applied: 'configMap csi downwardAPI emptyDir ephemeral hostPath name nfs persistentVolumeClaim projected secret',
     fails: `awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume flocker gcePersistentDisk gitRepo glusterfs iscsi
       photonPersistentDisk portworxVolume quobyte rbd scaleIO storageos vsphereVolume`,
-    dropped: 'image',
+    stops: 'image',
   },
   VolumeProjection: { applied: 'configMap downwardAPI secret serviceAccountToken', dropped: 'clusterTrustBundle podCertificate' },
-  EnvVarSource: { applied: 'configMapKeyRef fieldRef resourceFieldRef secretKeyRef', dropped: 'fileKeyRef' },
+  EnvVarSource: { applied: 'configMapKeyRef fieldRef fileKeyRef resourceFieldRef secretKeyRef' },
+  FileKeySelector: { applied: 'key optional path volumeName' },
+  ImageVolumeSource: { applied: 'pullPolicy reference' },
   Lifecycle: { applied: 'postStart preStop', dropped: 'stopSignal' },
   LifecycleHandler: { applied: 'exec httpGet sleep', fails: 'tcpSocket' },
   EphemeralVolumeSource: { controlPlane: 'volumeClaimTemplate' },

@@ -1,6 +1,7 @@
 import { chmod, lstat, mkdtemp, open, readdir, readlink, rename, symlink } from 'node:fs/promises';
 import { basename, dirname, join, normalize } from 'node:path';
-import { ignoreCodes, PinnedPath, removeEntry, walkTree } from '@flotilla/runtimes';
+import { ignoreCodes } from '@flotilla/base';
+import { PinnedPath, removeEntry, walkTree } from '@flotilla/runtimes';
 import { applyFsGroup } from './ownership.js';
 import { VolumeError, type VolumeFile } from './payload.js';
 

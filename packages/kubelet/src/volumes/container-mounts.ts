@@ -1,12 +1,13 @@
 import { lstat, realpath, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import type { Container, VolumeMount } from '@flotilla/api';
-import { type EnvEntry, ignoreCodes, type Mount } from '@flotilla/runtimes';
+import { ignoreCodes } from '@flotilla/base';
+import type { EnvEntry, Mount } from '@flotilla/runtimes';
 import { expand } from '../pod-model/expansion.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import type { SourcedVolume } from './claims.js';
 import { VolumeError } from './payload.js';
-import { pinSubPath, prepareSubPath, subPathTarget } from './sub-path.js';
+import { checkSubPath, pinSubPath, prepareSubPath, subPathTarget } from './sub-path.js';
 
 export interface PreparedVolume {
   readonly path: string;
@@ -34,10 +35,16 @@ export async function containerMounts(
     const propagation = mode === 'HostToContainer' || mode === 'Bidirectional' ? mode : undefined;
     const { path, source } = volumeOf(given.name);
     const subPath = subPathOf(given, env);
+    const containerPath = resolve('/', given.mountPath);
+    if (source.image !== undefined) {
+      checkSubPath(subPath);
+      mounts.push({ hostPath: '', image: { reference: source.image.reference ?? '', subPath }, containerPath, readOnly: true });
+      continue;
+    }
     const target = podDir === undefined ? undefined : subPathTarget(podDir, given.name, container.name, index);
     const mount: Mount = {
       hostPath: subPath === '' ? await realpath(path) : await prepareSubPath(path, subPath, target, propagation),
-      containerPath: resolve('/', given.mountPath),
+      containerPath,
       readOnly: readOnly || isReadOnly(source),
       ...(recursiveReadOnly !== 'Disabled' && features.recursiveReadOnlyMounts && { recursiveReadOnly: true }),
       ...(features.seLinux && isRelabeled(source) && { selinuxRelabel: true }),
@@ -85,7 +92,8 @@ async function createMountPoint(outer: Mount, inner: Mount): Promise<void> {
   const path = relative(outer.containerPath, inner.containerPath);
   const top = await lstat(join(outer.hostPath, path.split('/', 1)[0] ?? '')).catch(() => undefined);
   if (top?.isSymbolicLink()) return; // one of the volume's own keys
-  if ((await stat(inner.hostPath)).isDirectory()) return (await pinSubPath(outer.hostPath, path)).close();
+  const isDirectory = inner.image !== undefined || (await stat(inner.hostPath)).isDirectory();
+  if (isDirectory) return (await pinSubPath(outer.hostPath, path)).close();
   const parent = await pinSubPath(outer.hostPath, dirname(path));
   await parent.use(() => writeFile(parent.at(basename(path)), '', { flag: 'wx' }).catch(ignoreCodes('EEXIST')));
 }

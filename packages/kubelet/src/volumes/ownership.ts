@@ -1,6 +1,7 @@
 import type { Stats } from 'node:fs';
 import { chmod, chown, lchown } from 'node:fs/promises';
-import { type EntryName, ignoreCodes, PinnedPath, walkTree } from '@flotilla/runtimes';
+import { ignoreCodes } from '@flotilla/base';
+import { type EntryName, PinnedPath, walkTree } from '@flotilla/runtimes';
 
 const readBits = 0o440;
 const readWriteBits = 0o660;

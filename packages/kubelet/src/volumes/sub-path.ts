@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readlink, realpath } from 'node:fs/promises';
 import { isAbsolute, join, relative } from 'node:path';
-import { bindPinned, ignoreCodes, type Mount, PinnedPath, removeTree, shareMountOf, unmountBelow } from '@flotilla/runtimes';
+import { ignoreCodes } from '@flotilla/base';
+import { bindPinned, type Mount, PinnedPath, removeTree, shareMountOf, unmountBelow } from '@flotilla/runtimes';
 import { VolumeError } from './payload.js';
 
 /** In a pod's directory, as in Kubernetes: `volume-subpaths/<volume>/<container>/<mount index>`. */
@@ -14,8 +15,7 @@ const subPathsName = 'volume-subpaths';
  * @throws VolumeError
  */
 export async function pinSubPath(volume: string, subPath: string): Promise<PinnedPath> {
-  if (isAbsolute(subPath) || subPath.split('/').includes('..'))
-    throw new VolumeError(`subPath must be a relative path without "..": ${subPath}`);
+  checkSubPath(subPath);
   try {
     return await (await PinnedPath.open(volume)).use(async (root) => {
       let current = await root.descend('');
@@ -27,6 +27,12 @@ export async function pinSubPath(volume: string, subPath: string): Promise<Pinne
     const { code, message } = error as NodeJS.ErrnoException; // the message of a system error names only a descriptor
     throw new VolumeError(`failed to prepare subPath "${subPath}": ${code ?? message}`, { cause: error });
   }
+}
+
+/** @throws VolumeError for a path that could leave its volume, as `subPathExpr` can produce */
+export function checkSubPath(subPath: string): void {
+  if (isAbsolute(subPath) || subPath.split('/').includes('..'))
+    throw new VolumeError(`subPath must be a relative path without "..": ${subPath}`);
 }
 
 async function pinComponent(root: PinnedPath, parent: PinnedPath, name: string): Promise<PinnedPath> {

@@ -64,3 +64,13 @@ test('a terminated pod releases its emptyDirs and Secrets, and its hostPath keep
   assert.deepEqual(await readdir(join(manager.podDir(pod), 'volumes')), []);
   assert.deepEqual(await readdir(join(dir, 'data')), ['file']);
 });
+
+test('an image volume is handed to the runtime, read-only and with its subPath checked', async (t) => {
+  const { manager } = await open(t);
+  const pod = podWith([{ name: 'data', image: { reference: 'data:1' } }]);
+  const container = { name: 'c', volumeMounts: [{ name: 'data', mountPath: 'data', subPathExpr: '$(PART)' }] };
+  const mounts = async (value: string) => manager.mounts(pod, container, await manager.prepare(pod), [{ name: 'PART', value }]);
+  const image = { reference: 'data:1', subPath: 'etc' };
+  assert.deepEqual(await mounts('etc'), [{ hostPath: '', image, containerPath: '/data', readOnly: true }]);
+  await assert.rejects(mounts('../etc'), /subPath must be a relative path/);
+});

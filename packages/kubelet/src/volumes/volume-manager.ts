@@ -188,6 +188,7 @@ export class VolumeManager {
   }
 
   async #prepareOne(volume: SourcedVolume, context: SetUpContext): Promise<string> {
+    if (volume.image !== undefined) return ''; // the runtime mounts it
     if (isCsi(volume)) return this.#options.csi.setUp(volume, this.podDir(context.pod), context);
     const plugin = volumePlugins.find((one) => one.handles(volume));
     if (plugin === undefined) {
@@ -212,8 +213,11 @@ export class VolumeManager {
 /** A volume that no container uses is not set up, and cannot keep its pod from running. */
 function usedVolumes({ spec }: Pod, containers?: readonly Container[]): readonly Volume[] {
   const users = containers ?? [...spec.containers, ...(spec.initContainers ?? []), ...(spec.ephemeralContainers ?? [])];
-  const uses = users.flatMap(({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices]);
-  return (spec.volumes ?? []).filter((volume) => uses.some(({ name }) => name === volume.name));
+  const names = users.flatMap(({ volumeMounts = [], volumeDevices = [], env = [] }) => [
+    ...[...volumeMounts, ...volumeDevices].map(({ name }) => name),
+    ...env.flatMap(({ valueFrom }) => valueFrom?.fileKeyRef?.volumeName ?? []),
+  ]);
+  return (spec.volumes ?? []).filter(({ name }) => names.includes(name));
 }
 
 function isCsi({ csi, persistent }: SourcedVolume): boolean {

@@ -91,7 +91,7 @@ export class BuiltinRuntime extends LocalRuntime {
   readonly #hostPorts: HostPorts;
   readonly #dialers = new Map<string, PodDialer>();
   /** Image IDs of the bundles that have no record yet, by container or sandbox ID. */
-  readonly #pendingImages = new Map<string, string>();
+  readonly #pendingImages = new Map<string, readonly string[]>();
 
   private constructor(options: BuiltinRuntimeOptions, images: ImageStore, node: NodeSetup) {
     super(options, parentLauncher);
@@ -120,6 +120,10 @@ export class BuiltinRuntime extends LocalRuntime {
 
   async features(): Promise<RuntimeFeatures> {
     return this.#node.features;
+  }
+
+  async handlers(): Promise<readonly string[]> {
+    return ['', this.name];
   }
 
   protected async makeSandbox(config: PodSandboxConfig): Promise<PodSandbox> {
@@ -247,18 +251,23 @@ export class BuiltinRuntime extends LocalRuntime {
     return isRunning(record) ? sandbox : { ...sandbox, state: 'SANDBOX_NOTREADY' };
   }
 
-  protected prepare(identity: ContainerIdentity, config: ContainerConfig): Promise<ContainerRecord> {
+  protected async prepare(identity: ContainerIdentity, config: ContainerConfig): Promise<ContainerRecord> {
     const { dir, id, sandbox } = identity;
     const { targetId, stdin } = config;
     const { engine } = this.#node;
-    return this.#withImage(identity, config.image.image, async (image) => {
+    const image = await this.#requireImage(config.image.image);
+    const volumeImages = new Map<string, StoredImage>();
+    for (const { image: source } of config.mounts)
+      if (source !== undefined) volumeImages.set(source.reference, await this.#requireImage(source.reference));
+    const volumeImageIds = [...volumeImages.values()].map((one) => one.id);
+    return this.#withImages(identity, [image.id, ...volumeImageIds], async () => {
       if (engine === 'fallback') config.warn?.(fallbackWarning);
       const portProblem = this.#hostPorts.problemOf(sandbox);
       if (portProblem !== undefined) config.warn?.(portProblem);
       const namespaces = [...podNamespaces(sandbox), ...pidNamespace(sandbox, targetId, this.containers.get(targetId ?? ''))];
       const mounts = withSandboxMounts(this.#sandboxDir(sandbox.id), sandbox, config);
       const spec = await createBundle(
-        { ...identity, ...this.#sources(), config: { ...config, mounts }, image, namespaces },
+        { ...identity, ...this.#sources(), config: { ...config, mounts }, image, volumeImages, namespaces },
         this.#node,
       );
       const groups = this.#cgroupsOf(identity);
@@ -266,6 +275,7 @@ export class BuiltinRuntime extends LocalRuntime {
         ...commonRecord(identity, config, this.options),
         imageRef: toImage(image).ref,
         imageId: image.id,
+        ...(volumeImageIds.length > 0 && { volumeImageIds }),
         engine,
         rawTerminal: engine !== 'fallback',
         groups,
@@ -285,21 +295,26 @@ export class BuiltinRuntime extends LocalRuntime {
   async #startPause(sandbox: SandboxRecord, engine: OciRuntime): Promise<void> {
     const identity = { id: sandbox.id, dir: pauseDir(this.#sandboxDir(sandbox.id)), sandbox };
     await ensureOwnImages(this.#images); // it may have been garbage collected
-    await this.#withImage(identity, pauseImage, async (image) => {
+    const image = await this.#requireImage(pauseImage);
+    await this.#withImages(identity, [image.id], async () => {
       const namespaces = [...podNamespaces(sandbox), { type: 'pid' } as const];
       const process = await startPauseContainer({ ...identity, ...this.#sources(), image, namespaces }, engine, this.#node);
       this.sandboxes.update(sandbox.id, { pause: { process, engine, imageId: image.id } });
     });
   }
 
-  /** Keeps an image from garbage collection while a bundle is created from it, and unmounts the bundle if that fails. */
-  async #withImage<T>({ id, dir }: ContainerIdentity, name: string, create: (image: StoredImage) => Promise<T>): Promise<T> {
+  async #requireImage(name: string): Promise<StoredImage> {
     const image = await this.#images.find(name);
     if (image === undefined) throw new RuntimeError(`failed to create container: image "${name}": not found`);
-    this.#pendingImages.set(id, image.id);
+    return image;
+  }
+
+  /** Keeps images from garbage collection while a bundle is created, and unmounts it after a failure. */
+  async #withImages<T>({ id, dir }: ContainerIdentity, imageIds: readonly string[], create: () => Promise<T>): Promise<T> {
+    this.#pendingImages.set(id, imageIds);
     try {
       await this.#use.tell(this.#imagesInUse());
-      return await create(image);
+      return await create();
     } catch (error) {
       await detachMounts(dir);
       throw error;
@@ -327,9 +342,9 @@ export class BuiltinRuntime extends LocalRuntime {
 
   #imagesInUse(): readonly string[] {
     return [
-      ...this.containers.list().flatMap(({ record }) => record.imageId ?? []),
+      ...this.containers.list().flatMap(({ record }) => [record.imageId ?? [], record.volumeImageIds ?? []].flat()),
       ...this.sandboxes.list().flatMap(({ pause }) => pause?.imageId ?? []),
-      ...this.#pendingImages.values(),
+      ...[...this.#pendingImages.values()].flat(),
     ];
   }
 
@@ -339,5 +354,5 @@ export class BuiltinRuntime extends LocalRuntime {
 }
 
 function toImage({ id, repoDigests, repoTags, sizeBytes }: StoredImage): Image {
-  return { ref: repoDigests[0] ?? id, sizeBytes, names: [...repoTags, ...repoDigests] };
+  return { id, ref: repoDigests[0] ?? id, sizeBytes, names: [...repoTags, ...repoDigests] };
 }

@@ -9,6 +9,7 @@ import { fallbackEngine } from './fallback/fallback-engine.js';
 import { launchFile } from './launch-scripts.js';
 import { OciEngine } from './oci/oci-engine.js';
 import { rootfsName, stagedName } from './oci/spec.js';
+import { imageMountPoints } from './prepare/image-mounts.js';
 import { programEnvironment, runProgram } from './run-program.js';
 import { quote } from './shell-quote.js';
 
@@ -65,6 +66,7 @@ export async function releaseBundle(
     await runProgram(engineOf(engine).deleteCommand(id, dir)).catch(() => {}); // the runtime may have been uninstalled
     await detachMounts(rootfs);
   }
+  for (const path of imageMountPoints(dir)) await detachMounts(path);
   if (existsSync(join(dir, stagedName))) await detachMounts(join(dir, stagedName));
   // overlayfs leaves a directory of mode 000 there, which a non-root user could not copy.
   await removeTree(join(dir, 'work'));

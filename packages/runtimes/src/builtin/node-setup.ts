@@ -1,10 +1,11 @@
 import { errorMessage, type Logger } from '@flotilla/base';
 import type { OciRuntime } from '../local/container-files.js';
 import type { RuntimeFeatures } from '../runtime.js';
+import { versionAtLeast } from '../version-at-least.js';
 import { cgroupNameOf, enforcesLimits, openCgroupHome } from './cgroups.js';
 import { copyTools } from './fallback/tools.js';
 import { findOciRuntime, type OciSearch } from './oci/find-runtime.js';
-import { type Host, kernelAtLeast, readHost, versionAtLeast } from './oci/host.js';
+import { type Host, kernelAtLeast, readHost } from './oci/host.js';
 import { enableAppArmor } from './prepare/apparmor.js';
 import { isSeLinuxEnabled } from './prepare/selinux.js';
 import { supportsUserNamespaces } from './user-namespace.js';
@@ -48,6 +49,8 @@ export async function setUpNode(dir: string, search: OciSearch, log: Logger): Pr
     seLinux: runtime !== undefined && isSeLinuxEnabled(),
     seccomp: host.seccomp,
     resourceLimits: enforcesLimits(host.cgroups),
+    imageVolumes: true,
+    imageVolumeSubPaths: true,
   };
   return { engine: runtime ?? 'fallback', host, features };
 }

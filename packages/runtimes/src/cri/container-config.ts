@@ -31,6 +31,7 @@ export function criContainerConfig(
   sandbox: CriSandboxConfig,
   imageUser: ImageUser,
   seccompDir: string,
+  volumeImageIds: ReadonlyMap<string, string> = new Map(),
 ): Encodable<typeof containerConfig> {
   const { name, attempt, image, security, resources } = config;
   const podLabels = sandbox.labels ?? {};
@@ -46,7 +47,9 @@ export function criContainerConfig(
     args: config.args,
     workingDir: config.workingDir,
     envs: config.envs.map((entry) => ({ key: entry.name, value: entry.value })),
-    mounts: config.mounts.filter(({ isDevice }) => isDevice !== true).map((mount) => ({ ...criMount(mount), ...idMappings })),
+    mounts: config.mounts
+      .filter(({ isDevice }) => isDevice !== true)
+      .map((mount) => ({ ...criMount(mount, volumeImageIds), ...idMappings })),
     devices: config.mounts
       .filter(({ isDevice }) => isDevice === true)
       .map(({ hostPath, containerPath, readOnly }) => ({ hostPath, containerPath, permissions: readOnly ? 'r' : 'mrw' })),
@@ -61,6 +64,7 @@ export function criContainerConfig(
       [annotations.restartCount]: String(attempt),
       [annotations.sandboxId]: sandboxId,
       ...(config.tty && { [annotations.tty]: 'true' }),
+      ...(volumeImageIds.size > 0 && { [annotations.volumeImages]: [...volumeImageIds.values()].join() }),
     },
     logPath: relative(sandbox.logDirectory ?? '/', config.logPath),
     stdin: config.stdin,
@@ -107,7 +111,8 @@ export function criResources(
   };
 }
 
-function criMount({ hostPath, containerPath, readOnly, propagation, recursiveReadOnly, selinuxRelabel }: Mount) {
+function criMount(mount: Mount, imageIds: ReadonlyMap<string, string>) {
+  const { hostPath, image, containerPath, readOnly, propagation, recursiveReadOnly, selinuxRelabel } = mount;
   const modes = {
     HostToContainer: 'PROPAGATION_HOST_TO_CONTAINER',
     Bidirectional: 'PROPAGATION_BIDIRECTIONAL',
@@ -120,6 +125,10 @@ function criMount({ hostPath, containerPath, readOnly, propagation, recursiveRea
     recursiveReadOnly,
     selinuxRelabel,
     propagation: modes[propagation ?? 'None'],
+    ...(image !== undefined && {
+      image: { image: imageIds.get(image.reference), userSpecifiedImage: image.reference },
+      imageSubPath: image.subPath,
+    }),
   };
 }
 

@@ -49,7 +49,8 @@ export class Containers {
     const sandboxConfig = await sandboxes.configOf(podSandboxId);
     const user = await images.userFor(config);
     await mkdir(dirname(config.logPath), { recursive: true, mode: 0o755 });
-    const criConfig = criContainerConfig(config, podSandboxId, sandboxConfig, user, seccompDir);
+    const volumeImageIds = await images.volumeIdsFor(config);
+    const criConfig = criContainerConfig(config, podSandboxId, sandboxConfig, user, seccompDir, volumeImageIds);
     return (await client.call(runtimeService.createContainer, { podSandboxId, config: criConfig, sandboxConfig })).containerId;
   }
 

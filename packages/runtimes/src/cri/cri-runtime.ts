@@ -32,7 +32,7 @@ import { LogRotation } from './log-rotation.js';
 import { imageService } from './protocol/image-service.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import { Relist } from './relist.js';
-import { type RuntimeFacts, readRuntimeFacts } from './runtime-info.js';
+import { imageVolumeSupport, type RuntimeFacts, readRuntimeFacts } from './runtime-info.js';
 import { ensureSandboxImage } from './sandbox-image.js';
 import { Sandboxes } from './sandboxes.js';
 import { connectCommand, connectPort } from './streaming.js';
@@ -108,7 +108,11 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   async features(handler: string): Promise<RuntimeFeatures> {
-    return (await this.#facts()).features(handler);
+    return { ...(await this.#facts()).features(handler), ...imageVolumeSupport(this.name, this.version) };
+  }
+
+  async handlers(): Promise<readonly string[]> {
+    return (await this.#facts()).handlers;
   }
 
   async updateRuntimeConfig(podCidr: string): Promise<void> {

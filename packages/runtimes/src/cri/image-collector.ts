@@ -3,6 +3,7 @@ import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/ba
 import { type CollectionPolicy, type Disk, planCollection, urgent } from '@flotilla/images';
 import { imageCollectionMs } from '../limits.js';
 import type { CriClient } from './cri-client.js';
+import { annotations } from './labels.js';
 import { imageService } from './protocol/image-service.js';
 import { runtimeService } from './protocol/runtime-service.js';
 
@@ -46,7 +47,13 @@ export class ImageCollector {
       client.call(imageService.imageFsInfo, {}),
     ]);
     const nowMs = clock.wallMs();
-    const used = new Set(containers.flatMap(({ image, imageRef }) => [imageRef, image?.image ?? '']));
+    const used = new Set(
+      containers.flatMap((container) => [
+        container.imageRef,
+        container.image?.image ?? '',
+        ...(container.annotations[annotations.volumeImages]?.split(',') ?? []),
+      ]),
+    );
     const seen = images.map(({ id, repoTags, repoDigests, size, pinned }) => {
       const names = [id, ...repoTags, ...repoDigests];
       const inUse = names.some((name) => used.has(name));

@@ -76,6 +76,17 @@ export class Images {
     return { uid, username };
   }
 
+  /** The IDs of the images that a container mounts as volumes, by reference. */
+  async volumeIdsFor({ mounts }: ContainerConfig): Promise<ReadonlyMap<string, string>> {
+    const ids = new Map<string, string>();
+    for (const reference of mounts.flatMap(({ image }) => image?.reference ?? [])) {
+      const found = await this.#find(reference);
+      if (found === undefined) throw new RuntimeError(`failed to mount image "${reference}": not found`);
+      ids.set(reference, found.id);
+    }
+    return ids;
+  }
+
   /** Builds and imports a built-in image, which no registry has. Undefined for other images. */
   async #pullOwn(image: string): Promise<Image | undefined> {
     const found = await findOwnImage(image);
@@ -110,5 +121,5 @@ function toImage({
   readonly repoDigests: readonly string[];
   readonly size: number;
 }): Image {
-  return { ref: repoDigests[0] ?? id, sizeBytes: size, names: [...repoTags, ...repoDigests] };
+  return { id, ref: repoDigests[0] ?? id, sizeBytes: size, names: [...repoTags, ...repoDigests] };
 }

@@ -18,6 +18,8 @@ export const annotations = {
   sandboxId: 'io.flotilla.sandbox-id',
   /** Flotilla-specific: set if the container has a TTY, which attach needs to know. */
   tty: 'io.flotilla.tty',
+  /** Flotilla-specific: the comma-separated IDs of the images that the container mounts. */
+  volumeImages: 'io.flotilla.volume-images',
   /** Flotilla-specific: the sandbox config, which every `CreateContainer` call must repeat. */
   sandboxConfig: 'io.flotilla.sandbox-config',
 } as const;

@@ -1,5 +1,6 @@
 import { hasAppArmor, hasSeLinux } from '../host-security.js';
 import type { RuntimeFeatures } from '../runtime.js';
+import { versionAtLeast } from '../version-at-least.js';
 import type { CriClient } from './cri-client.js';
 import { isCode } from './cri-client.js';
 import { runtimeService } from './protocol/runtime-service.js';
@@ -13,6 +14,7 @@ export interface RuntimeFacts {
   readonly sandboxImage: string | undefined;
   readonly cniConfDir: string;
   readonly cniBinDirs: readonly string[];
+  readonly handlers: readonly string[];
   features(handler: string): RuntimeFeatures;
 }
 
@@ -42,6 +44,7 @@ export async function readRuntimeFacts(client: CriClient): Promise<RuntimeFacts>
     sandboxImage,
     cniConfDir: PluginConfDir ?? '/etc/cni/net.d',
     cniBinDirs: PluginDirs ?? ['/opt/cni/bin', '/usr/lib/cni'],
+    handlers: runtimeHandlers.map(({ name }) => name),
     features: (handler) => ({
       recursiveReadOnlyMounts: false,
       userNamespaces: false,
@@ -71,4 +74,17 @@ function parse<T extends object>(text: string | undefined): Partial<T> {
   } catch {
     return {}; // CRI-O writes another format
   }
+}
+
+/** The first versions with image volumes, and with their `subPath`. CRI has no way to ask. */
+const imageVolumeVersions: Readonly<Record<string, readonly [volumes: string, subPaths: string]>> = {
+  containerd: ['2.1', '2.2'],
+  'cri-o': ['1.31', '1.33'],
+};
+
+/** An older runtime ignores the fields, and would mount the wrong directory. */
+export function imageVolumeSupport(name: string, version: string): Pick<RuntimeFeatures, 'imageVolumes' | 'imageVolumeSubPaths'> {
+  const [volumes, subPaths] = imageVolumeVersions[name] ?? ['0', '0'];
+  const number = version.replace(/^v/, '');
+  return { imageVolumes: versionAtLeast(number, volumes), imageVolumeSubPaths: versionAtLeast(number, subPaths) };
 }

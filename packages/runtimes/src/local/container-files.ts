@@ -36,6 +36,8 @@ export interface ContainerRecord {
   readonly stopSignal?: NodeJS.Signals | number;
   /** The image's id, in runtimes that keep images. */
   readonly imageId?: string;
+  /** The IDs of the images that are mounted as volumes. */
+  readonly volumeImageIds?: readonly string[];
   /** The container's cgroup in each hierarchy. */
   readonly groups?: readonly string[];
   /** What runs the container's bundle, in the builtin runtime. */

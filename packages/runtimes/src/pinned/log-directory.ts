@@ -1,6 +1,7 @@
 import { closeSync, constants, fstatSync, mkdirSync, openSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { ignoreCodes, PinnedPath } from './pinned-path.js';
+import { ignoreCodes } from '@flotilla/base';
+import { PinnedPath } from './pinned-path.js';
 
 const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants;
 

@@ -1,6 +1,7 @@
 import { closeSync, constants, fstat, mkdirSync, open as openCallback, openSync, type Stats } from 'node:fs';
 import { chmod, type FileHandle, mkdir, open } from 'node:fs/promises';
 import { promisify } from 'node:util';
+import { ignoreCodes } from '@flotilla/base';
 
 /** `O_PATH`, the same on x86, ARM and RISC-V. It neither blocks on a FIFO nor opens a device. */
 const pathOnly = 0x20_0000;
@@ -148,12 +149,4 @@ export class PinnedPath {
       throw Object.assign(new Error(`"${name}" is a symbolic link`), { code: 'ELOOP' });
     });
   }
-}
-
-/** An error handler that returns undefined for these system error codes and rethrows the rest. */
-export function ignoreCodes(...codes: readonly string[]): (error: unknown) => undefined {
-  return (error) => {
-    if (error instanceof Error && 'code' in error && codes.includes(String(error.code))) return undefined;
-    throw error;
-  };
 }

@@ -1,7 +1,7 @@
 import { readdir, rmdir, stat, unlink } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { errorMessage } from '@flotilla/base';
-import { type EntryName, ignoreCodes, PinnedPath } from './pinned-path.js';
+import { errorMessage, ignoreCodes } from '@flotilla/base';
+import { type EntryName, PinnedPath } from './pinned-path.js';
 
 /** Deeper directories are closed while a child is walked, so no tree exhausts the descriptors. */
 const openDepthMax = 32;

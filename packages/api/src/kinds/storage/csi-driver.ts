@@ -59,9 +59,7 @@ export const csiDrivers = define<CSIDriver>({
     if ((spec.volumeLifecycleModes ?? []).length === 0) spec.volumeLifecycleModes = ['Persistent'];
   },
 
-  prepareForCreate: dropUpdatePeriod,
   prepareForUpdate(draft, old) {
-    if (old.spec.nodeAllocatableUpdatePeriodSeconds === undefined) dropUpdatePeriod(draft);
     draft.metadata ??= {};
     if (!equalJson(draft.spec, old.spec)) draft.metadata.generation = increment(old.metadata.generation ?? 0);
   },
@@ -85,6 +83,23 @@ export const csiDrivers = define<CSIDriver>({
             ),
           ]
         : []),
+      ...(spec.serviceAccountTokenInSecrets !== undefined && (spec.tokenRequests ?? []).length === 0
+        ? [
+            invalid(
+              'spec.serviceAccountTokenInSecrets',
+              spec.serviceAccountTokenInSecrets,
+              'serviceAccountTokenInSecrets is set but no tokenRequests are specified',
+            ),
+          ]
+        : []),
+    ];
+  },
+
+  warnings({ spec: { tokenRequests = [], serviceAccountTokenInSecrets } = {} }, old) {
+    if (tokenRequests.length === 0 || serviceAccountTokenInSecrets !== undefined) return [];
+    if (equalJson(tokenRequests, old?.spec.tokenRequests)) return [];
+    return [
+      'spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes',
     ];
   },
 
@@ -94,11 +109,6 @@ export const csiDrivers = define<CSIDriver>({
     ...immutable('spec.volumeLifecycleModes', spec?.volumeLifecycleModes, old.spec.volumeLifecycleModes),
   ],
 });
-
-/** The MutableCSINodeAllocatableCount feature gate is disabled in Kubernetes 1.34. */
-function dropUpdatePeriod({ spec }: Draft<CSIDriver>): void {
-  delete spec?.nodeAllocatableUpdatePeriodSeconds;
-}
 
 function flag(name: string, description: string, read: (spec: CSIDriverSpec) => boolean): Column<CSIDriver> {
   return { ...textColumn<CSIDriver>(name, description, ({ spec }) => read(spec)), type: 'boolean' };

@@ -38,16 +38,20 @@ export const csiNodes = define<CSINode>({
     });
   },
 
-  /** Drivers may be added and removed, but an existing entry is immutable. */
+  /** Drivers may be added and removed, but only `allocatable` of an entry can change. */
   validateUpdate({ spec = {} }, old) {
     const drivers = new Map((old.spec.drivers ?? []).map((driver) => [driver.name, driver]));
     return (spec.drivers ?? []).flatMap((driver) => {
       const before = drivers.get(driver.name ?? '');
-      if (before === undefined || equalButEmptyLists(driver, before)) return [];
-      return [invalid('CSINodeDriver', goForm(driver, driverShape), immutableMessage)];
+      if (before === undefined || equalButEmptyLists(fixedPart(driver), fixedPart(before))) return [];
+      return [invalid('spec.drivers', goForm(fixedPart(driver), driverShape), immutableMessage)];
     });
   },
 });
+
+function fixedPart<T extends { readonly allocatable?: unknown }>({ allocatable: _mutable, ...rest }: T) {
+  return rest;
+}
 
 function validateDriver({ name, nodeID = '', allocatable }: Draft<CSINodeDriver>, at: string): FieldError[] {
   return [

@@ -46,19 +46,13 @@ const cases: readonly [string, Definition, object, string, object?][] = [
     drivers(driver, { ...driver, nodeID: '', topologyKeys: ['a', 'a'] }),
     '[spec.drivers[1].nodeID: Required value, spec.drivers[1].name: Duplicate value: "csi.example.com", spec.drivers[1]: Duplicate value: "a"]',
   ],
-  [
-    'a driver that can take more',
-    kinds.csiNodes,
-    drivers(driver),
-    'CSINodeDriver: Invalid value: {"Name":"csi.example.com","NodeID":"i","TopologyKeys":null,"Allocatable":{"Count":5}}: field is immutable',
-    drivers({ ...driver, allocatable: { count: 5 } }),
-  ],
+  ['a driver that can take more', kinds.csiNodes, drivers(driver), '', drivers({ ...driver, allocatable: { count: 5 } })],
   ['a driver that goes', kinds.csiNodes, drivers(driver), '', drivers()],
   [
     'a driver on another node',
     kinds.csiNodes,
     drivers(driver),
-    'CSINodeDriver: Invalid value: {"Name":"csi.example.com","NodeID":"j","TopologyKeys":null,"Allocatable":null}: field is immutable',
+    'spec.drivers: Invalid value: {"Name":"csi.example.com","NodeID":"j","TopologyKeys":null,"Allocatable":null}: field is immutable',
     drivers({ ...driver, nodeID: 'j' }),
   ],
   ['an attachment', kinds.volumeAttachments, attachment({}), ''],
@@ -130,12 +124,19 @@ test('create applies the Kubernetes defaults to a CSIDriver and resets the statu
   assert.deepEqual(Reflect.get(created(kinds.volumeAttachments, attached), 'status'), { attached: false });
 });
 
-test('a CSIDriver drops nodeAllocatableUpdatePeriodSeconds and bumps its generation on spec changes', () => {
+test('serviceAccountTokenInSecrets needs tokenRequests, which warn without it', () => {
+  const tokenRequests = [{ audience: 'vault' }];
+  assert.match(complaint(kinds.csiDrivers, { spec: { serviceAccountTokenInSecrets: false } }), /no tokenRequests are specified/);
+  const kept = created(kinds.csiDrivers, { spec: { tokenRequests, serviceAccountTokenInSecrets: true } });
+  assert.equal(Reflect.get(kept, 'spec').serviceAccountTokenInSecrets, true);
+  assert.match(kinds.csiDrivers.warnings?.({ spec: { tokenRequests } }).join() ?? '', /serviceAccountTokenInSecrets is unset/);
+});
+
+test('a CSIDriver keeps nodeAllocatableUpdatePeriodSeconds and bumps its generation on spec changes', () => {
   const spec = { nodeAllocatableUpdatePeriodSeconds: 60 };
   const old = created(kinds.csiDrivers, { spec });
-  assert.equal(Reflect.get(old, 'spec').nodeAllocatableUpdatePeriodSeconds, undefined);
+  assert.equal(Reflect.get(old, 'spec').nodeAllocatableUpdatePeriodSeconds, 60);
   const changed = updated(kinds.csiDrivers, old, { spec: { ...spec, fsGroupPolicy: 'File' } });
-  assert.equal(Reflect.get(changed, 'spec').nodeAllocatableUpdatePeriodSeconds, undefined);
   assert.equal(changed.metadata.generation, 1);
   assert.equal(updated(kinds.csiDrivers, changed, {}).metadata.generation, 1);
 });

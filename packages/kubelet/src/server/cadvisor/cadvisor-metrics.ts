@@ -1,6 +1,7 @@
 import { type Container, type Pod, quantityMilliValue, quantityValue } from '@flotilla/api';
 import type { ContainerStats, ContainerStatus } from '@flotilla/runtimes';
 import { readMachineInfo } from '../../node/machine.js';
+import { cgroupStalls, nodeStalls, stallResources } from '../pressure-stall.js';
 import { metricText, type Sample } from '../prometheus-text.js';
 import { readUsage, type StatsDeps } from '../read-usage.js';
 import { type CgroupCounters, cgroupCounters } from './cgroup-counters.js';
@@ -75,6 +76,7 @@ export async function cadvisorMetrics(deps: StatsDeps): Promise<string> {
   return [
     ...metrics,
     ...networkMetrics(rows, atMs),
+    ...stallMetrics(rows, root, atMs),
     metricText('machine_cpu_cores', 'gauge', [{ labels, value: machine.cpus }]),
     metricText('machine_memory_bytes', 'gauge', [{ labels, value: machine.memoryBytes }]),
     metricText('container_scrape_error', 'gauge', [{ value: 0 }]),
@@ -122,6 +124,24 @@ function networkMetrics(rows: readonly Row[], atMs: number): readonly string[] {
         atMs,
       ),
     ),
+  );
+}
+
+/** cAdvisor calls PSI's `some` waiting, and its `full` stalled. */
+function stallMetrics(rows: readonly Row[], root: Row['labels'], atMs: number): readonly string[] {
+  const groups = [
+    { labels: root, stalls: nodeStalls() },
+    ...rows.map(({ labels, used, status }) => ({ labels, stalls: cgroupStalls(used.pid, status.id).container })),
+  ];
+  return stallResources.flatMap((resource) =>
+    (['some', 'full'] as const).map((kind) => {
+      const samples = groups.flatMap(({ labels, stalls }) => {
+        const micros = stalls[resource]?.[kind].total;
+        return micros === undefined ? [] : [{ labels, value: micros / 1e6 }];
+      });
+      const name = `container_pressure_${resource}_${kind === 'some' ? 'waiting' : 'stalled'}_seconds_total`;
+      return metricText(name, 'counter', samples, atMs);
+    }),
   );
 }
 

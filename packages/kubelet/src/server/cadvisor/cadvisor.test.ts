@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { cgroupStalls, nodeStalls } from '../pressure-stall.js';
 import { cgroupCounters } from './cgroup-counters.js';
 import { parseNetDev } from './network-counters.js';
 
@@ -48,4 +50,26 @@ test("reads cgroup v1 and v2 statistics, only from the container's own cgroup", 
   write('cgroup/blkio/pods/decaf/blkio.throttle.io_service_bytes', '8:0 Read 15\n8:0 Write 20\nTotal 35\n');
   const first = { path: '/pods/decaf', ...common, swapBytes: 0, cpuThrottledSeconds: 3, ...io };
   assert.deepEqual(cgroupCounters(2, 'decaf', files), first);
+});
+
+test('reads pressure stall information of the node, a container and its pod', async (t) => {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-psi-'));
+  t.after(() => rm(dir, { recursive: true }));
+  const line = (kind: string, total: number) => `${kind} avg10=1.50 avg60=0.25 avg300=0.00 total=${total}\n`;
+  for (const [path, text] of Object.entries({
+    'pressure/cpu': line('some', 1),
+    '7/cgroup': '0::/pod/abc/init.scope\n',
+    'pod/abc/io.pressure': line('some', 2) + line('full', 3),
+    'pod/io.pressure': line('some', 4) + line('full', 5),
+  })) {
+    await mkdir(dirname(join(dir, path)), { recursive: true });
+    await writeFile(join(dir, path), text);
+  }
+  const files = { proc: dir, cgroup: dir };
+  const { cpu, memory } = nodeStalls(files);
+  assert.deepEqual(cpu?.some, { total: 1, avg10: 1.5, avg60: 0.25, avg300: 0 });
+  assert.equal(memory, undefined);
+  const { container, pod } = cgroupStalls(7, 'abc', files);
+  assert.deepEqual([container.io?.some.total, container.io?.full.total, pod.io?.full.total], [2, 3, 5]);
+  assert.deepEqual(cgroupStalls(7, 'other', files), { container: {}, pod: {} });
 });

@@ -6,6 +6,9 @@ import { attachWaitMs } from '../../limits.js';
 import { VolumeError, VolumePending } from '../payload.js';
 import type { VolumeFacts } from './volume-info.js';
 
+/** The gRPC status code `RESOURCE_EXHAUSTED`. */
+const resourceExhausted = 8;
+
 export interface AttachmentsOptions {
   readonly nodeName: string;
   readonly nodes: Pick<ResourceClient<Node>, 'get'>;
@@ -45,7 +48,7 @@ export class Attachments {
    * @throws VolumePending until it is attached, or VolumeError after `attachWaitMs`
    */
   async wait(path: string, facts: VolumeFacts): Promise<Readonly<Record<string, string>>> {
-    const { nodeName, nodes, attachments, report } = this.#options;
+    const { nodeName, nodes, report } = this.#options;
     const name = attachedVolumeName(facts);
     if (this.#used.get(path) !== name) {
       this.#used.set(path, name);
@@ -55,15 +58,17 @@ export class Attachments {
     const isOurs =
       status?.volumesInUse?.includes(name) === true && status.volumesAttached?.some((one) => one.name === name) === true;
     if (!isOurs) throw this.#notYet(path, facts);
-    const attachment = await attachments.get(attachmentName(facts, nodeName)).catch((error) => {
-      // The Node authorizer forbids reading an attachment that does not exist.
-      if (hasReason(error, 'NotFound', 'Forbidden')) return undefined;
-      throw error;
-    });
+    const attachment = await this.#attachment(facts);
     const isAttached = attachment?.status?.attached === true && attachment.metadata.deletionTimestamp === undefined;
     if (!isAttached) throw this.#notYet(path, facts);
     this.#waitingSinceMs.delete(path);
     return attachment.status?.attachmentMetadata ?? {};
+  }
+
+  /** Whether the driver refused to attach the volume because the node has too many. */
+  async isExhausted(facts: VolumeFacts): Promise<boolean> {
+    const status = (await this.#attachment(facts))?.status;
+    return status?.attached !== true && status?.attachError?.errorCode === resourceExhausted;
   }
 
   async release(path: string): Promise<void> {
@@ -74,6 +79,15 @@ export class Attachments {
   /** The target paths in use under a directory. */
   usedBelow(folder: string): readonly string[] {
     return [...this.#used.keys()].filter((path) => path.startsWith(`${folder}/`));
+  }
+
+  #attachment(facts: VolumeFacts): Promise<VolumeAttachment | undefined> {
+    const { attachments, nodeName } = this.#options;
+    return attachments.get(attachmentName(facts, nodeName)).catch((error) => {
+      // The Node authorizer forbids reading an attachment that does not exist.
+      if (hasReason(error, 'NotFound', 'Forbidden')) return undefined;
+      throw error;
+    });
   }
 
   #notYet(path: string, { specName }: VolumeFacts): VolumeError {

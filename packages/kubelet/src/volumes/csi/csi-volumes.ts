@@ -1,9 +1,10 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type CSIDriver, hasReason, type Pod } from '@flotilla/api';
-import type { Clock } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { attachedVolumeName, attachmentName } from '@flotilla/controller-kit';
+import { KeyedLock } from '../../keyed-lock.js';
 import { podUid } from '../../pod-model/pod-state.js';
 import type { SourcedVolume } from '../claims.js';
 import { applyFsGroup } from '../ownership.js';
@@ -11,8 +12,7 @@ import { type PayloadContext, VolumeError } from '../payload.js';
 import type { Attachments } from './attachments.js';
 import type { CsiDriver, CsiDrivers } from './drivers.js';
 import type { Expansion } from './expansion.js';
-import { KeyedLock } from './keyed-lock.js';
-import { podAttributes } from './pod-attributes.js';
+import { podAttributes, podTokens } from './pod-attributes.js';
 import { node } from './protocol.js';
 import { capabilityOf, secretOf } from './request-parts.js';
 import {
@@ -38,6 +38,9 @@ export interface CsiVolumesOptions {
   /** Whether this process may change the group of files. */
   readonly canOwn: boolean;
   readonly clock: Pick<Clock, 'wallMs'>;
+  readonly log: Logger;
+  /** Called when a volume cannot be attached because the node has reached the driver's limit. */
+  onExhausted(pod: Pod, driver: string): Promise<void>;
 }
 
 interface Published {
@@ -86,8 +89,9 @@ export class CsiVolumes {
     return this.#lock.run(attachedVolumeName(facts), async () => {
       const known = this.#published.get(path);
       if (known !== undefined)
-        // The existing mount stays usable.
-        await this.#refresh(known, path, context).catch(() => {});
+        await this.#refresh(known, path, context).catch((error: unknown) =>
+          this.#options.log.warn({ path, error: errorMessage(error) }, 'failed to republish a volume; its mount stays in use'),
+        );
       else {
         const begun = await this.#begin(facts, path, context);
         this.#published.set(path, { podUid: podUid(pod), volumeName: volume.name, facts, ...begun });
@@ -141,6 +145,10 @@ export class CsiVolumes {
     const told = await this.#told(facts.driver);
     checkLifecycle(facts, told);
     const isAttached = facts.lifecycle === 'Persistent' && told?.spec.attachRequired !== false;
+    if (isAttached && told?.spec.nodeAllocatableUpdatePeriodSeconds !== undefined && (await attachments.isExhausted(facts))) {
+      await this.#options.onExhausted(context.pod, facts.driver);
+      throw new VolumeError(`the node has reached the attachment limit of driver ${facts.driver}`);
+    }
     const publishContext = isAttached ? await attachments.wait(path, facts) : {};
     await writeVolumeData(path, {
       ...{ driverName: facts.driver, volumeHandle: facts.handle, specVolID: facts.specName, nodeName },
@@ -183,12 +191,14 @@ export class CsiVolumes {
     const isStaged = facts.lifecycle === 'Persistent' && (await driver.can('STAGE_UNSTAGE_VOLUME'));
     await mkdir(dirname(targetPath), { recursive: true, mode: 0o750 });
     const { pod, token } = context;
+    const tokens = await podTokens(pod, told, token);
+    const inSecrets = told?.spec.serviceAccountTokenInSecrets === true;
     await driver.call(node.publishVolume, {
       ...{ volumeId: facts.handle, publishContext, targetPath: driver.seen(targetPath), readonly: facts.readOnly },
       stagingTargetPath: isStaged ? driver.seen(this.#stagingPath(facts)) : '',
       volumeCapability: await capabilityOf(facts, driver, pod),
-      secrets: await secretOf(facts.publishSecret, context),
-      volumeContext: { ...facts.attributes, ...(await podAttributes(pod, facts, told, token)) },
+      secrets: { ...(await secretOf(facts.publishSecret, context)), ...(inSecrets && tokens) },
+      volumeContext: { ...facts.attributes, ...podAttributes(pod, facts, told), ...(!inSecrets && tokens) },
     });
   }
 

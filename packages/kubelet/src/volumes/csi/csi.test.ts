@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type CSIDriverSpec, type CSIPersistentVolumeSource, kinds, type Pod, type PodSpec, type Volume } from '@flotilla/api';
-import { silentLogger } from '@flotilla/base';
+import { type Clock, ManualClock, silentLogger } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
 import { attachmentName } from '@flotilla/controller-kit';
 import { GrpcError } from '@flotilla/grpc';
@@ -24,6 +24,7 @@ class Storage {
   readonly rootDir: string;
   readonly cluster: FakeCluster;
   readonly driver: FolderDriver;
+  readonly rejected: Pod[] = [];
   readonly #open = new Set<Csi>();
 
   private constructor(rootDir: string, cluster: FakeCluster, options: Partial<FolderDriverOptions>) {
@@ -54,10 +55,11 @@ class Storage {
   }
 
   /** Starts the CSI components, as a kubelet does on startup. */
-  async kubelet(): Promise<Csi> {
+  async kubelet(clock: Clock = systemClock): Promise<Csi> {
     const client = this.cluster.client();
     const csi: Csi = openCsi({
-      ...{ client, nodeName, rootDir: this.rootDir, canOwn: false, clock: systemClock, log: silentLogger },
+      ...{ client, nodeName, rootDir: this.rootDir, canOwn: false, clock, log: silentLogger },
+      rejectPod: (pod) => this.rejected.push(pod),
       report: async () => {
         const status = { volumesInUse: csi.volumesInUse() };
         await client.resource(kinds.nodes).patchStatus(nodeName, { status });
@@ -298,4 +300,36 @@ test('translates paths for a driver that assumes /var/lib/kubelet', () => {
   assert.equal(driver.seen('/srv/node/pods/a'), '/var/lib/kubelet/pods/a');
   const other = new CsiDriver({ name, endpoint: '/srv/node/plugins/x/csi.sock', rootDir: '/srv/node' });
   assert.equal(other.seen('/srv/node/pods/a'), '/srv/node/pods/a');
+});
+
+test('serviceAccountTokenInSecrets moves tokens from the volume context to the secrets', async (t) => {
+  const spec = { attachRequired: false, tokenRequests: [{ audience: 'vault' }], serviceAccountTokenInSecrets: true };
+  const storage = await Storage.start(t, {}, spec);
+  await storage.setUp(await storage.kubelet(), podWith(await storage.claim('one')));
+  const request = storage.driver.calls.find(({ method }) => method === 'NodePublishVolume')?.request ?? {};
+  assert.deepEqual(Object.keys(Reflect.get(request, 'secrets')), ['csi.storage.k8s.io/serviceAccount.tokens']);
+  assert.deepEqual(Reflect.get(request, 'volumeContext'), {});
+});
+
+test('nodeAllocatableUpdatePeriodSeconds refreshes the volume limit, and a pod above it is rejected', async (t) => {
+  const storage = await Storage.start(t, { maxVolumes: 5 }, { nodeAllocatableUpdatePeriodSeconds: 10 });
+  const client = storage.cluster.client();
+  const limit = async () => (await client.resource(kinds.csiNodes).get(nodeName)).spec.drivers?.[0]?.allocatable?.count;
+  const clock = new ManualClock();
+  const csi = await storage.kubelet(clock);
+  storage.driver.maxVolumes = 4;
+  await eventually(async () => {
+    clock.advance(10_000);
+    assert.equal(await limit(), 4);
+  });
+  const attachments = client.resource(kinds.volumeAttachments);
+  const metadata = { name: attachmentName({ driver: name, handle: 'vol-one' }, nodeName) };
+  const spec = { attacher: name, nodeName, source: { persistentVolumeName: 'pv-one' } };
+  await attachments.create({ apiVersion: 'storage.k8s.io/v1', kind: 'VolumeAttachment', metadata, spec });
+  await attachments.patchStatus(metadata.name, { status: { attachError: { errorCode: 8 } } });
+  storage.driver.maxVolumes = 3;
+  const pod = podWith(await storage.claim('one'));
+  await assert.rejects(storage.setUp(csi, pod), /attachment limit/);
+  assert.deepEqual(storage.rejected, [pod]);
+  assert.equal(await limit(), 3);
 });

@@ -97,12 +97,13 @@ export class NodeDrivers {
     });
   }
 
-  /** CSINode driver entries are immutable, so a changed entry is removed and then added again. */
+  /** Only `allocatable` of an entry is mutable. For other changes it is removed and added again. */
   async #update(known: CSINode, drivers: readonly CSINodeDriver[]): Promise<void> {
     const before = known.spec.drivers ?? [];
-    const kept = before.filter((one) => drivers.some((other) => equalJson(one, other)));
+    const fixed = ({ allocatable: _mutable, ...rest }: CSINodeDriver) => rest;
+    const kept = before.filter((one) => drivers.some((other) => equalJson(fixed(one), fixed(other))));
     const left = kept.length === before.length ? known : await this.#write(known, kept);
-    if (kept.length < drivers.length) await this.#write(left, drivers);
+    if (!drivers.every((one) => kept.some((other) => equalJson(one, other)))) await this.#write(left, drivers);
   }
 
   #write(known: CSINode, drivers: readonly CSINodeDriver[]): Promise<CSINode> {

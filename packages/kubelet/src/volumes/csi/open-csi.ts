@@ -1,7 +1,8 @@
 import { join } from 'node:path';
-import { resourceTypes } from '@flotilla/api';
+import { type Pod, resourceTypes } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
+import { AllocatableUpdater } from './allocatable-updater.js';
 import { Attachments } from './attachments.js';
 import { CsiVolumes } from './csi-volumes.js';
 import { CsiDrivers } from './drivers.js';
@@ -18,6 +19,8 @@ export interface CsiOptions {
   readonly log: Logger;
   /** Sends the node's status with the current `volumesInUse`. */
   report(): Promise<void>;
+  /** Fails a pod whose volume cannot be attached because the node has too many. */
+  rejectPod(pod: Pod): void;
 }
 
 export interface Csi {
@@ -30,11 +33,13 @@ export interface Csi {
 }
 
 /** Creates and connects the kubelet's CSI components. */
-export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report }: CsiOptions): Csi {
+export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report, rejectPod }: CsiOptions): Csi {
   const drivers = new CsiDrivers();
   const nodes = client.resource(resourceTypes.nodes);
   const nodeDrivers = new NodeDrivers(nodeName, nodes, client.resource(resourceTypes.csiNodes));
-  const registrar = new Registrar({ rootDir, drivers, nodeDrivers, clock, log });
+  const csiDrivers = client.resource(resourceTypes.csiDrivers);
+  const updater = new AllocatableUpdater({ drivers, nodeDrivers, csiDrivers, clock, log });
+  const registrar = new Registrar({ rootDir, drivers, nodeDrivers, updater, clock, log });
   const attachments = new Attachments({
     ...{ nodeName, nodes, clock, report },
     attachments: client.resource(resourceTypes.volumeAttachments),
@@ -45,8 +50,20 @@ export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report 
     log,
   });
   const volumes = new CsiVolumes({
-    ...{ nodeName, podsDir: join(rootDir, 'pods'), pluginsDir: join(rootDir, 'plugins') },
-    ...{ drivers, csiDrivers: client.resource(resourceTypes.csiDrivers), attachments, expansion, canOwn, clock },
+    nodeName,
+    podsDir: join(rootDir, 'pods'),
+    pluginsDir: join(rootDir, 'plugins'),
+    drivers,
+    csiDrivers,
+    attachments,
+    expansion,
+    canOwn,
+    clock,
+    log,
+    async onExhausted(pod, driver) {
+      await updater.update(driver); // first, so that the pod's replacement goes to another node
+      rejectPod(pod);
+    },
   });
   return {
     volumes,

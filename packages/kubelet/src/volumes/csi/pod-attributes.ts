@@ -3,31 +3,30 @@ import { podUid } from '../../pod-model/pod-state.js';
 import type { PayloadContext } from '../payload.js';
 import type { VolumeFacts } from './volume-info.js';
 
-/** The volume context entries requested by the CSIDriver's `podInfoOnMount` and `tokenRequests`. */
-export async function podAttributes(
-  pod: Pod,
-  { lifecycle }: Pick<VolumeFacts, 'lifecycle'>,
-  driver: CSIDriver | undefined,
-  token: PayloadContext['token'],
-): Promise<Readonly<Record<string, string>>> {
-  const { podInfoOnMount, tokenRequests = [] } = driver?.spec ?? {};
-  const info =
-    podInfoOnMount === true
-      ? {
-          'csi.storage.k8s.io/pod.name': pod.metadata.name ?? '',
-          'csi.storage.k8s.io/pod.namespace': pod.metadata.namespace ?? '',
-          'csi.storage.k8s.io/pod.uid': podUid(pod),
-          'csi.storage.k8s.io/serviceAccount.name': pod.spec.serviceAccountName ?? '',
-          'csi.storage.k8s.io/ephemeral': String(lifecycle === 'Ephemeral'),
-        }
-      : {};
-  if (tokenRequests.length === 0) return info;
+type Entries = Readonly<Record<string, string>>;
+
+/** The volume context entries that the CSIDriver's `podInfoOnMount` requests. */
+export function podAttributes(pod: Pod, { lifecycle }: Pick<VolumeFacts, 'lifecycle'>, driver: CSIDriver | undefined): Entries {
+  if (driver?.spec.podInfoOnMount !== true) return {};
+  return {
+    'csi.storage.k8s.io/pod.name': pod.metadata.name ?? '',
+    'csi.storage.k8s.io/pod.namespace': pod.metadata.namespace ?? '',
+    'csi.storage.k8s.io/pod.uid': podUid(pod),
+    'csi.storage.k8s.io/serviceAccount.name': pod.spec.serviceAccountName ?? '',
+    'csi.storage.k8s.io/ephemeral': String(lifecycle === 'Ephemeral'),
+  };
+}
+
+/** The entry with the tokens that the CSIDriver's `tokenRequests` request. */
+export async function podTokens(pod: Pod, driver: CSIDriver | undefined, token: PayloadContext['token']): Promise<Entries> {
+  const { tokenRequests = [] } = driver?.spec ?? {};
+  if (tokenRequests.length === 0) return {};
   const tokens: Record<string, object> = {};
   for (const { audience, expirationSeconds } of tokenRequests) {
     const text = await token(pod, audience === '' ? undefined : audience, expirationSeconds);
     tokens[audience] = { token: text, expirationTimestamp: expiryOf(text) };
   }
-  return { ...info, 'csi.storage.k8s.io/serviceAccount.tokens': JSON.stringify(tokens) };
+  return { 'csi.storage.k8s.io/serviceAccount.tokens': JSON.stringify(tokens) };
 }
 
 /** The expiration time from a JWT's `exp` claim. */

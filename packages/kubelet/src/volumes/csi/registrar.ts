@@ -1,9 +1,10 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import { GrpcClient } from '@flotilla/grpc';
 import { csiTimeoutMs, pluginLookMs } from '../../limits.js';
+import type { AllocatableUpdater } from './allocatable-updater.js';
 import { CsiDriver, type CsiDrivers } from './drivers.js';
 import type { NodeDrivers } from './node-drivers.js';
 import { node, registration } from './protocol.js';
@@ -13,6 +14,7 @@ export interface RegistrarOptions {
   readonly rootDir: string;
   readonly drivers: CsiDrivers;
   readonly nodeDrivers: Pick<NodeDrivers, 'add' | 'remove'>;
+  readonly updater: Pick<AllocatableUpdater, 'follow'>;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -21,6 +23,7 @@ interface Registered {
   readonly driver: CsiDriver;
   /** The socket's inode and ctime. They change when a plugin restarts on the same path. */
   readonly socket: string;
+  readonly stopUpdates: Cancel;
 }
 
 /**
@@ -55,6 +58,7 @@ export class Registrar {
 
   close(): void {
     this.#closed = true;
+    for (const { stopUpdates } of this.#registered.values()) stopUpdates();
     this.#watcher?.close();
     this.#cancel?.();
   }
@@ -72,7 +76,11 @@ export class Registrar {
     while (this.#again && !this.#closed) {
       this.#again = false;
       this.#cancel?.();
-      const sockets = await socketsIn(this.#registryDir);
+      const sockets = await socketsIn(this.#registryDir).catch((error: unknown) => {
+        this.#options.log.warn({ err: error }, 'failed to read the plugin registry');
+        return undefined;
+      });
+      if (sockets === undefined) break;
       for (const [path, known] of this.#registered) if (sockets.get(path) !== known.socket) await this.#forget(path, known);
       for (const [path, socket] of sockets) if (!this.#registered.has(path)) await this.#register(path, socket);
     }
@@ -80,7 +88,7 @@ export class Registrar {
   }
 
   async #register(path: string, socket: string): Promise<void> {
-    const { rootDir, drivers, nodeDrivers, log } = this.#options;
+    const { rootDir, drivers, nodeDrivers, updater, log } = this.#options;
     const plugin = new GrpcClient({ socketPath: path });
     const call = { timeoutMs: csiTimeoutMs };
     let driver: CsiDriver | undefined;
@@ -92,7 +100,7 @@ export class Registrar {
       driver = new CsiDriver({ name: info.name, endpoint: info.endpoint === '' ? path : info.endpoint, rootDir });
       await nodeDrivers.add(info.name, await driver.call(node.getInfo, {}));
       drivers.set(driver);
-      this.#registered.set(path, { driver, socket });
+      this.#registered.set(path, { driver, socket, stopUpdates: this.#closed ? () => {} : updater.follow(info.name) });
       this.#refused.delete(path);
       log.info({ driver: info.name, endpoint: info.endpoint }, 'CSI driver registered');
       await plugin.call(registration.notifyRegistrationStatus, { pluginRegistered: true }, call);
@@ -102,15 +110,20 @@ export class Registrar {
       this.#refused.set(path, message);
       if (this.#registered.has(path)) return; // registered; only the notification failed
       driver?.close();
-      await plugin.call(registration.notifyRegistrationStatus, { error: message }, call).catch(() => {}); // the plugin may be unreachable
+      await plugin
+        .call(registration.notifyRegistrationStatus, { error: message }, call)
+        .catch((cause: unknown) =>
+          log.debug({ socket: path, error: errorMessage(cause) }, 'failed to notify a plugin of its rejection'),
+        );
     } finally {
       plugin.close();
     }
   }
 
-  async #forget(path: string, { driver }: Registered): Promise<void> {
+  async #forget(path: string, { driver, stopUpdates }: Registered): Promise<void> {
     const { drivers, nodeDrivers, log } = this.#options;
     this.#registered.delete(path);
+    stopUpdates();
     drivers.delete(driver);
     log.info({ driver: driver.name }, 'CSI driver unregistered');
     // As in Kubernetes, a restarting driver is also removed, and registers again shortly after.
@@ -121,9 +134,9 @@ export class Registrar {
 /** @returns each socket's inode and ctime by path, to detect recreated sockets */
 async function socketsIn(folder: string): Promise<ReadonlyMap<string, string>> {
   const sockets = new Map<string, string>();
-  for (const name of await readdir(folder).catch(() => [])) {
+  for (const name of (await readdir(folder).catch(ignoreCodes('ENOENT'))) ?? []) {
     const path = join(folder, name);
-    const entry = await stat(path).catch(() => undefined);
+    const entry = await stat(path).catch(ignoreCodes('ENOENT', 'ELOOP', 'ENOTDIR', 'EACCES'));
     if (entry?.isSocket() === true && !name.startsWith('.')) sockets.set(path, `${entry.ino}/${entry.ctimeMs}`);
   }
   return sockets;

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { release } from 'node:os';
+import { versionAtLeast } from '../../version-at-least.js';
 import type { CgroupHome } from '../cgroups.js';
 import { allCapabilities } from './capabilities.js';
 
@@ -45,13 +46,4 @@ export function readHost(cgroups: CgroupHome | undefined, hasOciRuntime: boolean
 /** @param version such as `5.12` */
 export function kernelAtLeast(version: string): boolean {
   return versionAtLeast(release(), version);
-}
-
-/** Compares major and minor version. */
-export function versionAtLeast(actual: string, wanted: string): boolean {
-  const rank = (version: string) => {
-    const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part, 10));
-    return major * 1_000 + minor;
-  };
-  return rank(actual) >= rank(wanted);
 }

@@ -14,15 +14,18 @@ import { configFile, type Namespace, rootfsName, type Spec, stagedPath } from '.
 import { appArmorProfile } from './apparmor.js';
 import { hostDevices } from './devices.js';
 import { MountStage } from './id-mapped-mounts.js';
+import { mountImageVolumes } from './image-mounts.js';
 import { findUser } from './image-user.js';
 import { mountRootfs, readAccountFile } from './rootfs.js';
 import { readSeccompProfile } from './seccomp-profile.js';
 import { relabel, seLinuxLabels } from './selinux.js';
-import { imageVolumes, resolveMounts } from './volumes.js';
+import { copyDeclaredVolumes, resolveMounts } from './volumes.js';
 
 export interface BundleRequest extends ContainerIdentity {
   readonly config: SpecConfig & Pick<ContainerConfig, 'mounts' | 'warn'>;
   readonly image: StoredImage;
+  /** The images of the container's image volumes, by reference. */
+  readonly volumeImages?: ReadonlyMap<string, StoredImage>;
   readonly namespaces: readonly Namespace[];
   readonly layersDir: string;
   /** Holds the `Localhost` seccomp profiles. */
@@ -43,10 +46,15 @@ export async function createBundle(request: BundleRequest, { host, features }: N
   const accounts = { passwd: readAccountFile(rootfs, '/etc/passwd'), group: readAccountFile(rootfs, '/etc/group') };
   const user = findUser({ ...security, ...accounts, imageUser });
   checkNonRoot(config, imageUser, user.uid);
-  const copies = await imageVolumes(dir, image.config, config.mounts);
-  const resolved = await resolveMounts([...copies, ...config.mounts], host, warn, stage !== undefined);
+  const images = request.volumeImages ?? new Map();
+  const fromImages = [
+    ...(await copyDeclaredVolumes(dir, image.config, config.mounts)),
+    ...(await mountImageVolumes(config.mounts, { bundle: dir, layersDir, images, host, seLinuxLabel: seLinux?.mount })),
+  ];
+  const fromNode = config.mounts.filter((mount) => mount.image === undefined);
+  const resolved = await resolveMounts([...fromImages, ...fromNode], host, warn, stage !== undefined);
   if (seLinux !== undefined) await relabel(resolved, seLinux.mount);
-  const mounts = stage === undefined ? resolved : await stageMounts(stage, resolved, copies.length);
+  const mounts = stage === undefined ? resolved : await stageMounts(stage, resolved, fromImages.length);
   const localSeccomp =
     security.seccomp.type === 'Localhost' && !security.privileged
       ? readSeccompProfile(
@@ -73,13 +81,13 @@ export async function createBundle(request: BundleRequest, { host, features }: N
 }
 
 /**
- * @param copyCount the number of leading mounts that were copied from the root file system, and so
- *   already have the pod's host IDs
+ * @param mappedCount the number of leading mounts that come from ID-mapped layers, and so already
+ *   have the pod's host IDs
  */
-async function stageMounts(stage: MountStage, mounts: readonly ResolvedMount[], copyCount: number): Promise<ResolvedMount[]> {
+async function stageMounts(stage: MountStage, mounts: readonly ResolvedMount[], mappedCount: number): Promise<ResolvedMount[]> {
   const staged: ResolvedMount[] = [];
   for (const [index, mount] of mounts.entries()) {
-    await stage.add(String(index), mount.hostPath, index >= copyCount);
+    await stage.add(String(index), mount.hostPath, index >= mappedCount);
     staged.push({ ...mount, hostPath: join(stagedPath, String(index)) });
   }
   return staged;

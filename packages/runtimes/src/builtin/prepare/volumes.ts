@@ -11,7 +11,11 @@ import { deviceNumber } from './devices.js';
 import { entryAt, pathInRootfs, writableName } from './rootfs.js';
 
 /** A directory for each `VOLUME` at which the pod mounts nothing, with the image's content. It lives as long as the container. */
-export async function imageVolumes(bundle: string, image: ImageConfig, mounts: readonly Mount[]): Promise<readonly Mount[]> {
+export async function copyDeclaredVolumes(
+  bundle: string,
+  image: ImageConfig,
+  mounts: readonly Mount[],
+): Promise<readonly Mount[]> {
   const inImage = (path: string) => pathInRootfs(join(bundle, rootfsName), path);
   const volumes: Mount[] = [];
   for (const containerPath of Object.keys(image.Volumes ?? {})) {

@@ -33,6 +33,24 @@ export function mountSuite(test: EngineTest): void {
     );
   });
 
+  test('mounts images read-only, resolves subPaths inside them, and keeps them from garbage collection', async (subject) => {
+    const { image: reference } = await subject.addImage([{ path: '/data/file', text: 'from the image\n' }], {});
+    const from = (subPath: string, containerPath: string) => ({
+      hostPath: '',
+      image: { reference, subPath },
+      containerPath,
+      readOnly: true,
+    });
+    const mounts = [from('', '/whole'), from('data', '/part'), from('data/file', '/one')];
+    const script = 'cat /whole/data/file /part/file /one; touch /whole/new /part/file 2>&1 | grep -c Read-only';
+    const security = { ...shell(subject, '').security, runAsUser: 1000 };
+    assert.deepEqual(await outputWith(subject, script, { mounts, security }), [...Array(3).fill('from the image'), '2']);
+    assert.ok(
+      (await subject.imagesInUse()).includes((await subject.runtime.imageStatus({ image: reference, command: [] }))?.id ?? ''),
+    );
+    await assert.rejects(outputWith(subject, 'true', { mounts: [from('none', '/none')] }), /has no subPath "none"/);
+  });
+
   test('files, directories and the working directory can be inside a volume', async (subject) => {
     for (const name of ['outer', 'inner']) await mkdir(join(subject.dir, name));
     await writeFile(join(subject.dir, 'inner/file'), 'content\n');

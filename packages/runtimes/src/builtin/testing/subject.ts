@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
@@ -22,6 +22,8 @@ interface Subject extends RuntimeUnderTest {
   readonly engine: string;
   /** busybox with additional or replaced files. */
   addImage(files: readonly LocalFile[], config: ImageConfig): Promise<ImageSpec>;
+  /** The image store's records of the images that containers use, as text. */
+  imagesInUse(): Promise<string>;
 }
 
 export type EngineTest = (
@@ -97,7 +99,13 @@ export async function openSubject(t: TestContext, engine: string, original?: str
     root: '',
     reopen,
     addImage,
+    imagesInUse,
   };
+}
+
+async function imagesInUse(): Promise<string> {
+  const dir = join(imageDir, 'in-use');
+  return (await Promise.all((await readdir(dir)).map((name) => readFile(join(dir, name), 'utf8')))).join();
 }
 
 async function addImage(files: readonly LocalFile[], config: ImageConfig): Promise<ImageSpec> {

@@ -20,6 +20,8 @@ const mount = new Message({
   uidMappings: many(6, idMapping),
   gidMappings: many(7, idMapping),
   recursiveReadOnly: flag(8),
+  image: one(9, imageSpec),
+  imageSubPath: text(10),
 });
 
 const device = new Message({ containerPath: text(1), hostPath: text(2), permissions: text(3) });
@@ -73,6 +75,7 @@ export const containerItem = new Message({
   imageRef: text(5),
   state: containerState(6),
   labels: textMap(8),
+  annotations: textMap(9),
 });
 
 export const containerStatus = new Message({

@@ -1,0 +1,59 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ConfigError } from '@flotilla/base';
+import type { KubeletSettings } from './kubelet-configuration.js';
+
+export type VerificationSettings = Pick<
+  KubeletSettings,
+  'imagePullCredentialsVerificationPolicy' | 'preloadedImagesVerificationAllowlist'
+>;
+
+/** In the root directory of a node that verifies credentials unless configured otherwise. */
+const verificationMarker = 'verify-image-credentials';
+
+/** @throws ConfigError */
+export function checkImagePullSettings(settings: KubeletSettings): void {
+  const { imagePullCredentialsVerificationPolicy: policy, preloadedImagesVerificationAllowlist: patterns } = settings;
+  if (settings.serializeImagePulls && settings.maxParallelImagePulls > 1)
+    throw new ConfigError('--config: maxParallelImagePulls cannot be larger than 1 unless serializeImagePulls is false');
+  if (patterns.length > 0 && policy !== 'NeverVerifyAllowlistedImages')
+    throw new ConfigError(
+      '--config: preloadedImagesVerificationAllowlist needs imagePullCredentialsVerificationPolicy: NeverVerifyAllowlistedImages',
+    );
+  for (const pattern of patterns) {
+    const isValid = pattern.endsWith('/*')
+      ? /^[^\s*]+$/.test(pattern.slice(0, -2))
+      : /^[^\s*]+$/.test(pattern) && withoutVersion(pattern) === pattern;
+    if (!isValid)
+      throw new ConfigError(
+        `--config: preloadedImagesVerificationAllowlist: invalid pattern "${pattern}", want a name without tag or digest, or a prefix that ends in /*`,
+      );
+  }
+}
+
+/** Patterns match the reference as the pod spells it. */
+export function isAllowlisted(reference: string, patterns: readonly string[]): boolean {
+  const name = withoutVersion(reference);
+  return patterns.some((pattern) => (pattern.endsWith('/*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
+}
+
+function withoutVersion(reference: string): string {
+  return reference.replace(/@.*$/, '').replace(/:[^/]*$/, '');
+}
+
+/** Whether a release that verified no credentials set up this node, and its owner has not opted in. */
+export function predatesVerification(rootDir: string): boolean {
+  const has = (name: string) => existsSync(join(rootDir, name));
+  return !has(verificationMarker) && ['pods', 'runtimes', 'cri.json'].some(has);
+}
+
+/** Must run before anything else is written to a new root directory. */
+export function markNewNode(rootDir: string): void {
+  if (predatesVerification(rootDir) || existsSync(join(rootDir, verificationMarker))) return;
+  mkdirSync(rootDir, { recursive: true, mode: 0o750 });
+  writeFileSync(join(rootDir, verificationMarker), '');
+}
+
+export function legacyVerificationWarning(rootDir: string): string {
+  return `this node keeps a behavior of an earlier release: any pod can use a private image that another pod has pulled. To disable it, run "touch ${join(rootDir, verificationMarker)}" and restart the kubelet`;
+}

@@ -1,0 +1,71 @@
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { ignoreCodes } from '@flotilla/base';
+
+export const stallResources = ['cpu', 'memory', 'io'] as const;
+
+interface StallLine {
+  /** Microseconds. */
+  readonly total: number;
+  /** Percent of the last 10, 60 and 300 seconds. */
+  readonly avg10: number;
+  readonly avg60: number;
+  readonly avg300: number;
+}
+
+/** Pressure stall information (PSI): for how long some, or all, tasks waited for a resource. */
+export interface Stall {
+  readonly some: StallLine;
+  readonly full: StallLine;
+}
+
+/** A resource is absent if the kernel does not report it. */
+export type Stalls = { readonly [R in (typeof stallResources)[number]]?: Stall | undefined };
+
+const realFiles = { proc: '/proc', cgroup: '/sys/fs/cgroup' };
+
+export function nodeStalls(files = realFiles): Stalls {
+  return readStalls((resource) => join(files.proc, 'pressure', resource));
+}
+
+/**
+ * The stalls of a container's cgroup and of its pod's. Only cgroup v2 has them.
+ * @param pid any process of the container
+ */
+export function cgroupStalls(
+  pid: number | undefined,
+  containerId: string,
+  files = realFiles,
+): { container: Stalls; pod: Stalls } {
+  const path = pid === undefined ? undefined : /^0::(.*)$/m.exec(readText(join(files.proc, String(pid), 'cgroup')))?.[1];
+  // The process may be in a cgroup below the container's own.
+  const parts = path?.split('/') ?? [];
+  const depth = parts.findIndex((part) => part.includes(containerId));
+  if (depth < 0) return { container: {}, pod: {} };
+  const dir = join(files.cgroup, ...parts.slice(0, depth + 1));
+  const stallsIn = (group: string) => readStalls((resource) => join(group, `${resource}.pressure`));
+  return { container: stallsIn(dir), pod: stallsIn(dirname(dir)) };
+}
+
+function readStalls(fileOf: (resource: string) => string): Stalls {
+  return Object.fromEntries(stallResources.map((resource) => [resource, parseStall(readText(fileOf(resource)))]));
+}
+
+/** Before Linux 5.13, the file of `cpu` has no line `full`. */
+function parseStall(text: string): Stall | undefined {
+  if (text === '') return undefined;
+  const line = (kind: string): StallLine => {
+    const value = (key: string) => Number(new RegExp(`^${kind} .*\\b${key}=([\\d.]+)`, 'm').exec(text)?.[1] ?? 0);
+    return { total: value('total'), avg10: value('avg10'), avg60: value('avg60'), avg300: value('avg300') };
+  };
+  return { some: line('some'), full: line('full') };
+}
+
+/** Empty if PSI is disabled, or the process or cgroup is gone. */
+function readText(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    return ignoreCodes('ENOENT', 'ENOTSUP', 'ESRCH', 'ENODEV', 'EACCES', 'EPERM')(error) ?? '';
+  }
+}
