@@ -13,6 +13,8 @@ count_oom_kills() {
   done <"$oom_counter"
 }
 
+# Reserves the disk block for the exit status, which must be recorded even if the disk is full by then.
+[ -e code ] || echo >code || exit 1
 count_oom_kills
 oom_kills_before=$oom_kills
 if [ -z "$pipes" ]; then # on a terminal, which a shim holds
@@ -42,7 +44,7 @@ while :; do
 done
 count_oom_kills
 [ "$oom_kills" -le "$oom_kills_before" ] || : >oom
-echo "$code" >code
+echo "$code" 1<>code || pipes= # without the status, the log keeper would never release this process
 {
   delete && umount -n --lazy rootfs && rmdir rootfs
   [ ! -d staged ] || { umount -n --lazy staged && rmdir staged; }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, truncate } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -137,4 +137,17 @@ test('parses CRI log records and rejects malformed lines', () => {
     const record = parseLogLine(Buffer.from(line));
     assert.deepEqual(record && { stream: record.stream, partial: record.partial, text: record.text.toString() }, expected, line);
   }
+});
+
+test('following continues after the log is truncated', { timeout: 10_000 }, async (t) => {
+  const { path, writer } = await open(t);
+  const out = writer.stream('stdout');
+  out.push(Buffer.from('a long first line\n'));
+  const source = { path, isRunning: async () => true, onChange: () => () => {} };
+  const pieces = readLog(source, { ...all, follow: true }, new AbortController().signal);
+  assert.equal(String((await pieces.next()).value), 'a long first line\n');
+  await truncate(path);
+  out.push(Buffer.from('next\n'));
+  assert.equal(String((await pieces.next()).value), 'next\n');
+  await pieces.return();
 });

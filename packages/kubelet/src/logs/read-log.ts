@@ -61,6 +61,12 @@ async function* logLines(source: LogSource, options: LogOptions, signal: AbortSi
     while (!signal.aborted) {
       changes?.arm();
       const running = options.follow && (await source.isRunning());
+      // Checked before reading, so that the last lines of a rotated file are not skipped.
+      const isRotated = await isReplaced(source.path, file);
+      if (file !== undefined && (await file.stat()).size < position) {
+        position = 0; // truncated, as by logrotate
+        rest = Buffer.alloc(0);
+      }
       for (;;) {
         const chunk = file === undefined ? Buffer.alloc(0) : await readChunk(file, position);
         if (chunk.length === 0) break;
@@ -70,11 +76,12 @@ async function* logLines(source: LogSource, options: LogOptions, signal: AbortSi
         yield* lines;
         if (signal.aborted) return;
       }
-      const rotated = await replacement(source.path, file);
+      const rotated = isRotated ? await openIfThere(source.path) : undefined;
       if (rotated !== undefined) {
         await file?.close();
         file = rotated;
         position = 0;
+        changes?.watchAgain();
         continue;
       }
       if (!running) return;
@@ -88,7 +95,8 @@ async function* logLines(source: LogSource, options: LogOptions, signal: AbortSi
 
 /** Waits for a change to the log directory or the container since the last `arm()`. */
 class ChangeWaiter {
-  readonly #watcher: FSWatcher;
+  readonly #dir: string;
+  #watcher: FSWatcher | undefined;
   readonly #stopListening: () => void;
   readonly #signal: AbortSignal;
   #changed = false;
@@ -96,14 +104,25 @@ class ChangeWaiter {
 
   constructor(source: LogSource, signal: AbortSignal) {
     this.#signal = signal;
-    const notify = () => {
-      this.#changed = true;
-      this.#wake?.();
-    };
-    this.#watcher = watch(dirname(source.path), { persistent: false }, notify);
-    this.#watcher.on('error', notify);
-    this.#stopListening = source.onChange(notify);
-    signal.addEventListener('abort', notify, { once: true });
+    this.#dir = dirname(source.path);
+    this.watchAgain();
+    this.#stopListening = source.onChange(this.#notify);
+    signal.addEventListener('abort', this.#notify, { once: true });
+  }
+
+  readonly #notify = () => {
+    this.#changed = true;
+    this.#wake?.();
+  };
+
+  /** The directory may have been recreated. Without it, or at the inotify limit, polling remains. */
+  watchAgain(): void {
+    this.#watcher?.close();
+    try {
+      this.#watcher = watch(this.#dir, { persistent: false }, this.#notify).on('error', this.#notify);
+    } catch (error) {
+      ignoreCodes('ENOENT', 'ENOSPC', 'EMFILE')(error);
+    }
   }
 
   arm(): void {
@@ -121,7 +140,7 @@ class ChangeWaiter {
   }
 
   close(): void {
-    this.#watcher.close();
+    this.#watcher?.close();
     this.#stopListening();
   }
 }
@@ -131,10 +150,9 @@ async function openIfThere(path: string): Promise<FileHandle | undefined> {
   return findLogDirectory(dirname(path))?.use((dir) => dir.openFile(basename(path)).catch(ignoreCodes('ENOENT')));
 }
 
-/** @returns the new file at `path` if the log was rotated */
-async function replacement(path: string, current: FileHandle | undefined): Promise<FileHandle | undefined> {
-  const [there, ours] = await Promise.all([lstat(path).catch(() => undefined), current?.stat()]);
-  return there === undefined || there.ino === ours?.ino ? undefined : openIfThere(path);
+async function isReplaced(path: string, current: FileHandle | undefined): Promise<boolean> {
+  const [there, ours] = await Promise.all([lstat(path).catch(ignoreCodes('ENOENT', 'ENOTDIR')), current?.stat()]);
+  return there !== undefined && there.ino !== ours?.ino;
 }
 
 async function readChunk(file: FileHandle, position: number): Promise<Buffer> {

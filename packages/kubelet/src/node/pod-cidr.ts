@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorMessage } from '@flotilla/base';
+import { errorMessage, ignoreCodes } from '@flotilla/base';
 import { ConfigError, writeFileAtomic } from '@flotilla/process';
 import { makeRangeLocal } from './machine.js';
 import type { RuntimeMonitor } from './runtime-monitor.js';
@@ -45,7 +45,11 @@ export class PodCidr {
   async use(cidr: string): Promise<void> {
     if (cidr === '' || cidr === this.#cidr) return this.#options.monitor.check();
     this.#cidr = cidr;
-    if (this.#options.isKept) writeFileAtomic(this.#file, `${cidr}\n`);
+    try {
+      if (this.#options.isKept) writeFileAtomic(this.#file, `${cidr}\n`);
+    } catch (error) {
+      ignoreCodes('ENOSPC', 'EDQUOT')(error); // the next start saves it
+    }
     await this.#tell(cidr);
   }
 

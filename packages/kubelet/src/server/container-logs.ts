@@ -83,18 +83,23 @@ async function findContainer(
     throw new HttpError(404, `container "${container}" not found in pod "${name}"`);
   }
   const [latest, before] = attemptsOf(await runtimePodOf(runtime, pod.metadata.uid ?? ''), container);
-  // If the only attempt has exited, `previous` returns that attempt.
-  const wanted = previous ? (latest?.state === 'CONTAINER_EXITED' && before === undefined ? latest : before) : latest;
+  // While a container waits for its restart, `previous` is the attempt that has just exited.
+  const isWaiting = statusOf(pod, container)?.state?.waiting !== undefined;
+  const isOver = latest?.state === 'CONTAINER_EXITED' && (isWaiting || before === undefined);
+  const wanted = previous && !isOver ? before : latest;
   if (wanted !== undefined) return wanted;
   if (previous) throw new HttpError(400, `previous terminated container "${container}" in pod "${name}" not found`);
   throw new HttpError(400, `container "${container}" in pod "${name}" ${whyNoLog(pod, container)}`);
 }
 
-/** Explains why a container has no log, with Kubernetes' messages. */
-function whyNoLog({ status = {} }: Pod, container: string): string {
+function statusOf({ status = {} }: Pod, container: string) {
   const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = status;
-  const all = [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses];
-  const found = all.find(({ name }) => name === container);
+  return [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses].find(({ name }) => name === container);
+}
+
+/** Explains why a container has no log, with Kubernetes' messages. */
+function whyNoLog(pod: Pod, container: string): string {
+  const found = statusOf(pod, container);
   if (found === undefined) return 'is not available';
   if (found.state?.terminated !== undefined) return 'is terminated';
   const { reason = 'ContainerCreating' } = found.state?.waiting ?? {};

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { errorMessage } from '@flotilla/base';
+import { errorMessage, ignoreCodes } from '@flotilla/base';
 import {
   type CollectionPolicy,
   ensureOwnImages,
@@ -187,7 +187,9 @@ export class BuiltinRuntime extends LocalRuntime {
     await this.containers.kill(container);
     await releaseBundle(container.dir, container.record);
     await super.removeContainer(containerId);
-    await this.#use.tell(this.#imagesInUse());
+    await this.#use
+      .tell(this.#imagesInUse())
+      .catch((error: unknown) => this.options.log.warn({ err: error }, 'failed to record that an image is no longer in use'));
   }
 
   async containerStats(): Promise<ReadonlyMap<string, ContainerStats>> {
@@ -210,6 +212,7 @@ export class BuiltinRuntime extends LocalRuntime {
   }
 
   async removeUnusedImages(): Promise<void> {
+    await this.#use.tell(this.#imagesInUse()).catch(ignoreCodes('ENOSPC', 'EDQUOT')); // an earlier attempt may have failed
     await this.#images.collect(urgent(this.#collection));
   }
 
@@ -286,6 +289,10 @@ export class BuiltinRuntime extends LocalRuntime {
         cwd: '/',
       };
     });
+  }
+
+  protected override unprepare(dir: string): Promise<void> {
+    return detachMounts(dir);
   }
 
   protected inContainer(container: ContainerProcess, command: readonly string[], tty: boolean): Command {

@@ -1,6 +1,7 @@
 import { closeSync, constants, type FSWatcher, openSync, statSync, watch } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
+import { errorMessage } from '@flotilla/base';
 import { written } from '@flotilla/http/streams';
 import { AttachServer } from '../local/attach-server.js';
 import {
@@ -44,6 +45,15 @@ export class ContainerPipes {
 
   /** Reads the container's state files and starts or finishes copying accordingly. */
   look(): void {
+    try {
+      this.#look();
+    } catch (error) {
+      // One process serves all containers, and must outlive the failure of one.
+      console.error(`failed to copy the output of ${this.#dir}: ${errorMessage(error)}`);
+    }
+  }
+
+  #look(): void {
     const record = readRecord(this.#dir);
     if (record === undefined) return;
     if (record.tty || readJson(this.#dir, exitFile) !== undefined) {
@@ -107,7 +117,7 @@ export class ContainerPipes {
     try {
       writeJson(this.#dir, exitFile, exit);
     } catch {
-      // the kubelet removed the container meanwhile
+      // The container was removed, or the disk is full and the kubelet reads the `code` file.
     }
     this.#leave();
     await this.#attached?.close();

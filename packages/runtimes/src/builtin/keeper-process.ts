@@ -1,14 +1,16 @@
 import { spawn } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, constants, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
+import { unlessDiskFull } from '../disk-full.js';
 import { allocatorSettings } from '../local/allocator-settings.js';
 import { readJson, writeJson } from '../local/container-files.js';
 import { identify, isAlive, type ProcessIdentity, signalQuietly } from '../local/proc.js';
 
 const program = fileURLToPath(new URL('./keeper.js', import.meta.url));
 const file = 'keeper.json';
+const recordBytesMax = 256;
 const lookMs = 1_000;
 
 /** Keeps the node's log keeper process running. Like containers, it outlives the kubelet. */
@@ -18,6 +20,8 @@ export class KeeperProcess {
   readonly #clock: Clock;
   readonly #log: Logger;
   #cancel: Cancel | undefined;
+  #keeper: ProcessIdentity | undefined;
+  #isUnrecorded = false;
 
   /** @param dir the directory of the keeper's PID file */
   constructor(dir: string, containersDir: string, clock: Clock, log: Logger) {
@@ -44,24 +48,40 @@ export class KeeperProcess {
   }
 
   #look(): void {
-    const keeper = readJson<ProcessIdentity>(this.#dir, file);
-    if (keeper === undefined || !isAlive(keeper)) this.#spawn();
+    try {
+      this.#keeper ??= readJson<ProcessIdentity>(this.#dir, file);
+      if (this.#keeper === undefined || !isAlive(this.#keeper)) this.#spawn();
+      const keeper = this.#keeper;
+      if (this.#isUnrecorded && keeper !== undefined) this.#isUnrecorded = !unlessDiskFull(() => this.#record(keeper));
+    } catch (error) {
+      this.#log.error({ err: error }, 'failed to start the log keeper');
+    }
     this.#cancel = this.#clock.after(lookMs, () => this.#look());
   }
 
+  /** On a full disk the file is overwritten in place, so that the next kubelet starts no second keeper. */
+  #record(keeper: ProcessIdentity): void {
+    if (unlessDiskFull(() => writeJson(this.#dir, file, keeper))) return;
+    const flag = constants.O_WRONLY | constants.O_CREAT;
+    writeFileSync(join(this.#dir, file), JSON.stringify(keeper).padEnd(recordBytesMax), { flag, mode: 0o600 });
+  }
+
   #spawn(): void {
-    const errors = openSync(join(this.#dir, 'keeper.err'), 'a', 0o600);
+    let errors: number | undefined;
+    unlessDiskFull(() => {
+      errors = openSync(join(this.#dir, 'keeper.err'), 'a', 0o600);
+    });
     const flags = ['--max-old-space-size=64', '--max-semi-space-size=1'];
     const child = spawn(process.execPath, [...flags, program, this.#containersDir], {
       detached: true,
-      stdio: ['ignore', 'ignore', errors],
+      stdio: ['ignore', 'ignore', errors ?? 'ignore'],
       cwd: '/',
       env: allocatorSettings(),
     });
-    closeSync(errors);
+    if (errors !== undefined) closeSync(errors);
     child.on('error', (error) => this.#log.error({ err: error }, 'failed to start the log keeper'));
     child.unref();
-    const identity = child.pid === undefined ? undefined : identify(child.pid);
-    if (identity !== undefined) writeJson(this.#dir, file, identity);
+    this.#keeper = child.pid === undefined ? undefined : identify(child.pid);
+    this.#isUnrecorded = true;
   }
 }

@@ -1,6 +1,6 @@
 import { type ExitRecord, exitFile, readJson, shimFile, writeJson } from '../local/container-files.js';
 import type { Launcher } from '../local/container-process.js';
-import { identify } from '../local/proc.js';
+import { identify, signalQuietly } from '../local/proc.js';
 import { spawnParent, spawnShim } from '../local/spawn-parent.js';
 import { ranOutOfMemory } from './cgroups.js';
 import { readExitCode, readFailure, readStarted, wasOomKilled } from './parent-files.js';
@@ -14,7 +14,13 @@ export const parentLauncher: Launcher = {
     if (record.tty) return spawnShim(dir, record);
     const pid = spawnParent(dir, record.argv, record.env);
     const parent = pid === undefined ? undefined : identify(pid);
-    if (parent !== undefined) writeJson(dir, shimFile, parent);
+    if (parent === undefined) return;
+    try {
+      writeJson(dir, shimFile, parent);
+    } catch (error) {
+      signalQuietly(-parent.pid, 'SIGKILL'); // a container without this record could not be stopped
+      throw error;
+    }
   },
   readStarted,
   readExit(dir, { groups = [] }) {
@@ -30,7 +36,7 @@ export const parentLauncher: Launcher = {
 
 function withoutKeeper(dir: string): ExitRecord | undefined {
   const exit = readExitCode(dir);
-  if (exit === undefined || Date.now() - exit.atMs < keeperMsMax) return undefined;
+  if (exit === undefined || Math.abs(Date.now() - exit.atMs) < keeperMsMax) return undefined;
   const { code: exitCode, atMs: finishedAtMs } = exit;
   const reason = exitCode === 0 ? 'Completed' : 'Error';
   return { exitCode, signal: undefined, reason, message: undefined, startedAtMs: readStarted(dir)?.startedAtMs, finishedAtMs };

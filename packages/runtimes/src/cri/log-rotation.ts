@@ -1,8 +1,10 @@
 import { renameSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { dirname } from 'node:path';
+import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import type { LogLimits } from '../housekeeping.js';
 import { moveLog } from '../local/move-log.js';
+import { pinLogDirectory } from '../pinned/log-directory.js';
 import type { ContainerStatus } from '../runtime.js';
 
 export interface LogRotationOptions extends LogLimits {
@@ -29,21 +31,30 @@ export class LogRotation {
   }
 
   async rotate(): Promise<void> {
-    const { containers, log, bytesMax, filesMax } = this.#options;
+    const { containers, log } = this.#options;
     for (const { id, state, logPath } of await containers()) {
       if (state !== 'CONTAINER_RUNNING' || logPath === '') continue;
-      const size = await stat(logPath).then(
-        (file) => file.size,
-        () => 0,
+      await this.#rotateOne(id, logPath).catch((error: unknown) =>
+        log.warn({ container: id, error: errorMessage(error) }, 'failed to rotate a container log'),
       );
-      if (size <= bytesMax) continue;
-      const moved = moveLog(logPath, filesMax);
-      try {
-        await this.#options.reopen(id);
-      } catch (error) {
-        renameSync(moved, logPath); // the runtime still writes to the old file
-        log.warn({ container: id, error: errorMessage(error) }, 'failed to rotate a container log');
-      }
+    }
+  }
+
+  async #rotateOne(id: string, logPath: string): Promise<void> {
+    const { bytesMax, filesMax, reopen } = this.#options;
+    const file = await stat(logPath).catch(ignoreCodes('ENOENT'));
+    if (file === undefined) {
+      // The log was deleted or moved, and the runtime still writes to it.
+      pinLogDirectory(dirname(logPath), 0o755).close();
+      return reopen(id);
+    }
+    if (file.size <= bytesMax) return;
+    const moved = moveLog(logPath, filesMax);
+    try {
+      await reopen(id);
+    } catch (error) {
+      renameSync(moved, logPath); // the runtime still writes to the old file
+      throw error;
     }
   }
 

@@ -20,6 +20,7 @@ const fileName = 'cri.json';
 
 /** Records the kubelet's runtime and node name, so that its pods can be stopped without it. */
 export function rememberPods(rootDir: string, record: Record): void {
+  if (JSON.stringify(readRecord(rootDir)) === JSON.stringify(record)) return; // so that a full disk does not stop a restart
   writeFileAtomic(join(rootDir, fileName), `${JSON.stringify(record)}\n`);
 }
 

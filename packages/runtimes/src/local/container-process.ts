@@ -1,3 +1,4 @@
+import { unlessDiskFull } from '../disk-full.js';
 import type { ContainerStatus } from '../runtime.js';
 import {
   type ContainerRecord,
@@ -96,7 +97,8 @@ export class ContainerProcess {
 
   /** Records an exit that the shim can no longer report. */
   declareExit(exit: ExitRecord): void {
-    writeJson(this.dir, exitFile, exit);
+    // Without the file, the next kubelet finds the shim gone and declares the exit again.
+    unlessDiskFull(() => writeJson(this.dir, exitFile, exit));
     this.#exit = exit;
   }
 

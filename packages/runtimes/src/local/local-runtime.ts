@@ -82,6 +82,9 @@ export abstract class LocalRuntime implements ContainerRuntime {
   /** Builds a command that the kubelet spawns to run `command` inside the container. */
   protected abstract inContainer(container: ContainerProcess, command: readonly string[], tty: boolean): Command;
 
+  /** Releases what `prepare` holds in the directory of a container that could not be created. */
+  protected async unprepare(_dir: string): Promise<void> {}
+
   /** The container's directory, which includes the files that it has written. */
   protected containerDir(id: string): string {
     return join(containersDir(this.options.dir), id);
@@ -141,6 +144,7 @@ export abstract class LocalRuntime implements ContainerRuntime {
       this.containers.add(record);
       return id;
     } catch (error) {
+      await this.unprepare(dir);
       rmSync(dir, { recursive: true, force: true });
       throw error;
     }

@@ -1,6 +1,4 @@
-import { closeSync, fstatSync, writeSync } from 'node:fs';
-import { ignoreReplacedLog, openLogForAppend } from '../pinned/log-directory.js';
-import { moveLog } from './move-log.js';
+import { LogFile, type LogFileLimits } from './log-file.js';
 
 /** Longer lines are cut into partial records (tag `P`), as CRI runtimes do; the last piece is tagged `F`. */
 export const lineBytesMax = 16_384;
@@ -9,23 +7,13 @@ const newline = 0x0a;
 
 /**
  * Writes a container's output in the CRI log format, one record per line: `<RFC 3339 time>
- * <stdout|stderr> <F|P> <text>`. A file larger than `bytesMax` is rotated to `<file>.<UTC time>`.
- * At most `filesMax` files are kept, including the current one.
+ * <stdout|stderr> <F|P> <text>`.
  */
 export class LogWriter {
-  readonly #path: string;
-  readonly #bytesMax: number;
-  readonly #filesMax: number;
-  #fd: number;
-  #size: number;
-  #rotations = 0;
+  readonly #file: LogFile;
 
-  constructor(path: string, limits: { bytesMax: number; filesMax: number }) {
-    this.#path = path;
-    this.#bytesMax = limits.bytesMax;
-    this.#filesMax = limits.filesMax;
-    this.#fd = openLogForAppend(path);
-    this.#size = fstatSync(this.#fd).size;
+  constructor(path: string, limits: LogFileLimits) {
+    this.#file = new LogFile(path, limits);
   }
 
   /** A stream's own line buffer: call `push` with what arrives and `end` when it closes. */
@@ -44,7 +32,7 @@ export class LogWriter {
   }
 
   close(): void {
-    closeSync(this.#fd);
+    this.#file.close();
   }
 
   /** @returns the tail that has no newline yet */
@@ -67,23 +55,7 @@ export class LogWriter {
   }
 
   #append(records: readonly Buffer[]): void {
-    if (records.length === 0) return;
-    const bytes = Buffer.concat(records);
-    for (let written = 0; written < bytes.length; ) written += writeSync(this.#fd, bytes, written);
-    this.#size += bytes.length;
-    if (this.#size > this.#bytesMax) this.#rotate();
-  }
-
-  #rotate(): void {
-    try {
-      moveLog(this.#path, this.#filesMax, this.#rotations++);
-    } catch (error) {
-      ignoreReplacedLog(error);
-    }
-    const next = openLogForAppend(this.#path);
-    closeSync(this.#fd);
-    this.#fd = next;
-    this.#size = 0;
+    if (records.length > 0) this.#file.append(Buffer.concat(records));
   }
 }
 
@@ -91,9 +63,17 @@ function record(stream: string, tag: 'F' | 'P', text: Buffer): Buffer {
   return Buffer.concat([Buffer.from(`${timestamp()} ${stream} ${tag} `), text, Buffer.from('\n')]);
 }
 
+/** The system time at which the monotonic clock, which supplies the microseconds, read 0. */
+let originMs = performance.timeOrigin;
+/** A larger difference between the clocks means that the machine slept or its clock was set. */
+const driftMsMax = 50;
+
 /** Now, as `2026-11-21T03:40:00.123456000Z`. */
 function timestamp(): string {
-  const nowMs = performance.timeOrigin + performance.now();
+  const elapsedMs = performance.now();
+  const systemMs = Date.now();
+  if (Math.abs(originMs + elapsedMs - systemMs) > driftMsMax) originMs = systemMs - elapsedMs;
+  const nowMs = originMs + elapsedMs;
   const wholeMs = Math.floor(nowMs);
   const micros = Math.floor((nowMs - wholeMs) * 1000);
   return `${new Date(wholeMs).toISOString().slice(0, -1)}${String(micros).padStart(3, '0')}000Z`;

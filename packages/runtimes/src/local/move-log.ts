@@ -1,5 +1,5 @@
 import { readdirSync, renameSync, unlinkSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { pinLogDirectory } from '../pinned/log-directory.js';
 
 /**
@@ -9,15 +9,29 @@ import { pinLogDirectory } from '../pinned/log-directory.js';
  * @returns the rotated file's path
  */
 export function moveLog(path: string, filesMax: number, rotation = 0): string {
-  const stamp = new Date().toISOString().replace(/[-:.TZ]/g, '');
-  const moved = `${path}.${stamp}-${String(rotation).padStart(6, '0')}`;
-  pinLogDirectory(dirname(path)).useSync((dir) => {
-    renameSync(dir.at(basename(path)), dir.at(basename(moved)));
-    const prefix = `${basename(path)}.`;
+  const prefix = `${basename(path)}.`;
+  return pinLogDirectory(dirname(path)).useSync((dir) => {
     const rotated = readdirSync(dir.path)
       .filter((name) => name.startsWith(prefix))
       .sort();
-    for (const name of rotated.slice(0, Math.max(0, rotated.length - (filesMax - 1)))) unlinkSync(dir.at(name));
+    const name =
+      prefix +
+      nextSuffix(
+        rotated.map((one) => one.slice(prefix.length)),
+        rotation,
+      );
+    renameSync(dir.at(basename(path)), dir.at(name));
+    for (const old of [...rotated, name].slice(0, Math.max(0, rotated.length + 2 - filesMax))) unlinkSync(dir.at(old));
+    return join(dirname(path), name);
   });
-  return moved;
+}
+
+/** Sorts after those of earlier rotations, even if the clock was set back. */
+function nextSuffix(earlier: readonly string[], rotation: number): string {
+  const suffix = (stamp: string, count: number) => `${stamp}-${String(count).padStart(6, '0')}`;
+  const now = suffix(new Date().toISOString().replace(/[-:.TZ]/g, ''), rotation);
+  const last = earlier.findLast((one) => /^\d+-\d+$/.test(one));
+  if (last === undefined || last < now) return now;
+  const [stamp = '', count] = last.split('-');
+  return suffix(stamp, Number(count) + 1);
 }

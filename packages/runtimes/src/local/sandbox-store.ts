@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { unlessDiskFull } from '../disk-full.js';
 import { type PodSandbox, type PodSandboxConfig, RuntimeError } from '../runtime.js';
 import { nextAddress } from './addresses.js';
 import { makeDir, type OciRuntime, readJson, writeJson } from './container-files.js';
@@ -82,7 +83,8 @@ export class SandboxStore {
     const record = this.#records.get(id);
     if (record === undefined || record.state === 'SANDBOX_NOTREADY') return;
     const stopped: SandboxRecord = { ...record, state: 'SANDBOX_NOTREADY' };
-    writeJson(this.#dir, `${id}.json`, stopped);
+    // A pod must be able to stop on a full disk: that is how eviction frees space.
+    unlessDiskFull(() => writeJson(this.#dir, `${id}.json`, stopped));
     this.#records.set(id, stopped);
   }
 

@@ -1,10 +1,12 @@
 // The shim, one process per container: `node shim.js <container directory>`. It is the container's
 // parent, writes its log and records its exit status. It runs in its own session, so it survives
 // kubelet restarts. The kubelet signals the container directly.
+
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { errorMessage } from '@flotilla/base';
+import { unlessDiskFull } from '../disk-full.js';
 import { AttachServer } from './attach-server.js';
 import {
   type ContainerRecord,
@@ -24,6 +26,7 @@ import { identify, signalQuietly } from './proc.js';
 
 /** A grandchild that left the process group may hold the output open; the exit is reported without waiting longer for it. */
 const drainMsMax = 1_000;
+const fullDiskRetryMs = 500;
 
 async function run(dir: string, record: ContainerRecord): Promise<void> {
   const { stdinOnce, logPath, logBytesMax, logFilesMax } = record;
@@ -52,7 +55,7 @@ async function run(dir: string, record: ContainerRecord): Promise<void> {
   await Promise.all(outputs);
   log.close();
   const reason = exitCode === 0 ? 'Completed' : 'Error';
-  writeExit(dir, { exitCode, signal, reason, message: undefined, startedAtMs, finishedAtMs });
+  await writeExit(dir, { exitCode, signal, reason, message: undefined, startedAtMs, finishedAtMs });
   // The queued output of slow clients lives in this process.
   await attached.close();
   process.exit(0);
@@ -94,16 +97,18 @@ function killRest({ id }: ContainerRecord, mainPid: number): void {
   for (const pid of pidsOfContainer(id, process.pid)) signalQuietly(pid, 'SIGKILL');
 }
 
-function writeExit(dir: string, exit: ExitRecord): void {
+/** Waits while the disk is full, because only this process knows the exit status. */
+async function writeExit(dir: string, exit: ExitRecord): Promise<void> {
   try {
-    writeJson(dir, exitFile, exit);
+    while (!unlessDiskFull(() => writeJson(dir, exitFile, exit)))
+      await new Promise((resolve) => setTimeout(resolve, fullDiskRetryMs));
   } catch {
     // the kubelet removed the container meanwhile
   }
 }
 
-function finish(dir: string, exit: ExitRecord): never {
-  writeExit(dir, exit);
+async function finish(dir: string, exit: ExitRecord): Promise<never> {
+  await writeExit(dir, exit);
   process.exit(0);
 }
 

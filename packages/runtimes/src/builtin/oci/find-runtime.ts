@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '@flotilla/base';
@@ -16,6 +16,9 @@ import { configFile, rootfsName } from './spec.js';
 
 /** Overrides the search: the name or path of an OCI runtime, or `none` for the fallback. */
 export const ociRuntimeVariable = 'FLOTILLA_OCI_RUNTIME';
+
+const trialBytesMax = 16 * 1024 * 1024;
+const trialFilesMax = 100;
 
 export interface OciSearch {
   /** The image directory, which also holds a downloaded runc for all nodes that share it. */
@@ -84,6 +87,15 @@ async function verified(runtime: OciRuntime, host: Host): Promise<OciRuntime> {
   }
 }
 
+/** A trial that failed only because the disk is full would move the node to the fallback. */
+function trialParent(): string {
+  const hasRoom = (dir: string) => {
+    const { bavail, bsize, files, ffree } = statfsSync(dir);
+    return bavail * bsize > trialBytesMax && (files === 0 || ffree > trialFilesMax);
+  };
+  return [tmpdir(), '/dev/shm'].filter(existsSync).find(hasRoom) ?? tmpdir();
+}
+
 /** Runs the node's own shell in a container with the default spec. */
 async function runTrial(runtime: OciRuntime, host: Host): Promise<void> {
   const isRoot = process.getuid?.() === 0;
@@ -102,7 +114,7 @@ async function runTrial(runtime: OciRuntime, host: Host): Promise<void> {
     },
     isRoot ? host : { ...host, rootless: true, idCount: 1, oomScoreAdjMin: 1_000 },
   );
-  const dir = realpathSync(mkdtempSync(join(tmpdir(), 'flotilla-trial-')));
+  const dir = realpathSync(mkdtempSync(join(trialParent(), 'flotilla-trial-')));
   try {
     mkdirSync(join(dir, rootfsName));
     writeJson(dir, configFile, spec);

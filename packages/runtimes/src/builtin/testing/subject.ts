@@ -10,7 +10,7 @@ import { type ImageConfig, ImageStore, type LocalFile, packLocalImage } from '@f
 import { systemClock } from '@flotilla/process';
 import { feature, privileged, program, type Requirement, requires } from '@flotilla/testing';
 import { defaultHousekeeping } from '../../housekeeping.js';
-import { mountsBelow, readMounts } from '../../mount-table.js';
+import { mountsBelow, mountTmpfs, readMounts } from '../../mount-table.js';
 import type { ContainerConfig, ContainerSecurity, ImageSpec } from '../../runtime.js';
 import { stopAllContainers } from '../../stop-all.js';
 import { busyboxFiles, makeBusyboxImages } from '../../testing/busybox-images.js';
@@ -57,9 +57,14 @@ export function testEngine(engine: string, ...requirements: readonly Requirement
     );
 }
 
-/** A runtime in a new root directory, which must have no mounts left after the test. @param original a root directory to copy */
-export async function openSubject(t: TestContext, engine: string, original?: string): Promise<Subject> {
+/**
+ * A runtime in a new root directory, which must have no mounts left after the test.
+ * @param original a root directory to copy
+ * @param tmpfsOptions puts the directory on a tmpfs
+ */
+export async function openSubject(t: TestContext, engine: string, original?: string, tmpfsOptions?: string): Promise<Subject> {
   const dir = await mkdtemp(awkwardPrefix());
+  if (tmpfsOptions !== undefined) await mountTmpfs(dir, tmpfsOptions);
   if (original !== undefined) execFileSync('cp', ['-aT', original, dir]);
   let current: BuiltinRuntime | undefined;
   const reopen = async () => {
@@ -84,9 +89,10 @@ export async function openSubject(t: TestContext, engine: string, original?: str
     const last = current ?? runtime;
     for (const { id } of await last.listPodSandboxes()) await last.removePodSandbox(id);
     await last.close();
-    const left = mountsBelow(await readMounts(), dir);
+    const left = mountsBelow(await readMounts(), dir).filter(({ path }) => path !== dir);
     await stopAllContainers(dir, { clock: systemClock });
     assert.deepEqual(left, []);
+    if (tmpfsOptions !== undefined) execFileSync('umount', ['--lazy', dir]);
     await rm(dir, { recursive: true });
   });
   return {

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { Pod } from '@flotilla/api';
+import { ManualClock } from '@flotilla/base';
+import type { ContainerRuntime } from '@flotilla/runtimes';
+import { fastify } from 'fastify';
+import { addContainerLogRoute } from './container-logs.js';
+
+test('in CrashLoopBackOff, the previous log is that of the last crash', async (t) => {
+  const dir = await mkdtemp(join(tmpdir(), 'flotilla-previous-'));
+  t.after(() => rm(dir, { recursive: true }));
+  const containers = [0, 1].map((attempt) => ({
+    name: 'c',
+    attempt,
+    state: 'CONTAINER_EXITED',
+    logPath: join(dir, `${attempt}.log`),
+  }));
+  for (const { attempt, logPath } of containers) await writeFile(logPath, `2020-01-01T00:00:00Z stdout F crash ${attempt}\n`);
+  const runtime = { podStatus: async () => ({ sandboxes: [], containers }) } as unknown as ContainerRuntime; // nothing else is called
+  const previous = async (state: object) => {
+    const pod = {
+      metadata: { name: 'p', namespace: 'n' },
+      spec: { containers: [{ name: 'c' }] },
+      status: { containerStatuses: [{ name: 'c', state }] },
+    };
+    const app = fastify();
+    addContainerLogRoute(app, { runtime, clock: new ManualClock(), pods: () => [pod as unknown as Pod] });
+    return (await app.inject('/containerLogs/n/p/c?previous=true')).body;
+  };
+  assert.equal(await previous({ waiting: { reason: 'CrashLoopBackOff' } }), 'crash 1\n');
+  assert.equal(await previous({ terminated: {} }), 'crash 0\n');
+});
