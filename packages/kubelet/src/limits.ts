@@ -39,6 +39,10 @@ export const envFileBytesMax = 1024 * 1024;
 
 /** Maximum bytes read from a probe's response body. */
 export const probeBodyBytesMax = 10_240;
+/** Flotilla's: maximum bytes of a probe's response headers. Kubernetes allows ten times as many. */
+export const probeHeaderBytesMax = 1024 * 1024;
+/** How often a probe that could not be run is tried in one period. */
+export const probeAttemptsMax = 3;
 
 /**
  * How much is read from the end of `terminationMessagePath`, and from the end of the log for

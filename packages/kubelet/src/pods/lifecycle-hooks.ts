@@ -3,6 +3,7 @@ import { type Clock, sleep, timerMsMax } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import { check } from '../probes/check.js';
 import { type HttpTarget, httpGet, httpTarget } from '../probes/http-get.js';
+import { BodyError } from '../probes/http-response.js';
 
 /** Runs one `postStart` or `preStop` handler. @throws Error saying why it failed */
 export async function runHook(
@@ -28,15 +29,17 @@ export async function runHook(
 
 /**
  * Sends an HTTP hook. Any status code counts as success. An HTTPS request to a plain HTTP server is
- * retried over HTTP.
+ * retried over HTTP, without its credentials.
  */
 async function ask(target: HttpTarget, timeoutMs: number): Promise<void> {
   try {
     await httpGet(target, 'kube-lifecycle', timeoutMs);
   } catch (error) {
+    if (error instanceof BodyError) return;
     // httpGet sets the socket error as the cause.
     const cause = (error as Error).cause as NodeJS.ErrnoException | undefined;
-    if (!target.https || cause?.code !== 'EPROTO') throw error;
-    await httpGet({ ...target, https: false }, 'kube-lifecycle', timeoutMs);
+    if (!target.https || !['EPROTO', 'ERR_SSL_WRONG_VERSION_NUMBER'].includes(cause?.code ?? '')) throw error;
+    const headers = target.headers.filter(([name]) => name.toLowerCase() !== 'authorization');
+    await ask({ ...target, https: false, headers }, timeoutMs);
   }
 }

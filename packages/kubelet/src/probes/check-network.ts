@@ -2,6 +2,7 @@ import { connect } from 'node:net';
 import { errorMessage, networkErrorText } from '@flotilla/base';
 import type { Verdict } from './check.js';
 import { type HttpTarget, httpGet } from './http-get.js';
+import { BodyError } from './http-response.js';
 
 /**
  * Runs an HTTP probe. Status codes 200 to 399 are healthy. A redirect to another host is not
@@ -14,7 +15,8 @@ export async function checkHttp(target: HttpTarget, timeoutMs: number): Promise<
     if (code < 300) return { healthy: true, output: '' };
     return { healthy: true, output: '', warning: `Probe terminated redirects, Response body: ${body}` };
   } catch (error) {
-    return { healthy: false, output: errorMessage(error) };
+    // As in Kubernetes, a response that breaks off after its headers counts neither way.
+    return { healthy: false, output: errorMessage(error), ...(error instanceof BodyError && { isVoid: true }) };
   }
 }
 

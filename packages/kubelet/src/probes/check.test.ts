@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
-import type { AddressInfo, Server } from 'node:net';
+import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net';
+import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { Probe } from '@flotilla/api';
+import { seededRandom } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import type { ContainerRuntime } from '@flotilla/runtimes';
+import { type ContainerRuntime, RuntimeError } from '@flotilla/runtimes';
 import { runHook } from '../pods/lifecycle-hooks.js';
-import { check } from './check.js';
+import { check, runProbe } from './check.js';
+import { readResponse } from './http-response.js';
 
 const runtime = undefined as unknown as ContainerRuntime; // only exec probes use it
 const ports = [{ name: 'web', containerPort: 1 }];
@@ -111,4 +114,109 @@ test('a gRPC probe encodes service names of any length', async (t) => {
     assert.deepEqual(await ask({ grpc: { port, service: 's'.repeat(length) } }), { healthy: true, output: '' });
     assert.deepEqual(asked.at(-1), Buffer.concat([Buffer.from(header), Buffer.alloc(length, 's')]));
   }
+});
+
+/** A server that sends fixed bytes. It keeps the connection open if they end in `…`. */
+async function serveBytes(t: TestContext) {
+  const state = { response: '', request: '' };
+  const server = createTcpServer((socket) => {
+    socket.on('error', () => socket.destroy());
+    socket.once('data', (data) => {
+      state.request = String(data);
+      if (state.response.endsWith('…')) socket.write(state.response);
+      else socket.end(state.response);
+    });
+  });
+  return { state, port: await listen(t, server) };
+}
+
+test("an HTTP probe accepts the responses that Go's client accepts", async (t) => {
+  const { state, port } = await serveBytes(t);
+  for (const [response, outcome] of [
+    ['HTTP/1.1 200 OK\n\nok', true],
+    ['HTTP/1.0 200\r\nA: b\n folded\n\r\n', true],
+    ['HTTP/1.1 200 OK\nContent-Length: 2\nContent-Length: 2\n\nok and more…', true],
+    [`HTTP/1.1 200 OK\r\nA: ${'a'.repeat(100_000)}\r\nContent-Length: 0\r\n\r\n…`, true],
+    ['HTTP/1.1 103 Early Hints\n\nHTTP/1.1 204 No Content\n\n…', true],
+    ['HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n2;x\r\nok\r\n0\r\n…', true],
+    [`HTTP/1.1 200 OK\n\n${'a'.repeat(20_000)}…`, true],
+    ['HTTP/1.1 500 No\n\n', /statuscode: 500/],
+    ['ok\n', /malformed HTTP response "ok"/],
+    ['', /": EOF$/],
+    ['HTTP/1.1 200 OK\n', /": unexpected EOF$/],
+    ['HTTP/1.1 200 OK\nok\n\n', /malformed MIME header/],
+    ['HTTP/1.1 200 OK\nContent-Length: 1\nContent-Length: 2\n\nok', /malformed Content-Length/],
+    [`HTTP/1.1 200 OK\nA: ${'a'.repeat(2_000_000)}…`, /headers exceeded/],
+  ] as const) {
+    state.response = response;
+    const { healthy, output } = await ask({ httpGet: { port } });
+    assert.equal(healthy, outcome === true, `${response.slice(0, 60)}: ${output}`);
+    if (outcome !== true) assert.match(output, outcome);
+  }
+  state.response = 'HTTP/1.1 200 OK\nContent-Length: 5\n\nok';
+  assert.deepEqual(await ask({ httpGet: { port } }), { healthy: false, output: 'unexpected EOF', isVoid: true });
+  state.response = 'HTTP/1.1 …';
+  const { output } = await check({ httpGet: { port } }, { runtime, containerId: 'c', podIp: '127.0.0.1', ports }, 20);
+  assert.match(output, /context deadline exceeded/);
+});
+
+test('a response is read the same however it is split', async () => {
+  const random = seededRandom(1);
+  const bytes = Buffer.from(
+    'HTTP/1.1 302 Found\r\nLocation: /a\r\nTransfer-Encoding: chunked\r\n\r\n3\r\né!\r\n1\r\n?\r\n0\r\n\r\n',
+  );
+  for (let round = 0; round < 50; round++) {
+    const chunks: Buffer[] = [];
+    for (let from = 0; from < bytes.length; from += chunks.at(-1)?.length ?? 0)
+      chunks.push(bytes.subarray(from, from + 1 + Math.floor(random.next() * 9)));
+    assert.deepEqual(await readResponse(Readable.from(chunks)), { code: 302, body: 'é!?', location: '/a' });
+  }
+});
+
+test('an HTTP probe escapes its path, and cannot add lines to its request', async (t) => {
+  const { state, port } = await serveBytes(t);
+  state.response = 'HTTP/1.1 200 OK\n\n';
+  for (const [path, sent] of [
+    ['my app/é?a=b#c', '/my%20app/%C3%A9?a=b'],
+    ['/a%2Fb/100%', '/a%2Fb/100%25'],
+    ['http://other/health', '/health'],
+    ['/a\r\nX: y', '/a%0D%0AX:%20y'],
+  ] as const) {
+    await ask({ httpGet: { port, path } });
+    assert.equal(state.request.split('\r\n')[0], `GET ${sent} HTTP/1.1`);
+  }
+  await ask({
+    httpGet: {
+      port,
+      httpHeaders: [
+        { name: 'accept', value: '' },
+        { name: 'host', value: 'web' },
+      ],
+    },
+  });
+  assert.match(state.request, /^GET \/ HTTP\/1.1\r\nUser-Agent: \S+\r\nConnection: close\r\nHost: web\r\n\r\n$/);
+  assert.match((await ask({ httpGet: { port, httpHeaders: [{ name: 'A', value: 'b\r\nC: d' }] } })).output, /invalid header/);
+});
+
+test('a hook that falls back to HTTP does not send its Authorization header', async (t) => {
+  const { port, seen } = await serve(t, (_request, response) => response.end());
+  const target = { runtime, clock: systemClock, container: { name: 'c' }, containerId: 'c', podIp: '127.0.0.1' };
+  await runHook({ httpGet: { port, scheme: 'HTTPS', httpHeaders: [{ name: 'Authorization', value: 'secret' }] } }, target, 5_000);
+  assert.deepEqual(
+    seen.map(({ headers }) => headers.authorization),
+    [undefined],
+  );
+});
+
+test('an exec probe expands variables, is retried after a runtime error, and has bounded output', async () => {
+  const commands: unknown[] = [];
+  const execSync = async (_id: string, command: readonly string[]) => {
+    if (commands.push(command) < 3) throw new RuntimeError('busy');
+    return { stdout: 'x'.repeat(20_000), stderr: '', exitCode: 1 };
+  };
+  const target = { runtime: { execSync } as unknown as ContainerRuntime, containerId: 'c', podIp: '', ports };
+  const container = { name: 'c', env: [{ name: 'PORT', value: '80' }] };
+  const { output } = await runProbe({ exec: { command: ['check', '$(PORT)', '$(date)'] } }, container, target, 1_000);
+  assert.deepEqual(commands, Array(3).fill(['check', '80', '$(date)']));
+  assert.equal(output.length, 10_240);
 });

@@ -1,6 +1,8 @@
-import type { ContainerPort, Probe } from '@flotilla/api';
+import type { Container, ContainerPort, Probe } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type ContainerRuntime, RuntimeError } from '@flotilla/runtimes';
+import { probeAttemptsMax, probeBodyBytesMax } from '../limits.js';
+import { expand } from '../pod-model/expansion.js';
 import { checkGrpc } from './check-grpc.js';
 import { checkHttp, checkTcp } from './check-network.js';
 import { httpTarget } from './http-get.js';
@@ -21,6 +23,22 @@ export interface ProbeTarget {
   readonly containerId: string;
   readonly podIp: string;
   readonly ports: readonly ContainerPort[];
+}
+
+/**
+ * Runs a container's probe, again if it could not be run. `$(NAME)` in a command expands to the
+ * literal values of `env`.
+ */
+export async function runProbe(probe: Probe, { env = [] }: Container, target: ProbeTarget, timeoutMs: number): Promise<Verdict> {
+  const lookup = (name: string) => {
+    const variable = env.findLast((one) => one.name === name);
+    return variable && (variable.value ?? '');
+  };
+  const command = probe.exec?.command?.map((element) => expand(element, lookup));
+  for (let attempt = 1; ; attempt++) {
+    const verdict = await check(command === undefined ? probe : { exec: { command } }, target, timeoutMs);
+    if (verdict.isVoid !== true || attempt === probeAttemptsMax) return verdict;
+  }
 }
 
 /** Runs a probe or hook once. Never throws: an error yields an unhealthy result. */
@@ -45,5 +63,5 @@ async function checkExec(command: readonly string[], target: ProbeTarget, timeou
     const words = `"${command.join(' ')}" timed out after ${Math.ceil(timeoutMs / 1_000)}s`;
     return { healthy: false, output: `command timed out: ${words}` };
   }
-  return { healthy: exitCode === 0, output: stdout + stderr };
+  return { healthy: exitCode === 0, output: (stdout + stderr).slice(0, probeBodyBytesMax) };
 }

@@ -1,24 +1,18 @@
-import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import { connect, isIP } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import type { ContainerPort, HTTPGetAction } from '@flotilla/api';
 import { networkErrorText, urlHost } from '@flotilla/base';
 import { kubernetesRelease } from '@flotilla/process';
-import { probeBodyBytesMax } from '../limits.js';
+import { BodyError, type HttpAnswer, readResponse } from './http-response.js';
 import { portNumber } from './port-number.js';
 
 export interface HttpTarget {
   readonly host: string;
   readonly port: number;
+  /** Absolute and escaped, with the query. */
   readonly path: string;
   readonly https: boolean;
   readonly headers: readonly (readonly [string, string])[];
-}
-
-export interface HttpAnswer {
-  readonly code: number;
-  /** Truncated to `probeBodyBytesMax`. */
-  readonly body: string;
-  readonly location: string | undefined;
 }
 
 /** As in Go's client, which gives up at the tenth redirect. */
@@ -29,7 +23,7 @@ const redirects = new Set([301, 302, 303, 307, 308]);
 export function httpTarget(action: HTTPGetAction, podIp: string, ports: readonly ContainerPort[]): HttpTarget {
   const { host, port, path = '/', scheme = 'HTTP', httpHeaders = [] } = action;
   const headers = httpHeaders.map(({ name, value }): [string, string] => [name, value]);
-  return { host: host || podIp, port: portNumber(port, ports), path, https: scheme === 'HTTPS', headers };
+  return { host: host || podIp, port: portNumber(port, ports), path: requestTarget(path), https: scheme === 'HTTPS', headers };
 }
 
 /**
@@ -55,58 +49,72 @@ function redirectTarget(from: HttpTarget, { code, location }: HttpAnswer): HttpT
   const url = new URL(location, urlOf(from));
   const https = url.protocol === 'https:';
   const port = Number(url.port) || (https ? 443 : 80);
-  return { ...from, host: urlHost(url), port, path: url.pathname + url.search, https };
+  // A custom Host header follows only relative redirects.
+  const headers = URL.canParse(location) ? from.headers.filter(([name]) => name.toLowerCase() !== 'host') : from.headers;
+  return { host: urlHost(url), port, path: url.pathname + url.search, https, headers };
 }
 
-function getOnce(target: HttpTarget, agent: string, signal: AbortSignal): Promise<HttpAnswer> {
+async function getOnce(target: HttpTarget, agent: string, signal: AbortSignal): Promise<HttpAnswer> {
   const { host, port, https } = target;
-  return new Promise((resolve, reject) => {
-    const options = { host, port, path: absolute(target.path), headers: headersOf(target, agent), agent: false as const, signal };
-    const onResponse = (response: IncomingMessage) => {
-      const chunks: Buffer[] = [];
-      let bytes = 0;
-      const done = () => {
-        request.destroy();
-        const body = Buffer.concat(chunks).subarray(0, probeBodyBytesMax).toString();
-        resolve({ code: response.statusCode ?? 0, body, location: response.headers.location });
-      };
-      response.on('data', (chunk: Buffer) => {
-        chunks.push(chunk);
-        bytes += chunk.length;
-        if (bytes > probeBodyBytesMax) done();
-      });
-      response.on('end', done).on('error', done);
-    };
-    const request = https
-      ? httpsRequest({ ...options, rejectUnauthorized: false }, onResponse)
-      : httpRequest(options, onResponse);
-    request.on('error', (error: NodeJS.ErrnoException) => {
-      const reason = signal.aborted
-        ? 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)'
-        : networkErrorText(error, `${host}:${port}`);
-      reject(new Error(`Get "${urlOf(target)}": ${reason}`, { cause: error }));
-    });
-    request.end();
-  });
+  const request = requestText(target, agent);
+  const socket = https
+    ? connectTls({ host, port, rejectUnauthorized: false, ...(isIP(host) === 0 && { servername: host }) })
+    : connect({ host, port });
+  const abort = () => socket.destroy(new Error('timeout'));
+  signal.addEventListener('abort', abort, { once: true });
+  try {
+    socket.write(request);
+    signal.throwIfAborted();
+    return await readResponse(socket);
+  } catch (error) {
+    if (error instanceof BodyError)
+      throw signal.aborted ? new BodyError('context deadline exceeded (Client.Timeout while reading body)') : error;
+    const reason = signal.aborted
+      ? 'context deadline exceeded (Client.Timeout exceeded while awaiting headers)'
+      : networkErrorText(error, addressOf(target));
+    throw new Error(`Get "${urlOf(target)}": ${reason}`, { cause: error });
+  } finally {
+    signal.removeEventListener('abort', abort);
+    socket.destroy();
+  }
 }
 
-/** Custom headers replace the defaults, and may repeat. */
-function headersOf({ headers }: HttpTarget, agent: string): Record<string, string | string[]> {
-  const all: Record<string, string | string[]> = {
-    'user-agent': `${agent}/${kubernetesRelease.series}`,
-    accept: '*/*',
-    connection: 'close',
+/**
+ * Custom headers replace the defaults, and may repeat. An empty `Accept` or `User-Agent` is omitted.
+ * @throws Error for a header that could add lines to the request
+ */
+function requestText(target: HttpTarget, agent: string): string {
+  const canonical = (name: string) => name.toLowerCase().replace(/(^|-)[a-z]/g, (start) => start.toUpperCase());
+  const defaults = {
+    Host: addressOf(target),
+    'User-Agent': `${agent}/${kubernetesRelease.series}`,
+    Accept: '*/*',
+    Connection: 'close',
   };
-  const own = new Map<string, string[]>();
-  for (const [name, value] of headers) own.set(name.toLowerCase(), [...(own.get(name.toLowerCase()) ?? []), value]);
-  for (const [name, values] of own) all[name] = values.length === 1 ? (values[0] ?? '') : values;
-  return all;
+  const own = target.headers
+    .map(([name, value]) => [canonical(name), value] as const)
+    .filter(([name, value]) => name !== 'Host' || value !== '');
+  const lines = [...Object.entries(defaults).filter(([name]) => !own.some(([other]) => other === name)), ...own]
+    .filter(([name, value]) => value !== '' || !Object.hasOwn(defaults, name))
+    .map(([name, value]) => {
+      if (/^[!-9;-~]+$/.test(name) && !/[\r\n\0]/.test(value)) return `${name}: ${value}\r\n`;
+      throw new Error(`Get "${urlOf(target)}": net/http: invalid header field value for "${name}"`);
+    });
+  return `GET ${target.path} HTTP/1.1\r\n${lines.join('')}\r\n`;
 }
 
-function urlOf({ host, port, path, https }: HttpTarget): string {
-  return `${https ? 'https' : 'http'}://${host.includes(':') ? `[${host}]` : host}:${port}${absolute(path)}`;
+/** Escapes a probe's path. Of a whole URL, only the path and the query count. */
+function requestTarget(text: string): string {
+  const path = text.replace(/^([a-z][a-z\d+.-]*:)?\/\/[^/?#]+/i, '').replace(/#.*/s, '');
+  const percent = (bytes: string) => Buffer.from(bytes).toString('hex').toUpperCase().replace(/../g, '%$&');
+  const escaped = path.replace(/[^!-~]+|["<>\\^`{|}]|%(?![\da-f]{2})/gi, percent);
+  return escaped.startsWith('/') ? escaped : `/${escaped}`;
 }
 
-function absolute(path: string): string {
-  return path.startsWith('/') ? path : `/${path}`;
+function addressOf({ host, port }: HttpTarget): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+function urlOf(target: HttpTarget): string {
+  return `${target.https ? 'https' : 'http'}://${addressOf(target)}${target.path}`;
 }

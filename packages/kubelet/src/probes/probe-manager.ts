@@ -4,7 +4,7 @@ import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import type { ProbeResults } from '../metrics/probe-results.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { RuntimePod } from '../pod-model/pod-state.js';
-import { check } from './check.js';
+import { runProbe } from './check.js';
 import { type ProbeKind, ProbeWorker } from './probe-worker.js';
 
 interface Probed {
@@ -107,7 +107,8 @@ export class ProbeManager {
   ): ProbeWorker {
     const { runtime, clock, random, events, results, onChange, kubeletStartMs } = this.#options;
     const startedAtMs = status.startedAtMs ?? status.createdAtMs;
-    const before = pod.status?.containerStatuses?.find(({ containerID }) => containerID?.endsWith(`//${status.id}`));
+    const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
+    const before = statuses.find(({ containerID }) => containerID?.endsWith(`//${status.id}`));
     // Start from the container's status in the API, so that a kubelet restart does not remove ready
     // pods from their Services.
     const known = { startup: before?.started === true, readiness: before?.ready === true, liveness: true };
@@ -124,7 +125,7 @@ export class ProbeManager {
       attempt: async (timeoutMs) => {
         const beginMs = clock.monotonicMs();
         const target = { runtime, containerId: status.id, podIp, ports: container.ports ?? [] };
-        const verdict = await check(probe, target, timeoutMs);
+        const verdict = await runProbe(probe, container, target, timeoutMs);
         const result = verdict.isVoid === true ? 'unknown' : verdict.healthy ? 'successful' : 'failed';
         if (this.#probed.has(status.id))
           results.add(pod, container, label[kind], result, (clock.monotonicMs() - beginMs) / 1_000);

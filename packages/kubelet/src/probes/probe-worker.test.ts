@@ -119,3 +119,9 @@ test("a new container's readiness probe is retried early, without failure events
   assert.deepEqual(never.failures, ['1.7', '2.7', '3.7']);
   never.worker.stop();
 });
+
+test('early retries do not shorten the time that successThreshold demands', async () => {
+  const run = start('readiness', { tcpSocket: { port: 1 }, periodSeconds: 10, successThreshold: 3 }, () => true);
+  await run.advance(25);
+  assert.match(run.results.join(), /^up@20/);
+});

@@ -55,11 +55,10 @@ export class ProbeWorker {
   constructor(options: ProbeWorkerOptions) {
     this.#options = options;
     this.#result = options.initial;
-    const { probe, clock, startedAtMs, adopted, random } = options;
+    const { probe, adopted, random } = options;
     const dials = probe.httpGet !== undefined || probe.tcpSocket !== undefined;
     this.#warmUpMs = options.kind === 'readiness' && dials && !adopted ? warmUpMsMin : Number.POSITIVE_INFINITY;
-    const delayMs = startedAtMs + (probe.initialDelaySeconds ?? 0) * 1_000 - clock.wallMs();
-    this.#schedule(Math.max(0, delayMs, adopted ? random.next() * this.#periodMs : 0));
+    this.#schedule(Math.max(this.#initialDelayLeftMs(), adopted ? random.next() * this.#periodMs : 0));
   }
 
   get result(): boolean {
@@ -85,7 +84,8 @@ export class ProbeWorker {
 
   #initialDelayLeftMs(): number {
     const { probe, clock, startedAtMs } = this.#options;
-    return Math.max(0, startedAtMs + (probe.initialDelaySeconds ?? 0) * 1_000 - clock.wallMs());
+    const ageMs = Math.max(0, clock.wallMs() - startedAtMs); // the clock may have been set back
+    return Math.max(0, (probe.initialDelaySeconds ?? 0) * 1_000 - ageMs);
   }
 
   #schedule(delayMs: number): void {
@@ -128,6 +128,8 @@ export class ProbeWorker {
     }
     this.#streak = healthy === this.#lastOutcome ? this.#streak + 1 : 1;
     this.#lastOutcome = healthy;
+    // Successes that count toward `successThreshold` are a whole period apart.
+    if (healthy) this.#warmUpMs = Number.POSITIVE_INFINITY;
     if (!healthy && !this.#warmingUp) onFailure(output);
     if (warning !== undefined) onWarning(warning);
     const threshold = healthy ? (probe.successThreshold ?? 1) : (probe.failureThreshold ?? 3);
