@@ -13,7 +13,7 @@ export interface Addresses {
 export function podField(pod: Pod, fieldPath: string, addresses: Addresses): string | undefined {
   const { metadata, spec } = pod;
   const keyed = /^metadata\.(labels|annotations)\['([^']+)'\]$/.exec(fieldPath);
-  if (keyed !== null) return metadata[keyed[1] === 'labels' ? 'labels' : 'annotations']?.[keyed[2] ?? ''] ?? '';
+  if (keyed !== null) return ownValue(metadata[keyed[1] === 'labels' ? 'labels' : 'annotations'], keyed[2] ?? '') ?? '';
   switch (fieldPath) {
     case 'metadata.name':
       return metadata.name ?? '';
@@ -41,7 +41,7 @@ export function podField(pod: Pod, fieldPath: string, addresses: Addresses): str
 }
 
 /**
- * Resolves a `resourceFieldRef`, in units of its divisor, rounded up. An unset limit falls back to
+ * Resolves a `resourceFieldRef`, in units of its divisor, rounded up. An unset or zero limit falls back to
  * the pod-level limit, then to the node's allocatable amount.
  * @returns undefined for an unknown resource or container
  */
@@ -52,13 +52,19 @@ export function containerResource(
   nodeAllocatable: Readonly<Record<string, string>>,
 ): string | undefined {
   const match = /^(limits|requests)\.(.+)$/.exec(ref.resource);
-  const containers: readonly Container[] = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
-  const container = containers.find(({ name }) => name === (ref.containerName ?? ownName));
+  const containers: readonly Container[] = [
+    ...pod.spec.containers,
+    ...(pod.spec.initContainers ?? []),
+    ...(pod.spec.ephemeralContainers ?? []),
+  ];
+  const container = containers.find(({ name }) => name === (ref.containerName || ownName));
   if (match === null || container === undefined) return undefined;
   const [, kind, resource = ''] = match;
-  const own = kind === 'limits' ? container.resources?.limits?.[resource] : container.resources?.requests?.[resource];
-  const amount =
-    own ?? (kind === 'limits' ? (pod.spec.resources?.limits?.[resource] ?? nodeAllocatable[resource]) : undefined) ?? '0';
+  const amounts =
+    kind === 'limits'
+      ? [container.resources?.limits, pod.spec.resources?.limits, nodeAllocatable]
+      : [container.resources?.requests];
+  const amount = amounts.map((all) => all?.[resource] ?? '0').find((one) => quantityMilliValue(one) !== 0) ?? '0';
   // Compute in milli-units, the smallest divisor. The API's default divisor '0' means 1.
   return String(Math.ceil(quantityMilliValue(amount) / (quantityMilliValue(ref.divisor ?? '1') || 1_000)));
 }
@@ -69,4 +75,9 @@ function formatMap(map: Readonly<Record<string, string>> = {}): string {
     .sort()
     .map((key) => `${key}=${JSON.stringify(map[key])}`)
     .join('\n');
+}
+
+/** Looks up a key that a user chose, which may be `constructor`. */
+export function ownValue(map: Readonly<Record<string, string>> | undefined, key: string): string | undefined {
+  return map !== undefined && Object.hasOwn(map, key) ? map[key] : undefined;
 }

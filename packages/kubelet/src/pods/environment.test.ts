@@ -183,3 +183,17 @@ test("sets Service variables for the pod's namespace and the kubernetes Service"
   );
   assert.deepEqual(names(serviceEnv(services, { ...pod, spec: { ...pod.spec, enableServiceLinks: false } })), ['KUBERNETES']);
 });
+
+test('a zero limit falls back to the node, and keys of Object.prototype are not found', async () => {
+  const env = [
+    { name: 'CPU', valueFrom: { resourceFieldRef: { resource: 'limits.cpu' } } },
+    { name: 'LABEL', valueFrom: { fieldRef: { fieldPath: "metadata.labels['constructor']" } } },
+    { name: 'KEY', valueFrom: { secretKeyRef: { name: 'any', key: 'toString', optional: true } } },
+  ];
+  const config = { configMap: async () => undefined, secret: async () => ({}) };
+  const found = await containerEnv({ ...input({ env, resources: { limits: { cpu: '0' } } }), serviceEnv: [], config });
+  assert.deepEqual(found, [
+    { name: 'CPU', value: '4' },
+    { name: 'LABEL', value: '' },
+  ]);
+});

@@ -69,3 +69,14 @@ test('hostnameOverride replaces the hostname and the subdomain', () => {
   assert.equal(kernelHostname(named, 'cluster.local'), 'mail.example.org');
   assert.match(hostsFile(named, ['10.244.1.5'], 'cluster.local', ''), /\n10\.244\.1\.5\tmail\.example\.org\n$/);
 });
+
+test("resolv.conf is cut to the resolver's limits, with a warning", () => {
+  const warnings: string[] = [];
+  const searches = ['x'.repeat(254), ...Array.from({ length: 40 }, (_, i) => `${i}.${'d'.repeat(100)}`)];
+  const dnsConfig = { nameservers: ['192.0.2.2', '192.0.2.3', '192.0.2.4'], searches };
+  const dns = podDns(pod({ dnsConfig }), cluster, host, (message) => warnings.push(message.split(' limits')[0] ?? ''));
+  assert.deepEqual(dns.servers, ['10.96.0.10', '192.0.2.2', '192.0.2.3']);
+  assert.deepEqual(dns.searches.slice(4), searches.slice(1, 20));
+  assert.deepEqual(warnings, ['Nameserver', 'Search Line']);
+  assert.deepEqual(parseResolvConf('search cluster.local.').searches, ['cluster.local']);
+});

@@ -105,7 +105,9 @@ export class PodStarter {
       const problem = sandboxProblem(pod, await nodeFeatures(runtime, handler));
       if (problem !== undefined) throw new Error(problem);
       return await runtime.runPodSandbox({
-        ...sandboxConfig(pod, node, volumes.logDir(pod), handler),
+        ...sandboxConfig(pod, node, volumes.logDir(pod), handler, (message) =>
+          this.#deps.events.record(pod, 'Warning', 'DNSConfigForming', message),
+        ),
         resources: podResources(pod, this.#deps.cgroups),
         userNamespace: pod.spec.hostUsers === false ? allocateIdRange(volumes.podDir(pod)) : undefined,
       });

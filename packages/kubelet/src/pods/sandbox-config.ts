@@ -22,6 +22,7 @@ export function sandboxConfig(
   { nodeName, hostIp, dns, resolvConf }: NodeIdentity,
   logDirectory: string,
   runtimeHandler: string,
+  warnOfDns?: (message: string) => void,
 ): PodSandboxConfig {
   const { metadata, spec, status } = pod;
   return {
@@ -33,7 +34,7 @@ export function sandboxConfig(
     hostAddress: spec.hostNetwork === true ? hostIp : undefined,
     labels: metadata.labels ?? {},
     annotations: metadata.annotations ?? {},
-    dns: podDns(pod, dns, readHostDns(resolvConf)),
+    dns: podDns(pod, dns, readHostDns(resolvConf), warnOfDns),
     hostPid: spec.hostPID === true,
     hostIpc: spec.hostIPC === true,
     shareProcesses: spec.shareProcessNamespace === true,

@@ -74,3 +74,12 @@ test('an image volume is handed to the runtime, read-only and with its subPath c
   assert.deepEqual(await mounts('etc'), [{ hostPath: '', image, containerPath: '/data', readOnly: true }]);
   await assert.rejects(mounts('../etc'), /subPath must be a relative path/);
 });
+
+test('every volume that fails is reported, not only the first', async (t) => {
+  const { manager } = await open(t);
+  const pod = podWith([
+    { name: 'a', configMap: { name: 'none' } },
+    { name: 'b', secret: { secretName: 'none' } },
+  ]);
+  await assert.rejects(manager.prepare(pod), /volume "a" : configmap "none" not found; .* volume "b" : secret "none" not found/);
+});

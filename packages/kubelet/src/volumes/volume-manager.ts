@@ -59,7 +59,7 @@ export class VolumeManager {
   }
 
   /**
-   * Sets up the volumes that containers use.
+   * Sets up the volumes that containers use. One that fails or waits does not delay the others.
    *
    * @returns the directory or file of each, by the volume's name
    * @throws VolumeError
@@ -67,14 +67,18 @@ export class VolumeManager {
   async prepare(pod: Pod, { isRunning = false, containers }: PrepareOptions = {}): Promise<ReadonlyMap<string, string>> {
     const context = this.#setUpContext(pod, isRunning);
     const paths = new Map<string, string>();
+    const failures: string[] = [];
+    let pending: VolumePending | undefined;
     for (const volume of usedVolumes(pod, containers)) {
       try {
         paths.set(volume.name, await this.#prepareOne(await this.#options.claims.sourceOf(pod, volume), context));
       } catch (error) {
-        if (error instanceof VolumePending) throw error;
-        throw new VolumeError(setUpFailure(volume.name, error));
+        if (error instanceof VolumePending) pending ??= error;
+        else failures.push(setUpFailure(volume.name, error));
       }
     }
+    if (failures.length > 0) throw new VolumeError(failures.join('; '));
+    if (pending !== undefined) throw pending;
     return paths;
   }
 

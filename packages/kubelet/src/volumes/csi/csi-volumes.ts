@@ -106,16 +106,18 @@ export class CsiVolumes {
    */
   async tearDown(podDir: string): Promise<void> {
     const { attachments, drivers } = this.#options;
-    for (const { data, targetPath } of await publishedIn(podDir)) {
-      await this.#lock.run(nameOf(data), async () => {
+    // A driver that is down must not keep the volumes of others mounted.
+    const removals = (await publishedIn(podDir)).map(({ data, targetPath }) =>
+      this.#lock.run(nameOf(data), async () => {
         const driver = drivers.get(data.driverName);
         await driver.call(node.unpublishVolume, { volumeId: data.volumeHandle, targetPath: driver.seen(targetPath) });
         this.#published.delete(targetPath);
         await this.#unstage(data, targetPath, driver);
         await removeVolumeFolder(targetPath);
         await attachments.release(targetPath);
-      });
-    }
+      }),
+    );
+    for (const result of await Promise.allSettled(removals)) if (result.status === 'rejected') throw result.reason;
     for (const path of attachments.usedBelow(podDir)) await attachments.release(path); // in use but never mounted
   }
 

@@ -15,6 +15,7 @@ import { ClaimedVolumes } from '../claims.js';
 import { type PayloadContext, VolumePending } from '../payload.js';
 import { CsiDriver } from './drivers.js';
 import { type Csi, openCsi } from './open-csi.js';
+import { targetPathOf, writeVolumeData } from './volume-data.js';
 
 const name = 'folders.example.com';
 const nodeName = 'n1';
@@ -332,4 +333,16 @@ test('nodeAllocatableUpdatePeriodSeconds refreshes the volume limit, and a pod a
   await assert.rejects(storage.setUp(csi, pod), /attachment limit/);
   assert.deepEqual(storage.rejected, [pod]);
   assert.equal(await limit(), 3);
+});
+
+test('a missing driver does not keep other volumes mounted, and a stray file does not stop recovery', async (t) => {
+  const storage = await Storage.start(t);
+  const csi = await storage.kubelet();
+  const pod = podWith(await storage.claim('one'));
+  await storage.setUp(csi, pod);
+  await writeVolumeData(targetPathOf(storage.podDir(pod), 'a-first'), { driverName: 'gone', volumeHandle: 'x' });
+  await writeFile(join(storage.rootDir, 'pods', 'notes.txt'), '');
+  await csi.volumes.recover();
+  await assert.rejects(csi.volumes.tearDown(storage.podDir(pod)), /driver name gone not found/);
+  assert.ok(storage.methods.includes('NodeUnpublishVolume'));
 });

@@ -1,5 +1,6 @@
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { ignoreCodes } from '@flotilla/base';
 import { writeFileAtomic } from '@flotilla/process';
 
 /**
@@ -43,7 +44,7 @@ export async function removeVolumeFolder(path: string): Promise<void> {
     throw error;
   });
   await rm(join(dirname(path), fileName), { force: true });
-  await rmdir(dirname(path)).catch(() => {}); // without vol_data.json it is ignored anyway
+  await rmdir(dirname(path)).catch(ignoreCodes('ENOENT', 'ENOTEMPTY')); // without vol_data.json it is ignored anyway
 }
 
 /** The volumes of one pod for which publishing was attempted. */
@@ -72,10 +73,5 @@ async function readVolumeData(folder: string): Promise<VolumeData | undefined> {
 }
 
 async function readNames(folder: string): Promise<readonly string[]> {
-  try {
-    return await readdir(folder);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
+  return (await readdir(folder).catch(ignoreCodes('ENOENT', 'ENOTDIR'))) ?? [];
 }
