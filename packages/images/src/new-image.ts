@@ -8,6 +8,8 @@ export interface NewImage {
   readonly layers: readonly NewLayer[];
   /** Built from this machine's files. It is never pulled, and matches every tag of its name. */
   readonly isOwn?: boolean;
+  /** Loaded from a file, so it may be in no registry. */
+  readonly isLoaded?: boolean;
 }
 
 export interface NewLayer {

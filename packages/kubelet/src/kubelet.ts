@@ -18,6 +18,7 @@ import { podTimes } from './metrics/pod-times.js';
 import { ProbeResults } from './metrics/probe-results.js';
 import { registerMetrics } from './metrics/register-metrics.js';
 import { NodeAgent } from './node/node-agent.js';
+import { nodeEvents } from './node/node-events.js';
 import { NodeImages } from './node/node-images.js';
 import { nodeFacts } from './node/node-info.js';
 import type { Readiness } from './node/node-object.js';
@@ -124,6 +125,7 @@ export class Kubelet {
       log,
     });
     const events = podEvents(recorder);
+    this.#recordNodeEvents(recorder);
     this.#probes = new ProbeManager({
       runtime: this.#runtime,
       clock,
@@ -240,6 +242,17 @@ export class Kubelet {
     // Lazy: most nodes have no static pods.
     const { ManifestDirectory } = await import('./static-pods/manifest-directory.js');
     new ManifestDirectory({ path, nodeName, everyMs, clock, log }).follow((pods) => this.#staticPods.set(pods), signal);
+  }
+
+  #recordNodeEvents(recorder: EventRecorder): void {
+    this.#runtime.onCollectionWarning?.((reason, message) => this.#node && recorder.warning(this.#node, reason, message));
+    this.#nodes.addHandler({
+      updated: (before, node) => {
+        if (node.metadata.name !== this.#config.nodeName) return;
+        for (const { type, reason, message } of nodeEvents(before, node))
+          recorder[type === 'Normal' ? 'normal' : 'warning'](node, reason, message);
+      },
+    });
   }
 
   #makeStaticPods(): StaticPods {

@@ -72,6 +72,8 @@ export interface ContainerRuntime {
   removeImage(image: ImageSpec): Promise<void>;
   /** Deletes all images that no container uses, except recently pulled ones. */
   removeUnusedImages(): Promise<void>;
+  /** Calls the listener with the reason and message of each warning from image garbage collection. */
+  onCollectionWarning?(listener: (reason: string, message: string) => void): void;
   /** A directory on the image file system; undefined if the runtime has no images. */
   imageFolder(): Promise<string | undefined>;
 

@@ -75,6 +75,7 @@ export class ImageIndex {
           sizeBytes: sizes.reduce((sum, size) => sum + size, 0),
           addedMs: this.#clock.wallMs(),
           ...(image.isOwn === true && { isOwn: true }),
+          ...(image.isLoaded === true && { isLoaded: true }),
         };
         return this.records.write(record, image.names);
       });
@@ -136,7 +137,7 @@ export class ImageIndex {
   }
 
   /** See `ImageStore.collect`. */
-  async collect(policy: CollectionPolicy): Promise<CollectionPlan> {
+  async collect(policy: CollectionPolicy, onLoadedDeleted?: (name: string) => void): Promise<CollectionPlan> {
     const { bsize, blocks, bavail } = await statfs(this.#dir);
     const disk = { capacityBytes: bsize * blocks, availableBytes: bsize * bavail };
     const nodes = await this.#inUse.all();
@@ -144,7 +145,12 @@ export class ImageIndex {
       .filter(({ id, isOwn }) => isOwn !== true && !nodes.some(({ inUse }) => inUse[id] !== undefined))
       .map((image) => ({ ...image, lastUsedMs: Math.max(0, ...nodes.map(({ lastUsedMs }) => lastUsedMs[image.id] ?? 0)) }));
     const plan = planCollection(unused, disk, policy, this.#clock.wallMs());
-    for (const id of plan.remove) await this.remove(id);
+    for (const id of plan.remove) {
+      const names = (await this.remove(id))?.untagged ?? [];
+      // Every pull adds a name with a digest.
+      const isLoaded = unused.some((image) => image.id === id && image.isLoaded) || !names.some((name) => name.includes('@'));
+      if (isLoaded && names[0] !== undefined) onLoadedDeleted?.(names[0]);
+    }
     await this.layers.sweep();
     await this.#deleteOrphans();
     return plan;

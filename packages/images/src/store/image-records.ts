@@ -14,6 +14,8 @@ export interface ImageRecord {
   readonly addedMs: number;
   /** Built from this machine's files. It is never pulled, and matches every tag of its name. */
   readonly isOwn?: boolean;
+  /** Loaded from a file, so it may be in no registry. Earlier releases did not record this. */
+  readonly isLoaded?: boolean;
 }
 
 interface NameRecord {

@@ -104,7 +104,7 @@ export class ImageStore {
     const addAll = async (folder: string) => {
       const added: StoredImage[] = [];
       for (const image of await readImages(folder, this.#unpacker)) {
-        added.push(await this.#index.add(image.names.length === 0 ? { ...image, names } : image, signal));
+        added.push(await this.#index.add({ ...image, ...(image.names.length === 0 && { names }), isLoaded: true }, signal));
       }
       // Every pod may use an image that was loaded by hand.
       for (const { id } of added) await this.#index.pulls.forget(id);
@@ -146,9 +146,12 @@ export class ImageStore {
     return this.#index.markInUse(node, imageIds);
   }
 
-  /** Deletes images that no node uses, by the kubelet's rules, and the leftovers of killed processes. */
-  collect(policy: CollectionPolicy): Promise<CollectionPlan> {
-    return this.#index.collect(policy);
+  /**
+   * Deletes images that no node uses, by the kubelet's rules, and the leftovers of killed processes.
+   * @param onLoadedDeleted called for each image that was loaded from a file rather than pulled
+   */
+  collect(policy: CollectionPolicy, onLoadedDeleted?: (name: string) => void): Promise<CollectionPlan> {
+    return this.#index.collect(policy, onLoadedDeleted);
   }
 
   async #pull(

@@ -46,3 +46,14 @@ test('images unused for longer than the maximum age are deleted regardless of di
   const plan = planCollection(images, { capacityBytes: 1000, availableBytes: 900 }, aged, nowMs);
   assert.deepEqual(plan.remove, ['oldest']);
 });
+
+test('a high threshold of 100 disables collection, even on a full disk', () => {
+  const off = {
+    imageGCHighThresholdPercent: 100,
+    imageGCLowThresholdPercent: 80,
+    imageMinimumGCAgeMs: 0,
+    imageMaximumGCAgeMs: 0,
+  };
+  const unused = [{ id: 'a', sizeBytes: 1, addedMs: 0, lastUsedMs: 0 }];
+  assert.deepEqual(planCollection(unused, { capacityBytes: 100, availableBytes: 0 }, off, 1).remove, []);
+});

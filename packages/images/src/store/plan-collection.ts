@@ -1,6 +1,6 @@
 /** The image garbage collection settings of KubeletConfiguration. */
 export interface CollectionPolicy {
-  /** The disk usage at which garbage collection starts. Default: 85. */
+  /** The disk usage at which garbage collection starts; 100 disables it. Default: 85. */
   readonly imageGCHighThresholdPercent: number;
   /** The disk usage that garbage collection frees down to. Default: 80. */
   readonly imageGCLowThresholdPercent: number;
@@ -53,7 +53,8 @@ export function planCollection(
   const remove = oldestFirst.filter(isTooOld);
   let availableBytes = disk.availableBytes + totalBytes(remove);
   const usedPercent = 100 - Math.floor((availableBytes * 100) / disk.capacityBytes);
-  const wantedBytes = usedPercent < high ? 0 : Math.floor((disk.capacityBytes * (100 - low)) / 100) - availableBytes;
+  const wantedBytes =
+    usedPercent < high || high === 100 ? 0 : Math.floor((disk.capacityBytes * (100 - low)) / 100) - availableBytes;
   const enoughBytes = availableBytes + wantedBytes;
   for (const image of oldestFirst) {
     if (availableBytes >= enoughBytes) break;

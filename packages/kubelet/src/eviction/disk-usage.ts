@@ -24,8 +24,12 @@ export function filesIn(folder: string): Promise<number> {
 }
 
 async function count(unit: string, folder: string): Promise<number> {
-  const { stdout } = await run('du', ['--summarize', '--one-file-system', unit, folder]).catch((error: { stdout?: string }) => ({
-    stdout: error.stdout ?? '', // du fails if files vanish during the scan, but prints a total
-  }));
+  const { stdout } = await run('du', ['--summarize', '--one-file-system', unit, folder]).catch(
+    (error: { readonly code?: unknown; readonly stdout: string }) => {
+      // du exits with 1 if files vanish during the scan, but prints a total.
+      if (error.code === 1) return error;
+      throw error;
+    },
+  );
   return Number.parseInt(stdout, 10) || 0;
 }

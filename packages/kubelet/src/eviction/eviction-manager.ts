@@ -92,8 +92,12 @@ export class EvictionManager {
 
   /** @returns whether a pod was evicted for exceeding its ephemeral storage limits */
   async #evictGreedy(): Promise<boolean> {
-    const { pods, storageExcesses, terminate } = this.#options;
-    const excesses = (await storageExcesses(pods())).filter(({ pod }) => !isCritical(pod));
+    const { pods, storageExcesses, terminate, log } = this.#options;
+    const measured = await storageExcesses(pods()).catch((error: unknown) => {
+      log.warn({ error: errorMessage(error) }, 'failed to check the ephemeral storage limits of pods');
+      return [];
+    });
+    const excesses = measured.filter(({ pod }) => !isCritical(pod));
     const termination = { reason: 'Evicted', graceSeconds: hardEvictionGraceSeconds, deserved: true };
     await Promise.all(excesses.map(({ pod, message }) => terminate(pod, { ...termination, message })));
     return excesses.length > 0;
@@ -119,7 +123,8 @@ export class EvictionManager {
       return false;
     }
     const message = evictionMessage(pod, threshold, seen, used.get(pod.metadata.uid ?? ''));
-    const graceSeconds = threshold.hard ? hardEvictionGraceSeconds : softGraceSeconds;
+    const ofPod = Number(pod.spec.terminationGracePeriodSeconds ?? softGraceSeconds);
+    const graceSeconds = threshold.hard ? hardEvictionGraceSeconds : Math.min(softGraceSeconds, ofPod);
     await terminate(pod, { reason: 'Evicted', message, graceSeconds });
     return true;
   }

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Pod, PodSpec } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { type PressureCondition, readThresholds, type Signal, type Threshold } from '../configuration/eviction-thresholds.js';
+import { readMachine } from '../node/machine.js';
 import type { Termination } from '../pods/pod-worker.js';
 import { pressureRefusal } from './admit.js';
 import { EvictionManager } from './eviction-manager.js';
+import { readSignals } from './node-signals.js';
 import { judge, noPressure, type Observations, type PressureState } from './pressure.js';
 import { evictionMessage, type PodUse, rankForEviction } from './rank.js';
 import { hasStorageLimit, storageExcess } from './storage-limits.js';
@@ -221,4 +224,56 @@ test('under disk pressure deletes unused images first, then evicts non-critical 
   full = 'full';
   assert.equal(await manager.look(), true);
   assert.deepEqual(done.splice(0), ['Evicted full 1 deserved'], 'that is no disruption');
+});
+
+for (const [signal, condition, order] of [
+  ['memory.available', 'MemoryPressure', ['over', 'important', 'within']],
+  ['pid.available', 'PIDPressure', ['within', 'over', 'important']],
+] as const) {
+  test(`under ${condition} evicts one pod per check in order, even if disk usage is unknown`, async () => {
+    const clock = new ManualClock();
+    const evicted: string[] = [];
+    const short = { terminationGracePeriodSeconds: 5 };
+    let pods = [pod('important', { ...short, priority: 10 }), pod('within', short, { memory: '90Mi' }), pod('over', short)];
+    const manager = new EvictionManager({
+      thresholds: thresholds({ evictionSoft: { [signal]: '10%' }, evictionSoftGracePeriod: { [signal]: '1m' } }),
+      transitionMs: 0,
+      softGraceSeconds: 60,
+      clock,
+      log: silentLogger,
+      readSignals: async () => ({ observations: left({ [signal]: pods.length === 0 ? 50 : 5 }), ownImageDisk: false }),
+      pods: () => pods,
+      uses: async () => new Map(Object.entries({ important: use(70), within: use(80), over: use(10) })),
+      storageExcesses: () => Promise.reject(new Error('du failed')),
+      reclaimDisk: async () => assert.fail('no disk is full'),
+      async terminate(victim, { graceSeconds }) {
+        evicted.push(`${victim.metadata.name} ${graceSeconds}`);
+        pods = pods.filter((one) => one !== victim);
+      },
+      tellNode() {},
+      onChange() {},
+    });
+    assert.equal(await manager.look(), false);
+    assert.deepEqual([...manager.conditions], [condition]);
+    clock.advance(60_000);
+    while (await manager.look());
+    assert.deepEqual(
+      evicted,
+      order.map((name) => `${name} 5`),
+    );
+    assert.deepEqual([...manager.conditions], []);
+  });
+}
+
+test("the PID signal uses the lower of the kernel's two limits", async () => {
+  const limits = ['pid_max', 'threads-max'].map((name) => Number(readFileSync(`/proc/sys/kernel/${name}`, 'utf8')));
+  const { observations } = await readSignals({ machine: await readMachine('/'), rootDir: '/', imageDir: undefined });
+  const { available = 0, capacity = 0 } = observations.get('pid.available') ?? {};
+  assert.equal(capacity, Math.min(...limits));
+  assert.ok(available > 0 && available < capacity);
+});
+
+test('an ephemeral storage limit of zero is no limit', () => {
+  const containers = [{ name: 'main', resources: { limits: { 'ephemeral-storage': '0' } } }];
+  assert.equal(storageExcess(pod('web', { containers }), { volumes: new Map(), containers: new Map([['main', 1]]) }), undefined);
 });

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Node, Persisted, Pod } from '@flotilla/api';
-import type { Clock, Logger } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
@@ -49,7 +49,10 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
     log,
     async readSignals() {
       // Cached: the path never changes.
-      imageDir ??= await runtime.imageFolder().catch(() => undefined);
+      imageDir ??= await runtime.imageFolder().catch((error: unknown) => {
+        log.debug({ error: errorMessage(error) }, 'failed to locate the image file system');
+        return undefined;
+      });
       return readSignals({ machine: await readMachine(rootDir), rootDir, imageDir });
     },
     pods: () => deps.workers().active(),

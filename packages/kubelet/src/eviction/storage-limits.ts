@@ -1,4 +1,4 @@
-import { type Draft, type Pod, type PodSpec, podAmounts, quantityValue } from '@flotilla/api';
+import { type Container, type Draft, type Pod, type PodSpec, podAmounts, quantityValue } from '@flotilla/api';
 
 /** A pod's ephemeral storage usage, in bytes. */
 export interface StorageUse {
@@ -12,7 +12,7 @@ const resource = 'ephemeral-storage';
 
 /** Whether the pod has an ephemeral storage limit. Most have none, and need no measuring. */
 export function hasStorageLimit({ spec }: Pod): boolean {
-  return limitedVolumes(spec).length > 0 || spec.containers.some(({ resources }) => resources?.limits?.[resource] !== undefined);
+  return limitedVolumes(spec).length > 0 || spec.containers.some((one) => limitOf(one) !== undefined);
 }
 
 /** @returns Kubernetes' eviction message if the pod exceeds a storage limit */
@@ -23,15 +23,22 @@ export function storageExcess({ spec }: Pod, { volumes, containers }: StorageUse
   // podAmounts only reads the draft.
   const ofPod = podAmounts(spec as Draft<PodSpec>, 'limits')[resource];
   const total = [...volumes.values(), ...containers.values()].reduce((sum, bytes) => sum + bytes, 0);
-  const everyoneHasOne = spec.containers.every(({ resources }) => resources?.limits?.[resource] !== undefined);
+  const everyoneHasOne = spec.containers.every((one) => limitOf(one) !== undefined);
   if (ofPod !== undefined && everyoneHasOne && total > quantityValue(ofPod))
     return `Pod ephemeral local storage usage exceeds the total limit of containers ${ofPod}. `;
-  for (const { name, resources } of spec.containers) {
-    const limit = resources?.limits?.[resource];
+  for (const container of spec.containers) {
+    const { name } = container;
+    const limit = limitOf(container);
     if (limit !== undefined && (containers.get(name) ?? 0) > quantityValue(limit))
       return `Container ${name} exceeded its local ephemeral storage limit "${limit}". `;
   }
   return undefined;
+}
+
+/** A limit of zero is none. */
+function limitOf({ resources }: Container): string | undefined {
+  const limit = resources?.limits?.[resource];
+  return limit === undefined || quantityValue(limit) === 0 ? undefined : limit;
 }
 
 /** Disk-backed emptyDir volumes with a `sizeLimit`. A tmpfs enforces its own limit. */

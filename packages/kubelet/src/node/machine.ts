@@ -38,10 +38,18 @@ export async function readMachine(dir: string): Promise<Machine> {
     diskAvailableBytes: disk.bavail * disk.bsize,
     inodes: disk.files,
     inodesFree: disk.ffree,
-    pidsMax: Number(readText('/proc/sys/kernel/pid_max').trim() || '32768'),
+    pidsMax: pidsMax(),
     // The fourth field of loadavg is <running>/<all> scheduling entities.
     pids: Number(/\/(\d+)/.exec(readText('/proc/loadavg'))?.[1] ?? '0'),
   };
+}
+
+/** Either limit stops new processes. With systemd's `pid_max`, that of threads is far lower. */
+function pidsMax(): number {
+  const limits = ['pid_max', 'threads-max']
+    .map((name) => Number(readText(`/proc/sys/kernel/${name}`)))
+    .filter((limit) => limit > 0);
+  return limits.length === 0 ? 32_768 : Math.min(...limits);
 }
 
 export function readMachineInfo(): MachineInfo {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { NodeStatus } from '@flotilla/api';
+import type { Node, NodeStatus } from '@flotilla/api';
 import { HollowRuntime } from '../testing/hollow-runtime.js';
 import type { Machine } from './machine.js';
+import { nodeEvents } from './node-events.js';
 import { type NodeFacts, newNode, nodeStatus, nodeStatusPatch, statusKey } from './node-object.js';
 import { readCapabilities } from './runtime-capabilities.js';
 
@@ -80,4 +81,20 @@ test("the status shows the runtime's features and handlers, and keeps them until
   );
   assert.notEqual(statusKey(status), statusKey(statusAfter(undefined)));
   assert.equal(statusKey(status), statusKey(statusAfter(status)));
+});
+
+test('a reboot, a changed condition and a cordon each get an event', () => {
+  const node = (bootID: string, ready: string, unschedulable: boolean) =>
+    ({
+      metadata: { name: 'n' },
+      spec: { unschedulable },
+      status: { nodeInfo: { bootID }, conditions: [{ type: 'Ready', status: ready }] },
+    }) as unknown as Node;
+  const reasonsOf = (before: Node, after: Node) => nodeEvents(before, after).map(({ reason }) => reason);
+  assert.deepEqual(reasonsOf(node('a', 'Unknown', false), node('b', 'True', true)), [
+    'Rebooted',
+    'NodeReady',
+    'NodeNotSchedulable',
+  ]);
+  assert.deepEqual(reasonsOf(node('a', 'True', false), node('a', 'Unknown', false)), []);
 });

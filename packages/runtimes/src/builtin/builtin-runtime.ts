@@ -213,7 +213,11 @@ export class BuiltinRuntime extends LocalRuntime {
 
   async removeUnusedImages(): Promise<void> {
     await this.#use.tell(this.#imagesInUse()).catch(ignoreCodes('ENOSPC', 'EDQUOT')); // an earlier attempt may have failed
-    await this.#images.collect(urgent(this.#collection));
+    await this.#use.collect(urgent(this.#collection));
+  }
+
+  onCollectionWarning(listener: (reason: string, message: string) => void): void {
+    this.#use.warnings.subscribe(listener);
   }
 
   async imageFolder(): Promise<string> {

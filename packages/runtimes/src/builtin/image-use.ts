@@ -1,5 +1,6 @@
 import type { Cancel, Clock, Logger } from '@flotilla/base';
-import type { CollectionPolicy, ImageStore } from '@flotilla/images';
+import type { CollectionPlan, CollectionPolicy, ImageStore } from '@flotilla/images';
+import { CollectionWarnings } from '../collection-warnings.js';
 import { imageCollectionMs } from '../limits.js';
 
 interface ImageUseOptions {
@@ -10,11 +11,12 @@ interface ImageUseOptions {
 
 /** Marks this node's images as in use in the shared store, and runs periodic image GC. */
 export class ImageUse {
+  readonly warnings: CollectionWarnings;
   readonly #store: ImageStore;
   readonly #node: string;
   readonly #options: ImageUseOptions;
   #told = '';
-  #telling: Promise<void> = Promise.resolve();
+  #telling: Promise<unknown> = Promise.resolve();
   #cancel: Cancel | undefined;
 
   /** @param node identifies this node among those that share the store */
@@ -22,6 +24,7 @@ export class ImageUse {
     this.#store = store;
     this.#node = node;
     this.#options = options;
+    this.warnings = new CollectionWarnings(options.log);
     this.#collectLater();
   }
 
@@ -37,8 +40,12 @@ export class ImageUse {
       await this.#store.markInUse(this.#node, new Set(ids));
       this.#told = text;
     });
-    this.#telling = told.catch(() => {});
+    this.#telling = Promise.allSettled([told]); // the caller gets the error
     return told;
+  }
+
+  collect(policy: CollectionPolicy): Promise<CollectionPlan> {
+    return this.#store.collect(policy, (name) => this.warnings.loadedImageDeleted(name));
   }
 
   close(): void {
@@ -48,7 +55,9 @@ export class ImageUse {
   #collectLater(): void {
     const { clock, log, collection } = this.#options;
     this.#cancel = clock.after(imageCollectionMs, () => {
-      this.#store.collect(collection).catch((error: unknown) => log.warn({ err: error }, 'image garbage collection failed'));
+      this.collect(collection)
+        .then((plan) => this.warnings.checkShortfall(plan))
+        .catch((error: unknown) => log.warn({ err: error }, 'image garbage collection failed'));
       this.#collectLater();
     });
   }

@@ -236,6 +236,10 @@ export class CriRuntime implements ContainerRuntime {
     return this.#collector.collectAll();
   }
 
+  onCollectionWarning(listener: (reason: string, message: string) => void): void {
+    this.#collector.warnings.subscribe(listener);
+  }
+
   async imageFolder(): Promise<string | undefined> {
     const { imageFilesystems } = await this.#client.call(imageService.imageFsInfo, {});
     return imageFilesystems[0]?.fsId?.mountpoint;

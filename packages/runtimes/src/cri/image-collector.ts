@@ -1,6 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { type CollectionPolicy, type Disk, planCollection, urgent } from '@flotilla/images';
+import { CollectionWarnings } from '../collection-warnings.js';
 import { imageCollectionMs } from '../limits.js';
 import type { CriClient } from './cri-client.js';
 import { annotations } from './labels.js';
@@ -23,6 +24,7 @@ export interface ImageCollectorOptions {
  * first, as Kubernetes' kubelet does.
  */
 export class ImageCollector {
+  readonly warnings: CollectionWarnings;
   readonly #options: ImageCollectorOptions;
   /** When each image was first seen and last seen in use. */
   readonly #seen = new Map<string, { readonly addedMs: number; readonly lastUsedMs: number }>();
@@ -30,6 +32,7 @@ export class ImageCollector {
 
   constructor(options: ImageCollectorOptions) {
     this.#options = options;
+    this.warnings = new CollectionWarnings(options.log);
     this.#cancel = this.#later();
   }
 
@@ -71,12 +74,24 @@ export class ImageCollector {
     const path = imageFilesystems[0]?.fsId?.mountpoint;
     if (path === undefined) return [];
     const unused = seen.filter(({ stays }) => !stays);
-    const { remove, freedBytes, wantedBytes } = planCollection(unused, await diskOf(path), policy, nowMs);
-    for (const id of remove) await client.find(imageService.removeImage, { image: { image: id } });
-    if (remove.length > 0) log.info({ images: remove.length, freedBytes }, 'deleted unused images');
-    if (freedBytes < wantedBytes)
-      log.warn({ wantedBytes, freedBytes }, 'failed to garbage collect required amount of images: not enough of them are unused');
-    return remove;
+    const plan = planCollection(unused, await diskOf(path), policy, nowMs);
+    const deleted: string[] = [];
+    for (const id of plan.remove) {
+      try {
+        await client.find(imageService.removeImage, { image: { image: id } });
+      } catch (error) {
+        log.warn({ image: id, error: errorMessage(error) }, 'failed to delete an unused image');
+        continue;
+      }
+      deleted.push(id);
+      const { repoTags: [name] = [], repoDigests = [] } = images.find((image) => image.id === id) ?? {};
+      // containerd gives an imported image no digest, or one in a repository named after the import.
+      const isLoaded = repoDigests.every((digest) => /\bimport-[\d-]+@/.test(digest));
+      if (isLoaded && name !== undefined && !name.startsWith('docker.io/flotilla/')) this.warnings.loadedImageDeleted(name);
+    }
+    if (deleted.length > 0) log.info({ images: deleted.length, freedBytes: plan.freedBytes }, 'deleted unused images');
+    if (policy === this.#options.policy) this.warnings.checkShortfall(plan);
+    return deleted;
   }
 
   /** Deletes all unused images except those that were just added. */

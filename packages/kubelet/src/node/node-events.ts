@@ -1,0 +1,37 @@
+import type { Node } from '@flotilla/api';
+
+export interface NodeEvent {
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** Kubernetes' event reasons for the statuses that a kubelet gives its conditions. */
+const reasons: Readonly<Record<string, string>> = {
+  'Ready True': 'NodeReady',
+  'Ready False': 'NodeNotReady',
+  'MemoryPressure True': 'NodeHasInsufficientMemory',
+  'MemoryPressure False': 'NodeHasSufficientMemory',
+  'DiskPressure True': 'NodeHasDiskPressure',
+  'DiskPressure False': 'NodeHasNoDiskPressure',
+  'PIDPressure True': 'NodeHasInsufficientPID',
+  'PIDPressure False': 'NodeHasSufficientPID',
+};
+
+/** The events that `kubectl describe node` shows for a change of the Node. */
+export function nodeEvents(before: Node, after: Node): readonly NodeEvent[] {
+  const { name } = after.metadata;
+  const changes = (after.status?.conditions ?? [])
+    .filter(({ type, status }) => before.status?.conditions?.find((old) => old.type === type)?.status !== status)
+    .flatMap(({ type, status }) => reasons[`${type} ${status}`] ?? []);
+  const { unschedulable = false } = after.spec ?? {};
+  if (unschedulable !== (before.spec?.unschedulable ?? false))
+    changes.push(unschedulable ? 'NodeNotSchedulable' : 'NodeSchedulable');
+  const events = changes.map(
+    (reason): NodeEvent => ({ type: 'Normal', reason, message: `Node ${name} status is now: ${reason}` }),
+  );
+  const bootId = after.status?.nodeInfo?.bootID;
+  const oldBootId = before.status?.nodeInfo?.bootID;
+  if (!oldBootId || oldBootId === bootId) return events;
+  return [{ type: 'Warning', reason: 'Rebooted', message: `Node ${name} has been rebooted, boot id: ${bootId}` }, ...events];
+}
