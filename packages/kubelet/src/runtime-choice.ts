@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Clock, Logger } from '@flotilla/base';
+import { type Clock, ignoreCodes, type Logger } from '@flotilla/base';
 import { writeFileAtomic } from '@flotilla/process';
 import { chooseRuntime, runtimeDir, stopAllContainers } from '@flotilla/runtimes';
 import type { KubeletConfig } from './config.js';
@@ -20,7 +20,7 @@ export async function settleRuntime(
 ): Promise<Kind> {
   const [record, criRecord] = [join(rootDir, 'runtime'), join(rootDir, 'cri.json')];
   await mkdir(rootDir, { recursive: true, mode: 0o750 });
-  const recorded = (await readFile(record, 'utf8').catch(() => '')).trim();
+  const recorded = (await readFile(record, 'utf8').catch(ignoreCodes('ENOENT')))?.trim() ?? '';
   const hasState = (kind: Kind) => existsSync(kind === 'cri' ? criRecord : runtimeDir(rootDir, kind));
   const used = kinds.filter((kind) => (recorded === '' ? hasState(kind) : kind === recorded));
   const kept = used.length === 1 && used[0] !== 'process' ? used[0] : undefined;

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Clock } from '@flotilla/base';
+import { type Clock, ignoreCodes } from '@flotilla/base';
 import { stopAllContainers, unmountBelow } from '@flotilla/runtimes';
 import { PodLogs, standardPodLogsDir } from './logs/pod-logs.js';
 import { realPath } from './real-path.js';
@@ -19,6 +19,9 @@ export async function stopPods(
   const rootDir = realPath(folder); // the kubelet also uses the resolved path
   const stopped = await stopAllContainers(rootDir, { clock, remove });
   for (const name of ['pods', 'plugins']) await unmountBelow(join(rootDir, name)); // so that the directory can be moved or deleted
-  if (remove) await new PodLogs(rootDir, standardPodLogsDir).removeByUid(await readdir(join(rootDir, 'pods')).catch(() => []));
+  if (remove)
+    await new PodLogs(rootDir, standardPodLogsDir).removeByUid(
+      (await readdir(join(rootDir, 'pods')).catch(ignoreCodes('ENOENT'))) ?? [],
+    );
   return stopped;
 }

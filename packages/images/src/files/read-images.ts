@@ -1,6 +1,7 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
+import { ignoreCodes } from '@flotilla/base';
 import { digestOf, verified, wrongDigest } from '../digest.js';
 import { findManifest } from '../find-manifest.js';
 import { ImageError } from '../image-error.js';
@@ -118,7 +119,7 @@ function namesOf({ digest, annotations = {} }: Descriptor): string[] {
 /** Resolves a path to a regular file in the archive. Symlinks must not escape the archive. */
 async function inside(folder: string, path: string): Promise<string> {
   const root = await realpath(folder);
-  const found = await realpath(resolve(root, path)).catch(() => undefined);
+  const found = await realpath(resolve(root, path)).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'ENAMETOOLONG'));
   if (found === undefined) throw new ImageError('DataLoss', `"${path}" is missing`);
   if (relative(root, found).startsWith('..')) throw new ImageError('InvalidArgument', `"${path}" leads outside of the archive`);
   if (!(await stat(found)).isFile()) throw new ImageError('InvalidArgument', `"${path}" is not a regular file`);

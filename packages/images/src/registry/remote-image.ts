@@ -45,7 +45,7 @@ export async function resolveImage(reference: Reference, options: ResolveOptions
     const transport = openTransport(host, settings);
     const client = new RegistryClient(endpoint, reference.path, credentials, transport);
     try {
-      if (present !== undefined && (await isUnchanged(reference, present, client, signal))) {
+      if (present !== undefined && (await isUnchanged(reference, present, client, options))) {
         await transport.destroy();
         return present;
       }
@@ -85,10 +85,13 @@ async function isUnchanged(
   { repository, tag, digest }: Reference,
   present: StoredImage,
   client: RegistryClient,
-  signal: AbortSignal | undefined,
+  { signal, log }: ResolveOptions,
 ): Promise<boolean> {
   const what = `manifests/${digest ?? tag}`;
-  const answer = await client.get(what, { method: 'HEAD', accept: manifestTypes.join(', '), signal }).catch(() => undefined);
+  const answer = await client.get(what, { method: 'HEAD', accept: manifestTypes.join(', '), signal }).catch((error: unknown) => {
+    log.debug({ error: errorMessage(error) }, 'failed to compare the digest of an image; fetching its manifest');
+    return undefined;
+  });
   await answer?.body.dump();
   return present.repoDigests.includes(`${repository}@${answer?.headers['docker-content-digest']}`);
 }

@@ -37,7 +37,7 @@ export class ImageIndex {
   /**
    * Serializes `markInUse` calls: each replaces the whole set, so the latest must be written last.
    */
-  #lastMark: Promise<void> = Promise.resolve();
+  #lastMark: Promise<unknown> = Promise.resolve();
 
   constructor(dir: string, clock: Clock) {
     this.layers = new LayerDirectories(dir);
@@ -110,7 +110,7 @@ export class ImageIndex {
   /** See `ImageStore.markInUse`. */
   markInUse(node: string, imageIds: ReadonlySet<string>): Promise<void> {
     const marked = this.#lastMark.then(() => this.#markInUse(node, imageIds));
-    this.#lastMark = marked.catch(() => {}); // the caller gets the error
+    this.#lastMark = Promise.allSettled([marked]); // the caller gets the error
     return marked;
   }
 

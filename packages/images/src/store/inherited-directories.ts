@@ -1,5 +1,6 @@
 import { lstat, realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { ignoreCodes } from '@flotilla/base';
 import { digestOf } from '../digest.js';
 import { runTar } from '../layers/run-tar.js';
 import { type TarEntry, writeTar } from '../layers/tar-writer.js';
@@ -45,7 +46,7 @@ async function lookUp(layers: readonly Layer[], name: string): Promise<{ entry: 
   let shown: TarEntry | undefined;
   for (const { dir, implicit } of layers) {
     const path = join(dir, name);
-    const found = await lstat(path).catch(() => undefined);
+    const found = await lstat(path).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'EACCES', 'ENAMETOOLONG'));
     if (found === undefined) continue;
     if (!found.isDirectory() || (await realpath(path)) !== path) break;
     const entry = { name, type: '5', mode: found.mode & 0o7777, uid: found.uid, gid: found.gid };

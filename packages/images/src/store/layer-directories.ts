@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ignoreCodes } from '@flotilla/base';
 import { lockFile, withLock } from './file-lock.js';
 import { readJson, writeJson } from './json-files.js';
 import { syncTree } from './sync-tree.js';
@@ -41,7 +42,7 @@ export class LayerDirectories {
    * @returns undefined if the layer or its record is missing, as is possible after a power failure
    */
   async sizeBytes(name: string): Promise<number | undefined> {
-    const folder = await stat(join(this.dir, name)).catch(() => undefined);
+    const folder = await stat(join(this.dir, name)).catch(ignoreCodes('ENOENT'));
     return folder && (await readJson<LayerRecord>(this.#record(name)))?.sizeBytes;
   }
 
@@ -101,7 +102,7 @@ export class LayerDirectories {
   /** Lists the layers unpacked before a wall-clock time, and those without a record. */
   async olderThan(timeMs: number): Promise<string[]> {
     const names = await readdir(this.dir);
-    const facts = await Promise.all(names.map((name) => stat(this.#record(name)).catch(() => undefined)));
+    const facts = await Promise.all(names.map((name) => stat(this.#record(name)).catch(ignoreCodes('ENOENT'))));
     return names.filter((_, i) => (facts[i]?.mtimeMs ?? 0) < timeMs);
   }
 

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { ignoreCodes } from '@flotilla/base';
 
 const singleSyncsMax = 200;
 
@@ -11,7 +12,7 @@ const singleSyncsMax = 200;
  */
 export async function syncTree(root: string): Promise<void> {
   const sync = (...args: readonly string[]) => promisify(execFile)('sync', args);
-  const paths = await listSmallTree(root).catch(() => undefined);
+  const paths = await listSmallTree(root).catch(ignoreCodes('EACCES', 'ENOENT', 'ENAMETOOLONG'));
   // syncfs also covers files that cannot be opened.
   const isSynced =
     paths !== undefined &&

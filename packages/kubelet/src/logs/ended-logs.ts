@@ -62,7 +62,11 @@ export class EndedLogs {
    * @param logDir has one subdirectory per container
    */
   async keepPod(pod: Pod, logDir: string): Promise<void> {
-    for (const container of await namesIn(logDir)) await this.#take(pod, join(logDir, container), () => true);
+    const containers = await namesIn(logDir).catch((error: unknown) => {
+      this.#options.log.warn({ logDir, error: errorMessage(error) }, 'failed to list the logs of a deleted pod');
+      return [];
+    });
+    for (const container of containers) await this.#take(pod, join(logDir, container), () => true);
   }
 
   /** The archived files of a namespace, oldest first. */
@@ -85,7 +89,8 @@ export class EndedLogs {
     }
     for (const uid of await namesIn(dir)) {
       // rmdir removes only empty directories.
-      for (const container of await namesIn(join(dir, uid))) await rmdir(join(dir, uid, container)).catch(() => {});
+      for (const container of await namesIn(join(dir, uid)))
+        await rmdir(join(dir, uid, container)).catch(ignoreCodes('ENOTEMPTY', 'ENOENT', 'ENOTDIR'));
       if ((await namesIn(join(dir, uid))).every((name) => name === podFile)) await removeTree(join(dir, uid));
     }
   }
@@ -159,9 +164,9 @@ async function moveLogFile(source: PinnedPath, name: string, target: string): Pr
   });
 }
 
-/** @returns an empty list if the directory cannot be read */
+/** @returns an empty list if there is no such directory */
 async function namesIn(dir: string): Promise<readonly string[]> {
-  return readdir(dir).catch(() => []);
+  return (await readdir(dir).catch(ignoreCodes('ENOENT', 'ENOTDIR'))) ?? [];
 }
 
 async function readPod(path: string): Promise<EndedPod | undefined> {

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readlink, rm, symlink } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Pod } from '@flotilla/api';
+import { ignoreCodes } from '@flotilla/base';
 import { removeTree } from '@flotilla/runtimes';
 
 export const standardPodLogsDir = '/var/log/pods';
@@ -58,19 +59,25 @@ export class PodLogs {
 
   async removeByUid(uids: readonly string[]): Promise<void> {
     const dirs = [this.#podsDir, this.#ownDir, join(this.#ownDir, 'pods')];
-    for (const entry of (await Promise.all(dirs.map((dir) => readdir(dir).catch(() => [])))).flat()) {
+    for (const entry of (await Promise.all(dirs.map(namesIn))).flat()) {
       const [namespace = '', name = '', uid = ''] = entry.split('_');
       if (uids.includes(uid)) await this.remove({ metadata: { namespace, name, uid } });
     }
   }
 
   async #unlink({ metadata }: Pick<Pod, 'metadata'>, matches: (target: string) => boolean): Promise<void> {
-    for (const name of await readdir(this.#linksDir).catch(() => [])) {
+    for (const name of await namesIn(this.#linksDir)) {
       if (!name.startsWith(`${metadata.name}_`.slice(0, nameLengthMax))) continue;
       const link = join(this.#linksDir, name);
-      if (matches(resolve(this.#linksDir, await readlink(link).catch(() => '')))) await rm(link, { force: true });
+      if (matches(resolve(this.#linksDir, (await readlink(link).catch(ignoreCodes('ENOENT', 'EINVAL'))) ?? '')))
+        await rm(link, { force: true });
     }
   }
+}
+
+/** A rootless node may not read the machine's log directories. */
+async function namesIn(dir: string): Promise<readonly string[]> {
+  return (await readdir(dir).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'EACCES'))) ?? [];
 }
 
 /** Maximum length of a file name, excluding `.log`. */

@@ -1,6 +1,6 @@
 import type { Pod } from '@flotilla/api';
 import type { Metrics } from '@flotilla/process';
-import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
+import { type ContainerRuntime, type ContainerStatus, RuntimeError } from '@flotilla/runtimes';
 import { Gauge } from 'prom-client';
 
 const stateNames: Readonly<Record<ContainerStatus['state'], string>> = {
@@ -34,7 +34,7 @@ export function registerMetrics(
     help: 'Number of pods that have a running pod sandbox',
     registers,
     async collect() {
-      const sandboxes = await source.runtime.listPodSandboxes().catch(() => []); // report 0 while the runtime is down
+      const sandboxes = await source.runtime.listPodSandboxes().catch(noneWhileDown);
       this.set(sandboxes.filter(({ state }) => state === 'SANDBOX_READY').length);
     },
   });
@@ -44,10 +44,16 @@ export function registerMetrics(
     labelNames: ['container_state'],
     registers,
     async collect() {
-      const containers = await source.runtime.listContainers().catch(() => []);
+      const containers = await source.runtime.listContainers().catch(noneWhileDown);
       for (const [state, label] of Object.entries(stateNames)) {
         this.set({ container_state: label }, containers.filter((status) => status.state === state).length);
       }
     },
   });
+}
+
+/** The other metrics stay available while the runtime is down. */
+function noneWhileDown(error: unknown): readonly never[] {
+  if (error instanceof RuntimeError) return [];
+  throw error;
 }

@@ -100,7 +100,9 @@ export function nodeStatus(
     conditions: conditions(state, old, nowMs),
     addresses: addressesOf(facts, old?.addresses ?? []),
     images: state.images,
-    ...(state.capabilities ?? { features: old?.features, runtimeHandlers: old?.runtimeHandlers }),
+    ...(old?.features && { features: old.features }),
+    ...(old?.runtimeHandlers && { runtimeHandlers: old.runtimeHandlers }),
+    ...state.capabilities,
     daemonEndpoints: { kubeletEndpoint: { Port: facts.port } },
     nodeInfo: {
       ...facts.info,

@@ -1,6 +1,7 @@
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Container, Pod } from '@flotilla/api';
+import { ignoreCodes } from '@flotilla/base';
 import type { Mount } from '@flotilla/runtimes';
 import { terminationMessageFile } from '../status/termination-messages.js';
 import type { ContainerPlace } from './container-starter.js';
@@ -26,7 +27,8 @@ export async function kubeletMounts(
   const containerPath = resolve('/', container.terminationMessagePath || terminationMessagePathDefault);
   const mounts: Mount[] = [{ hostPath: message, containerPath, readOnly: false, selinuxRelabel: true }];
   if ((container.volumeMounts ?? []).some(({ mountPath }) => resolve('/', mountPath) === '/etc/hosts')) return mounts;
-  const hostsOfNode = pod.spec.hostNetwork === true ? await readFile('/etc/hosts', 'utf8').catch(() => '') : '';
+  const hostsOfNode =
+    pod.spec.hostNetwork === true ? ((await readFile('/etc/hosts', 'utf8').catch(ignoreCodes('ENOENT'))) ?? '') : '';
   const hosts = join(podDir, 'etc-hosts');
   await writeFile(hosts, hostsFile(pod, sandbox.ips, clusterDomain, hostsOfNode), { mode: 0o644 });
   return [...mounts, { hostPath: hosts, containerPath: '/etc/hosts', readOnly: false, selinuxRelabel: true }];

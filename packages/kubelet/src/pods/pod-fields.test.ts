@@ -36,7 +36,9 @@ function* walk(model: string, at: string, wrap: (value: object) => object): Gene
     const item = schema.type === 'list' ? schema.of : schema;
     const specWith = (value: unknown) => wrap({ [name]: schema.type === 'list' ? [value] : value });
     const kind = Object.entries(podFieldClasses[model] ?? {}).find(([, names]) => names.split(/\s+/).includes(name))?.[0];
-    const spec = { containers: [{ name: 'c' }], ...specWith(samples[name] ?? (item.type === 'ref' ? {} : 'x')) };
+    // A volume matters only to the containers that mount it.
+    const container = { name: 'c', ...(model === 'Volume' && { volumeMounts: [{ mountPath: '/v' }] as never }) };
+    const spec = { containers: [container], ...specWith(samples[name] ?? (item.type === 'ref' ? {} : 'x')) };
     yield { model, name, path: `${at}.${name}`, kind, pod: { apiVersion: 'v1', kind: 'Pod', metadata: {}, spec } };
     if (kind === 'applied' && item.type === 'ref') yield* walk(item.model, `${at}.${name}`, specWith);
   }

@@ -5,6 +5,8 @@ import { PinnedPath, removeEntry, walkTree } from '@flotilla/runtimes';
 import { applyFsGroup } from './ownership.js';
 import { VolumeError, type VolumeFile } from './payload.js';
 
+const ignoreDamage = ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'EINVAL', 'EACCES', 'EIO');
+
 /**
  * Replaces the files of a volume atomically, as Kubernetes does: they are stored in a versioned directory, `..data` is a symlink to it, and
  * each visible name is a symlink through `..data`. Only the files themselves are compared, so any damage is repaired by the next call.
@@ -19,8 +21,8 @@ export async function writeAtomically(
   const files = new Map(given.map((file) => [normalize(file.path), file])); // the last source of a path wins
   await (await PinnedPath.open(dir)).use(async (volume) => {
     let current = await readlink(volume.at('..data')).catch(ignoreCodes('ENOENT', 'EINVAL'));
-    // A version that cannot be read for any reason is replaced.
-    if (current === undefined || !(await hasFiles(volume, current, files).catch(() => false)))
+    // A damaged version is replaced.
+    if (current === undefined || !(await hasFiles(volume, current, files).catch(ignoreDamage)))
       current = await writeVersion(volume, [...files.values()], version, fsGroup);
     const missing = new Set([...files.keys()].map((path) => path.split('/', 1)[0] ?? path));
     for (const entry of await readdir(volume.path, { withFileTypes: true })) {
@@ -54,7 +56,7 @@ async function writeVersion(
 
 /** Whether the volume has been written completely before. */
 export async function isWritten(dir: string): Promise<boolean> {
-  return (await readlink(join(dir, '..data')).catch(() => undefined)) !== undefined;
+  return (await readlink(join(dir, '..data')).catch(ignoreCodes('ENOENT', 'EINVAL'))) !== undefined;
 }
 
 async function writeOne(root: PinnedPath, { path, data, mode, owner }: VolumeFile): Promise<void> {
@@ -73,6 +75,7 @@ async function writeOne(root: PinnedPath, { path, data, mode, owner }: VolumeFil
 }
 
 async function hasFiles(volume: PinnedPath, version: string, files: ReadonlyMap<string, VolumeFile>): Promise<boolean> {
+  if (!/^\.\.[^/]+$/.test(version)) return false;
   return (await volume.directory(version)).use(async (dir) => {
     let count = 0;
     await walkTree(dir, {

@@ -90,7 +90,7 @@ function subPathOf({ subPath = '', subPathExpr = '' }: VolumeMount, env: readonl
 async function createMountPoint(outer: Mount, inner: Mount): Promise<void> {
   if (!inner.containerPath.startsWith(`${outer.containerPath}/`)) return;
   const path = relative(outer.containerPath, inner.containerPath);
-  const top = await lstat(join(outer.hostPath, path.split('/', 1)[0] ?? '')).catch(() => undefined);
+  const top = await lstat(join(outer.hostPath, path.split('/', 1)[0] ?? '')).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
   if (top?.isSymbolicLink()) return; // one of the volume's own keys
   const isDirectory = inner.image !== undefined || (await stat(inner.hostPath)).isDirectory();
   if (isDirectory) return (await pinSubPath(outer.hostPath, path)).close();

@@ -1,7 +1,6 @@
 import { closeSync, constants, type FSWatcher, openSync, statSync, watch } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
-import { errorMessage } from '@flotilla/base';
 import { written } from '@flotilla/http/streams';
 import { AttachServer } from '../local/attach-server.js';
 import {
@@ -15,6 +14,7 @@ import {
 } from '../local/container-files.js';
 import { LogWriter } from '../local/log-writer.js';
 import { isAlive, type ProcessIdentity, signalQuietly } from '../local/proc.js';
+import { reportProblem } from '../local/report-problem.js';
 import { readExitCode, readStarted } from './parent-files.js';
 
 const openRetryMs = 5;
@@ -49,7 +49,7 @@ export class ContainerPipes {
       this.#look();
     } catch (error) {
       // One process serves all containers, and must outlive the failure of one.
-      console.error(`failed to copy the output of ${this.#dir}: ${errorMessage(error)}`);
+      reportProblem(`failed to copy the output of ${this.#dir}`, error);
     }
   }
 

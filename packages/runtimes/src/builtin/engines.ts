@@ -1,5 +1,7 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { errorMessage } from '@flotilla/base';
+import { unlessDiskFull } from '../disk-full.js';
 import { type ContainerRecord, readJson, specFile } from '../local/container-files.js';
 import { mountsBelow, readMounts } from '../mount-table.js';
 import { removeTree } from '../pinned/walk-tree.js';
@@ -63,7 +65,10 @@ export async function releaseBundle(
   const rootfs = join(dir, rootfsName);
   // Without the mount, the state is from before a reboot or from a copy of the directory, and its processes and cgroups are not ours.
   if (existsSync(rootfs) && mountsBelow(await readMounts(), rootfs).length > 0) {
-    await runProgram(engineOf(engine).deleteCommand(id, dir)).catch(() => {}); // the runtime may have been uninstalled
+    // The runtime may have been uninstalled. The message goes where the container's parent logs.
+    await runProgram(engineOf(engine).deleteCommand(id, dir)).catch((error: unknown) =>
+      unlessDiskFull(() => appendFileSync(join(dir, 'shim.err'), `${errorMessage(error)}\n`)),
+    );
     await detachMounts(rootfs);
   }
   for (const path of imageMountPoints(dir)) await detachMounts(path);

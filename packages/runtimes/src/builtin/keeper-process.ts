@@ -62,8 +62,12 @@ export class KeeperProcess {
   /** On a full disk the file is overwritten in place, so that the next kubelet starts no second keeper. */
   #record(keeper: ProcessIdentity): void {
     if (unlessDiskFull(() => writeJson(this.#dir, file, keeper))) return;
-    const flag = constants.O_WRONLY | constants.O_CREAT;
-    writeFileSync(join(this.#dir, file), JSON.stringify(keeper).padEnd(recordBytesMax), { flag, mode: 0o600 });
+    const descriptor = openSync(join(this.#dir, file), constants.O_WRONLY | constants.O_CREAT, 0o600);
+    try {
+      writeFileSync(descriptor, JSON.stringify(keeper).padEnd(recordBytesMax));
+    } finally {
+      closeSync(descriptor);
+    }
   }
 
   #spawn(): void {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Logger } from '@flotilla/base';
+import { ignoreCodes, type Logger } from '@flotilla/base';
 import { writeFileAtomic } from '@flotilla/process';
 
 /** Sorts after the files of network add-ons, which take over when they are installed, and before Podman's `87-podman-bridge.conflist`. */
@@ -43,7 +43,7 @@ export async function writeCniConfig({ podCidr, confDir, binDirs, leasesDir, log
   const hasPortMap = binDirs.some((dir) => existsSync(join(dir, 'portmap')));
   const text = `${JSON.stringify(conflist(podCidr, leasesDir, hasPortMap), null, 2)}\n`;
   const path = join(confDir, fileName);
-  if ((await readFile(path, 'utf8').catch(() => '')) === text) return;
+  if ((await readFile(path, 'utf8').catch(ignoreCodes('ENOENT'))) === text) return;
   writeFileAtomic(path, text, { mode: 0o644, directoryMode: 0o755 });
   for (const name of await configsIn(confDir)) {
     if (name !== fileName && ownPattern.test(name)) await rm(join(confDir, name));
@@ -62,7 +62,7 @@ export async function removeCniConfig(confDir: string, leasesDir: string): Promi
 
 /** Lists the CNI configuration files in sorted order. Runtimes use the first. */
 async function configsIn(confDir: string): Promise<readonly string[]> {
-  const files = await readdir(confDir).catch(() => []);
+  const files = (await readdir(confDir).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'EACCES'))) ?? [];
   return files.filter((name) => /\.(conf|conflist|json)$/.test(name)).sort();
 }
 

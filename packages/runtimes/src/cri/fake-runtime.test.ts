@@ -256,6 +256,7 @@ test('reads the cgroup driver from RuntimeConfig, or else from the verbose statu
   assert.deepEqual(facts, {
     cgroupDriver: 'SYSTEMD',
     sandboxImage: 'pause:1',
+    handlers: [''],
     cniConfDir: '/etc/cni/net.d',
     cniBinDirs: ['/opt/cni/bin', '/usr/lib/cni'],
   });

@@ -19,14 +19,14 @@ export async function importArchive(
     );
     ctr.once('close', resolve);
   });
-  // Ignore pipe errors: if ctr exits early, its stderr has the cause.
-  const [code, output, errors] = await Promise.all([
+  // If ctr exits early, its stderr has the cause, and the pipe's error is a consequence.
+  const [code, output, errors, pipeError] = await Promise.all([
     exited,
     text(ctr.stdout),
     text(ctr.stderr),
-    pipeline(archive, ctr.stdin).catch(() => {}),
+    pipeline(archive, ctr.stdin).catch((error: unknown) => `: ${errorMessage(error)}`),
   ]);
-  if (code !== 0) throw new RuntimeError(`ctr images import: ${errors.trim()}`);
+  if (code !== 0) throw new RuntimeError(`ctr images import: ${errors.trim()}${pipeError ?? ''}`);
   return output;
 }
 

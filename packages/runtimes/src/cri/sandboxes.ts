@@ -1,5 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import type { Clock } from '@flotilla/base';
+import { type Clock, errorMessage } from '@flotilla/base';
 import type { Decoded } from '@flotilla/grpc';
 import { runtimeRequestTimeoutMs } from '../limits.js';
 import { type PodResources, type PodSandbox, type PodSandboxConfig, RuntimeError } from '../runtime.js';
@@ -59,7 +59,9 @@ export class Sandboxes {
         2 * runtimeRequestTimeoutMs,
       )
       .catch(async (error: unknown) => {
-        await this.#releaseCgroup(config.podUid, parent).catch(() => {});
+        await this.#releaseCgroup(config.podUid, parent).catch((cause: unknown) => {
+          throw new RuntimeError(`${errorMessage(error)}; the pod's cgroup stays: ${errorMessage(cause)}`, { cause: error });
+        });
         throw error;
       });
     const sandbox = (await this.list(config.podUid)).find(({ id }) => id === podSandboxId);

@@ -3,6 +3,7 @@ import type { Readable } from 'node:stream';
 import type { TerminalSize } from '../runtime.js';
 import { type AttachFrame, AttachFrameReader, attachKinds, encodeAttachFrame } from './attach-frames.js';
 import { listenInFolder } from './attach-socket.js';
+import { reportProblem } from './report-problem.js';
 
 /** The container's output is paused while a client has more than this unread. */
 const unreadBytesMax = 256 * 1024;
@@ -58,7 +59,10 @@ export class AttachServer {
     if (stdinOnce) this.#early = [];
     setTimeout(() => this.#forgetEarly(), earlyMsMax).unref();
     // The container still runs if listening fails, as on a file system without socket support.
-    this.#listening = listenInFolder(dir, (socket) => void this.#serve(socket)).catch(() => undefined);
+    this.#listening = listenInFolder(dir, (socket) => void this.#serve(socket)).catch((error: unknown) => {
+      reportProblem(`attach is unavailable for ${dir}`, error);
+      return undefined;
+    });
   }
 
   /** Resolves when the server is listening, or has failed to. */

@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, ftruncateSync, lstatSync, type Stats, writeSync } from 'node:fs';
-import { errorMessage } from '@flotilla/base';
 import { ignoreReplacedLog, openLogForAppend } from '../pinned/log-directory.js';
 import { moveLog } from './move-log.js';
+import { reportProblem } from './report-problem.js';
 
 export interface LogFileLimits {
   readonly bytesMax: number;
@@ -40,8 +40,7 @@ export class LogFile {
       if (this.#size > this.#limits.bytesMax) this.#rotate();
       this.#isFailing = false;
     } catch (error) {
-      // The writer's stderr is a file beside its records. The console ignores its write errors.
-      if (!this.#isFailing) console.error(`dropping lines of ${this.#path}: ${errorMessage(error)}`);
+      if (!this.#isFailing) reportProblem(`dropping lines of ${this.#path}`, error);
       this.#isFailing = true;
     }
   }

@@ -63,7 +63,6 @@ test('a log that was deleted with its directory is created again', (t) => {
 test('on a full disk whole lines are dropped, and writing resumes', requires(privileged), async (t) => {
   const dir = temporary(t);
   await mountTmpfs(dir, 'size=16k');
-  t.mock.method(console, 'error', () => {});
   const log = openLog(dir);
   log.print('before');
   assert.throws(() => writeFileSync(join(dir, 'filler'), Buffer.alloc(20_000)), { code: 'ENOSPC' });

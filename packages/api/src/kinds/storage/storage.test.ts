@@ -143,7 +143,8 @@ test('a CSIDriver keeps nodeAllocatableUpdatePeriodSeconds and bumps its generat
 
 test('limits the length of error messages in the status of a VolumeAttachment', () => {
   const said = (status: object) => complaint(kinds.volumeAttachments, attachment({}), { status }, 'status');
-  assert.equal(said({ attached: true, attachmentMetadata: { '': '' }, attachError: { message: 'm', errorCode: -1 } }), '');
+  assert.equal(said({ attached: true, attachmentMetadata: { '': '' }, attachError: { message: 'm', errorCode: 8 } }), '');
+  assert.match(said({ attachError: { errorCode: -1 } }), /status.attachError.errorCode: Invalid value/);
   assert.equal(
     said({ attached: false, detachError: { message: 'm'.repeat(1025) } }),
     'status.detachError.message: Too long: may not be more than 262144 bytes',

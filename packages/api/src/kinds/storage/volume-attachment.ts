@@ -53,10 +53,6 @@ export const volumeAttachments = define<VolumeAttachment>({
     const printed = goForm({ ...spec, source: spec.source ?? {} }, specShape);
     return equalButEmptyLists(spec, old.spec) ? [] : [invalid('spec', printed, immutableMessage)];
   },
-  prepareForStatusUpdate({ status }, old) {
-    for (const name of ['attachError', 'detachError'] as const)
-      if (old.status?.[name]?.errorCode === undefined) delete status?.[name]?.errorCode;
-  },
   validateStatusUpdate: ({ status }) => [
     ...validateSize(status?.attachmentMetadata, 'status.attachmentMetadata'),
     ...validateVolumeError(status?.attachError, 'status.attachError'),
@@ -64,10 +60,6 @@ export const volumeAttachments = define<VolumeAttachment>({
   ],
 });
 
-/**
- * `errorCode` occurs only if it was already stored, because the MutableCSINodeAllocatableCount
- * feature gate is disabled in Kubernetes 1.34.
- */
 function validateVolumeError({ message = '', errorCode }: Draft<VolumeError> = {}, field: string): FieldError[] {
   return [
     // As in Kubernetes, the error quotes another field's limit instead of the enforced one.

@@ -308,7 +308,7 @@ test('serviceAccountTokenInSecrets moves tokens from the volume context to the s
   const storage = await Storage.start(t, {}, spec);
   await storage.setUp(await storage.kubelet(), podWith(await storage.claim('one')));
   const request = storage.driver.calls.find(({ method }) => method === 'NodePublishVolume')?.request ?? {};
-  assert.deepEqual(Object.keys(Reflect.get(request, 'secrets')), ['csi.storage.k8s.io/serviceAccount.tokens']);
+  assert.deepEqual(Object.keys(Reflect.get(request, 'secrets') ?? {}), ['csi.storage.k8s.io/serviceAccount.tokens']);
   assert.deepEqual(Reflect.get(request, 'volumeContext'), {});
 });
 

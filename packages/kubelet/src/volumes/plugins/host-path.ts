@@ -1,6 +1,7 @@
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { HostPathVolumeSource } from '@flotilla/api';
+import { ignoreCodes } from '@flotilla/base';
 import { standardRootDir } from '../csi/drivers.js';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
@@ -49,7 +50,7 @@ function ownFolder(path: string, rootDir: string): string {
  * @throws VolumeError
  */
 async function prepareHostPath({ path, type = '' }: HostPathVolumeSource): Promise<string> {
-  let found: Entry = await stat(path).catch(() => undefined);
+  let found: Entry = await stat(path).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'EACCES'));
   // Without a type nothing is checked, and a missing path becomes a directory, as container
   // runtimes would create one.
   if (found === undefined && (type === 'DirectoryOrCreate' || type === '')) {

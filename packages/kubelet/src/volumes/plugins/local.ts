@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { ignoreCodes } from '@flotilla/base';
 import { readMounts } from '@flotilla/runtimes';
 import { mountDevice } from '../mount-device.js';
 import { VolumeError } from '../payload.js';
@@ -14,7 +15,7 @@ export const local: VolumePlugin = {
   handles: (volume) => volume.local !== undefined,
   async setUp({ local: source, mountOptions = [], isBlock = false }, dir, { canMount }) {
     const { path = '', fsType = '' } = source ?? {};
-    const found = await stat(path).catch(() => undefined);
+    const found = await stat(path).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
     if (found === undefined) throw new VolumeError(`path "${path}" does not exist`);
     if (isBlock && !found.isBlockDevice()) throw new VolumeError(`path "${path}" is not a block device`);
     if (isBlock || !found.isBlockDevice()) return path;
