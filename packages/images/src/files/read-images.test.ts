@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { silentLogger } from '@flotilla/base';
 import { fileRequires, program } from '@flotilla/testing';
 import { ImageStore } from '../store/image-store.js';
+import { PullRecords } from '../store/pull-records.js';
 import { pushImage } from '../testing/push-image.js';
 import { realClock } from '../testing/real-clock.js';
 import { startRegistry, type TestRegistry } from '../testing/start-registry.js';
@@ -65,6 +66,20 @@ test('loads a "docker save" archive, compressed or not', async () => {
   await assertLoaded(file, ['docker.io/team/app:1']);
   await run('gzip', ['--keep', file]);
   await assertLoaded(`${file}.gz`, ['docker.io/team/app:1']);
+});
+
+test('loading an image lifts the restriction of its pull, and its garbage collection is reported', async () => {
+  const storeDir = join(dir, 'reported');
+  const store = await ImageStore.open({ dir: storeDir, log: silentLogger, clock: realClock });
+  const pulls = new PullRecords(storeDir);
+  await pulls.grant(id, ['someone']);
+  await copy(`oci:${join(dir, 'reported-layout')}:localhost/app:3`);
+  await store.load(join(dir, 'reported-layout'));
+  assert.equal(await pulls.grantsOf(id), undefined);
+  const deleted: string[] = [];
+  const all = { imageGCHighThresholdPercent: 0, imageGCLowThresholdPercent: 0, imageMinimumGCAgeMs: 0, imageMaximumGCAgeMs: 0 };
+  await store.collect(all, (name) => deleted.push(name));
+  assert.deepEqual(deleted, ['localhost/app:3']);
 });
 
 test('loads an OCI archive or layout directory, and records the repo digest', async () => {

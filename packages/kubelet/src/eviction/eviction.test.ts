@@ -256,7 +256,7 @@ for (const [signal, condition, order] of [
     assert.equal(await manager.look(), false);
     assert.deepEqual([...manager.conditions], [condition]);
     clock.advance(60_000);
-    while (await manager.look());
+    while (await manager.look()) clock.advance(1);
     assert.deepEqual(
       evicted,
       order.map((name) => `${name} 5`),

@@ -307,7 +307,7 @@ test('serviceAccountTokenInSecrets moves tokens from the volume context to the s
   const spec = { attachRequired: false, tokenRequests: [{ audience: 'vault' }], serviceAccountTokenInSecrets: true };
   const storage = await Storage.start(t, {}, spec);
   await storage.setUp(await storage.kubelet(), podWith(await storage.claim('one')));
-  const request = storage.driver.calls.find(({ method }) => method === 'NodePublishVolume')?.request ?? {};
+  const request = storage.driver.calls.find(({ method }) => method === 'publish')?.request ?? {};
   assert.deepEqual(Object.keys(Reflect.get(request, 'secrets') ?? {}), ['csi.storage.k8s.io/serviceAccount.tokens']);
   assert.deepEqual(Reflect.get(request, 'volumeContext'), {});
 });
@@ -344,5 +344,5 @@ test('a missing driver does not keep other volumes mounted, and a stray file doe
   await writeFile(join(storage.rootDir, 'pods', 'notes.txt'), '');
   await csi.volumes.recover();
   await assert.rejects(csi.volumes.tearDown(storage.podDir(pod)), /driver name gone not found/);
-  assert.ok(storage.methods.includes('NodeUnpublishVolume'));
+  assert.ok(storage.methods.includes('unpublish'));
 });
