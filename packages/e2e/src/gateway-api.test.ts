@@ -84,6 +84,29 @@ describe('the Gateway API on a cluster of namespaces', () => {
     );
   });
 
+  test('a Gateway that overlaps another serves its own routes on its own address', { timeout: 90_000 }, async () => {
+    const listeners = [
+      { name: 'http', port: 80, protocol: 'HTTP' },
+      { name: 'high', port: 8_080, protocol: 'HTTP' },
+    ];
+    const rules = [{ matches: [{ path: { value: '/second' } }], backendRefs: [{ name: 'hello', port: 80 }] }];
+    await apply(
+      object('Gateway', 'second', { gatewayClassName: 'flotilla', listeners }),
+      object('HTTPRoute', 'second', { parentRefs: [{ name: 'second' }], rules }),
+    );
+    await kubectl('wait', '--for=condition=Programmed', 'gateway/second', '--timeout=40s');
+    const address = await kubectl('get', 'gateway', 'second', '-o', 'jsonpath={.status.addresses[0].value}');
+    await eventually('it responds', async () =>
+      assert.match(await get(`http://${address}:8080/second`), /^Hello from Flotilla!/),
+    );
+    assert.match(await get('-H', 'Host: hello.localhost', `http://${address}:8080/app`), /^no Ingress or HTTPRoute/);
+    assert.match(await get('http://127.0.0.1:30081/second'), /^no Ingress or HTTPRoute/);
+    await kubectl('delete', 'gateway', 'second');
+    await eventually('its Service is deleted', async () =>
+      assert.doesNotMatch(await kubectl('get', 'services'), /gateway-second/),
+    );
+  });
+
   test('Ingresses keep working after the CRDs are deleted', { timeout: 60_000 }, async () => {
     await kubectl('create', 'ingress', 'hello', '--rule=ingress.localhost/*=hello:80');
     await kubectl('delete', 'crd', '--all', '--timeout=40s');

@@ -20,17 +20,29 @@ rules:
     resources: [ingresses/status]
     verbs: [update]
   - apiGroups: [gateway.networking.k8s.io]
-    resources: [gatewayclasses, gateways, httproutes, referencegrants]
+    resources: [gatewayclasses, gateways, httproutes, grpcroutes, tlsroutes, tcproutes, udproutes, referencegrants]
     verbs: [get, list, watch]
   - apiGroups: [gateway.networking.k8s.io]
-    resources: [gatewayclasses/status, gateways/status, httproutes/status]
+    resources:
+      [
+        gatewayclasses/status,
+        gateways/status,
+        httproutes/status,
+        grpcroutes/status,
+        tlsroutes/status,
+        tcproutes/status,
+        udproutes/status,
+      ]
     verbs: [update]
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
     verbs: [get, list, watch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
-    verbs: [get, list, watch]
+    verbs: [get, list, watch, create, update]
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [create, update, delete]
   - apiGroups: [""]
     resources: [services, secrets, namespaces, nodes]
     verbs: [get, list, watch]

@@ -1,15 +1,19 @@
-import type { Ingress, IngressClass, Persisted } from '@flotilla/api';
+import type { SecureContext } from 'node:tls';
+import type { Ingress, IngressClass, Persisted, Secret } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { AccessWatches } from './access/access-watches.js';
 import type { GatewayKinds } from './gateway-api/gateway-kinds.js';
+import type { PlacementDeps } from './gateway-api/placement.js';
 import { controllerName, noPlan, type Plan, planGateways } from './gateway-api/plan.js';
 import { hasPatterns } from './gateway-api/route-matches.js';
 import { mayUseRegex } from './ingress/annotations.js';
 import { type CompiledIngress, compileIngress } from './ingress/ingress-rules.js';
 import type { CompilePattern } from './routing/patterns.js';
-import type { Rule } from './routing/rule.js';
+import { type Rule, sharedEntries } from './routing/rule.js';
 import { RoutingTable } from './routing/table.js';
-import { type Certificates, ingressCertificates } from './tls/certificates.js';
+import { Certificates, ingressCertificates } from './tls/certificates.js';
+
+const noRules = new RoutingTable([]);
 
 type Lister<T> = { list(): readonly T[] };
 
@@ -17,12 +21,15 @@ export interface ConfigurationDeps {
   readonly ingresses: Lister<Persisted<Ingress>>;
   readonly classes: Lister<Persisted<IngressClass>>;
   readonly gatewayKinds: Pick<GatewayKinds, 'hasSynced' | 'objects' | 'labelsOf'>;
+  /** Those of the shared address. */
   readonly certificates: Certificates;
+  secretOf(key: string): Persisted<Secret> | undefined;
+  readonly placement: PlacementDeps;
   readonly accessWatches: Pick<AccessWatches, 'update'>;
   readonly log: Logger;
 }
 
-/** The routing tables and certificates compiled from all Ingresses, Gateways and HTTPRoutes. */
+/** The routing tables and certificates compiled from all Ingresses, Gateways and routes. */
 export class Configuration {
   /** The Ingresses whose class belongs to this controller. */
   ingresses: readonly CompiledIngress[] = [];
@@ -31,13 +38,19 @@ export class Configuration {
   readonly #compiled = new WeakMap<Ingress, CompiledIngress>();
   plan: Plan = noPlan;
   readonly #deps: ConfigurationDeps;
-  #tables: Readonly<Record<'http' | 'https', RoutingTable>> = { http: new RoutingTable([]), https: new RoutingTable([]) };
+  /** By the ID of their entry; `#certificates` likewise. */
+  #tables: ReadonlyMap<string, RoutingTable> = new Map();
+  #certificates: ReadonlyMap<string, Certificates> = new Map();
 
   constructor(deps: ConfigurationDeps) {
     this.#deps = deps;
   }
 
-  readonly table = (server: 'http' | 'https'): RoutingTable => this.#tables[server];
+  readonly table = (entryId: string): RoutingTable => this.#tables.get(entryId) ?? noRules;
+
+  certificateFor(entryId: string, host: string): SecureContext | undefined {
+    return this.#certificates.get(entryId)?.find(host);
+  }
 
   /** Recomputes the configuration. Never rejects. */
   async update(): Promise<void> {
@@ -48,12 +61,35 @@ export class Configuration {
     } catch (error) {
       this.#deps.log.error({ err: error }, 'failed to process the Gateway API objects; serving the previous configuration');
     }
-    const { rules, certificates } = this.plan;
-    const all = [...this.ingresses.flatMap((compiled) => compiled.rules), ...rules];
-    const tableFor = (server: Rule['server']) => new RoutingTable(all.filter((rule) => (rule.server ?? server) === server));
-    const http = tableFor('http');
-    this.#tables = { http, https: rules.length === 0 ? http : tableFor('https') };
-    this.#deps.certificates.update([...this.ingresses.flatMap(({ ingress }) => ingressCertificates(ingress)), ...certificates]);
+    this.#updateTables();
+    this.#updateCertificates();
+  }
+
+  #updateTables(): void {
+    const ofIngresses = this.ingresses.flatMap((compiled) => compiled.rules);
+    const { http, https } = sharedEntries;
+    const rules = new Map<string, Rule[]>([http, https].map(({ id }) => [id, []]));
+    for (const rule of [...ofIngresses, ...this.plan.rules])
+      for (const id of rule.server === undefined ? [http.id, https.id] : [rule.server]) {
+        if (!rules.has(id)) rules.set(id, []);
+        rules.get(id)?.push(rule);
+      }
+    if (this.plan.rules.length === 0) rules.delete(https.id); // the same as for HTTP
+    const tables = new Map([...rules].map(([id, list]) => [id, new RoutingTable(list)]));
+    this.#tables = tables.set(https.id, tables.get(https.id) ?? tables.get(http.id) ?? noRules);
+  }
+
+  #updateCertificates(): void {
+    const { certificates: shared, secretOf } = this.#deps;
+    const claims = this.plan.certificates;
+    const next = new Map<string, Certificates>([[sharedEntries.https.id, shared]]);
+    for (const { entryId } of claims)
+      if (!next.has(entryId)) next.set(entryId, this.#certificates.get(entryId) ?? new Certificates(secretOf));
+    for (const [id, certificates] of next) {
+      const ofIngresses = certificates === shared ? this.ingresses.flatMap(({ ingress }) => ingressCertificates(ingress)) : [];
+      certificates.update([...ofIngresses, ...claims.filter(({ entryId }) => entryId === id)]);
+    }
+    this.#certificates = next;
   }
 
   async #compileIngresses(): Promise<void> {
@@ -70,11 +106,13 @@ export class Configuration {
   async #look(): Promise<Plan> {
     const { gatewayKinds, certificates } = this.#deps;
     const objects = gatewayKinds.objects();
-    const compile: CompilePattern = objects.routes.some(hasPatterns)
+    const compile: CompilePattern = objects.routes.some(({ route }) => hasPatterns(route))
       ? (await import('./routing/patterns.js')).compilePattern
       : () => () => false; // unused: no route has a regular expression
     return planGateways(objects, {
-      ...{ compile, labelsOf: gatewayKinds.labelsOf },
+      ...this.#deps.placement,
+      compile,
+      labelsOf: gatewayKinds.labelsOf,
       secretProblemOf: (key) => certificates.problemOf(key),
     });
   }

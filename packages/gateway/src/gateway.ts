@@ -10,7 +10,7 @@ import { LocalReply } from './forward/local-reply.js';
 import { Mirrors } from './forward/mirror.js';
 import { locationOf, type Redirect } from './forward/redirect.js';
 import type { Found, Router } from './routing/router.js';
-import type { Owner } from './routing/rule.js';
+import type { Entry, Owner } from './routing/rule.js';
 
 export interface GatewayDeps extends AccessDeps {
   readonly router: Router;
@@ -35,18 +35,21 @@ export class Gateway {
   }
 
   /** Never rejects. */
-  async serve(exchange: Exchange): Promise<void> {
+  async serve(exchange: Exchange, entry: Entry): Promise<void> {
     const { request, response } = exchange;
     let owner: Owner | undefined;
     try {
-      const found = this.#deps.router.find(request);
+      const found = this.#deps.router.find(request, entry);
       owner = found.rule.owner;
       const { redirect, cors, access } = found.rule.action;
       if (access !== undefined) await checkAccess(access, request, found.decodedPath, this.#deps);
       const steps = cors && corsSteps(cors, request);
       if (steps !== undefined && isPreflight(request)) response.writeHead(204, changeHeaders([], steps)).end();
       else if (redirect === undefined) await this.#forward(exchange, found, steps);
-      else response.writeHead(redirect.code, changeHeaders(['location', locationFor(request, found, redirect)], steps)).end();
+      else {
+        const location = locationFor(request, found, redirect, entry);
+        response.writeHead(redirect.code, changeHeaders(['location', location], steps)).end();
+      }
     } catch (error) {
       this.#fail(exchange, error);
     }
@@ -115,6 +118,13 @@ export class Gateway {
   }
 }
 
-function locationFor(request: IncomingMessage, { path }: Found, redirect: Redirect): string {
-  return locationOf(redirect, { scheme: schemeOf(request), host: hostOf(request), path, query: queryOf(request.url) });
+function locationFor(request: IncomingMessage, { path }: Found, redirect: Redirect, { port }: Entry): string {
+  // A redirect that names only another host keeps the listener's port.
+  const keepsPort = redirect.host !== undefined && redirect.scheme === undefined;
+  return locationOf(keepsPort ? { port, ...redirect } : redirect, {
+    scheme: schemeOf(request),
+    host: hostOf(request),
+    path,
+    query: queryOf(request.url),
+  });
 }

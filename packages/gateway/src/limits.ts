@@ -22,6 +22,8 @@ export const mirrorBytesMax = 1_048_576;
 export const settleMs = 20;
 /** Debounce delay for status updates and events. */
 export const reportDelayMs = 500;
+/** The delay before a Gateway's Service is written or its port is bound again, after a failure. */
+export const retryMs = 5_000;
 /** How long startup waits for the Gateway API informers to sync. */
 export const firstListsMs = 3_000;
 /** Instructions in one compiled regular expression. */

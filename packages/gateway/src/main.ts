@@ -18,14 +18,17 @@ import { Configuration } from './configuration.js';
 import { Debouncer } from './debouncer.js';
 import { Gateway } from './gateway.js';
 import { GatewayKinds } from './gateway-api/gateway-kinds.js';
+import { OwnAddresses } from './gateway-api/own-addresses.js';
+import { serviceKeyOf } from './gateway-api/own-service.js';
 import { controllerName } from './gateway-api/plan.js';
 import { StatusReporter } from './gateway-api/status-reporter.js';
 import { IngressReporter } from './ingress-reporter.js';
 import { reportDelayMs, settleMs } from './limits.js';
+import type { WantedServer } from './own-servers.js';
 import { Backends, hasInvalidPort } from './routing/backends.js';
 import { Router } from './routing/router.js';
-import type { Owner } from './routing/rule.js';
-import { startServers } from './servers.js';
+import { type Owner, sharedEntries } from './routing/rule.js';
+import { defaultCertificate, type StopServer, startServer } from './servers.js';
 import { Certificates } from './tls/certificates.js';
 
 export interface Options {
@@ -74,14 +77,43 @@ export const daemon = defineDaemon<Options>({
     const backends = new Backends(services, slices);
     const certificates = new Certificates((key) => secrets.get(key));
     const reload = new Debouncer(clock, settleMs, async () => {
-      if (!ingresses.hasSynced || !classes.hasSynced || !secrets.hasSynced) return;
+      if (![ingresses, classes, secrets, services].every(({ hasSynced }) => hasSynced)) return;
       await configuration.update();
+      ownAddresses.request();
       report.request();
     });
     const gatewayKinds = new GatewayKinds(optional, { changed: reload.request, touched: () => report.request() });
     const accessWatches = new AccessWatches(client, () => report.request());
     const passwords = new Passwords(accessWatches.secret, clock);
-    const configuration = new Configuration({ ingresses, classes, gatewayKinds, certificates, accessWatches, log });
+    const configuration = new Configuration({
+      ingresses,
+      classes,
+      gatewayKinds,
+      certificates,
+      secretOf: (key) => secrets.get(key),
+      placement: {
+        sharedAddresses: options.publishAddresses,
+        hasService: (one) => services.get(serviceKeyOf(one)) !== undefined,
+      },
+      accessWatches,
+      log,
+    });
+    const { tlsCertFile: cert, tlsPrivateKeyFile: key } = options;
+    const fallback = cert === undefined || key === undefined ? undefined : defaultCertificate(reloadingTls({ cert, key }, log));
+    const serve = ({ entry, port }: WantedServer): Promise<StopServer> => {
+      const certificateFor = (host: string) => configuration.certificateFor(entry.id, host);
+      return startServer(gateway, { address: options.bindAddress, port, entry, fallback, certificateFor, clock });
+    };
+    const ownAddresses = new OwnAddresses({
+      client,
+      services,
+      slices,
+      clock,
+      signal,
+      plan: () => configuration.plan,
+      startServer: serve,
+      synced: () => report.request(),
+    });
     const recorder = new EventRecorder({
       events: client.resource(resourceTypes.events),
       component: controllerName,
@@ -103,6 +135,7 @@ export const daemon = defineDaemon<Options>({
       backends,
       recorder,
       kinds: gatewayKinds,
+      ownAddresses,
       addresses: options.publishAddresses,
     });
     const report = new Debouncer(clock, reportDelayMs, async () => {
@@ -119,14 +152,14 @@ export const daemon = defineDaemon<Options>({
     const requests = new Counter({
       ...{
         name: 'flotilla_gateway_requests_total',
-        help: 'Requests by Ingress or HTTPRoute, and status code',
+        help: 'Requests by Ingress or route, and status code',
         labelNames: ['ingress', 'route', 'code'],
       },
       registers: [metrics.registry],
     });
     const counted = (owner: Owner | undefined, code: number) => {
       const name = owner === undefined ? '' : `${owner.namespace}/${owner.name}`;
-      requests.inc(owner?.kind === 'HTTPRoute' ? { route: name, code } : { ingress: name, code });
+      requests.inc(owner === undefined || owner.kind === 'Ingress' ? { ingress: name, code } : { route: name, code });
     };
     const httpsPortFor = (httpPort: number) => {
       const nodePort = (name: string) =>
@@ -143,22 +176,21 @@ export const daemon = defineDaemon<Options>({
       clock,
       log,
     });
-    const { tlsCertFile: cert, tlsPrivateKeyFile: key } = options;
     const watching = Promise.all([factory.run(signal), optional.run(signal)]);
     await factory.synced(signal).catch(() => {});
     await gatewayKinds.synced(signal);
     await configuration.update();
+    ownAddresses.request();
     report.request();
-    const stop = await startServers(gateway, {
-      ...{ address: options.bindAddress, httpPort: options.httpPort, httpsPort: options.httpsPort, certificates, clock },
-      tls: cert === undefined || key === undefined ? undefined : reloadingTls({ cert, key }, log),
-    });
+    const stops = [await serve({ entry: sharedEntries.http, port: options.httpPort })];
+    if (fallback !== undefined) stops.push(await serve({ entry: sharedEntries.https, port: options.httpsPort }));
     const checks = { shutdown: () => stopping.throwIfAborted() };
     const health = await serveHealth({ address: options.bindAddress, port: options.healthzPort, checks, metrics, log });
     await watching;
     reload.stop();
     report.stop();
-    await stop();
+    fallback?.tls.close();
+    await Promise.all([ownAddresses.close(), ...stops.map((stop) => stop())]);
     gateway.close();
     accessWatches.close();
     await health.close();

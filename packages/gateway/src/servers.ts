@@ -1,22 +1,40 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { createSecureServer, type Http2Session } from 'node:http2';
-import { createSecureContext } from 'node:tls';
+import { createServer as createHttp2Server, createSecureServer, type Http2SecureServer, type Http2Session } from 'node:http2';
+import type { Socket } from 'node:net';
+import { createSecureContext, type SecureContext } from 'node:tls';
 import type { Clock } from '@flotilla/base';
 import { listen, type ReloadingTls } from '@flotilla/process';
+import { divertHttp2 } from './cleartext-http2.js';
 import { GatewayRequest, upgradeExchange } from './forward/upgrade.js';
 import type { Gateway } from './gateway.js';
 import { drainMs, headBytesMax, idleTimeoutMs, keepAliveMs } from './limits.js';
-import type { Certificates } from './tls/certificates.js';
+import type { Entry } from './routing/rule.js';
+
+/** The gateway's own certificate, for hosts without one. */
+export interface DefaultCertificate {
+  readonly tls: ReloadingTls;
+  context(): SecureContext;
+}
+
+export function defaultCertificate(tls: ReloadingTls): DefaultCertificate {
+  let context = createSecureContext(tls.current());
+  tls.onChange((next) => {
+    context = createSecureContext(next);
+  });
+  return { tls, context: () => context };
+}
 
 export interface ServerOptions {
   readonly address: string;
-  readonly httpPort: number;
-  readonly httpsPort: number;
-  /** For hosts without a certificate of their own; without it, there is no HTTPS server. */
-  readonly tls: ReloadingTls | undefined;
-  readonly certificates: Certificates;
+  readonly port: number;
+  readonly entry: Entry;
+  readonly fallback: DefaultCertificate | undefined;
+  certificateFor(host: string): SecureContext | undefined;
   readonly clock: Clock;
 }
+
+/** Stops accepting connections, and drains the requests in flight. */
+export type StopServer = () => Promise<void>;
 
 /** No limit on a whole request: `Relay` times out those that make no progress. */
 const http1Limits = {
@@ -26,62 +44,54 @@ const http1Limits = {
   keepAliveTimeout: keepAliveMs,
 };
 
-type Listening = Pick<Server, 'listen' | 'close' | 'once' | 'on'>;
-
 /**
- * Starts the HTTP/1.1 server and, with TLS, the HTTPS server, which also supports HTTP/2.
- * @returns a function that stops accepting connections and drains requests in flight
- * @throws ConfigError if a port is in use
+ * Serves one entry over HTTP/1.1 and HTTP/2.
+ * @throws ConfigError if the port is in use
  */
-export async function startServers(gateway: Gateway, options: ServerOptions): Promise<() => Promise<void>> {
-  const { address, httpPort, httpsPort, tls, certificates, clock } = options;
-  const http = createServer({ ...http1Limits, keepAlive: true, IncomingMessage: GatewayRequest });
+export async function startServer(gateway: Gateway, options: ServerOptions): Promise<StopServer> {
+  const { address, port, entry, clock } = options;
+  const http2 = entry.scheme === 'https' ? createTlsServer(options) : createHttp2Server();
+  let server = http2 as unknown as Server; // with `allowHTTP1`, it has the events used here
+  const onRequest = (request: IncomingMessage, response: ServerResponse) => void gateway.serve({ request, response }, entry);
+  server.on('request', onRequest);
+  if (entry.scheme === 'http') {
+    server = createServer({ ...http1Limits, keepAlive: true, IncomingMessage: GatewayRequest }, onRequest);
+    divertHttp2(server, http2);
+  }
+  server.on('upgrade', (request, _socket, head) => {
+    const exchange = upgradeExchange(request, head);
+    if (exchange !== undefined) void gateway.serve(exchange, entry);
+  });
   const sessions = new Set<Http2Session>();
-  const servers: [Listening, number][] = [[http, httpPort]];
-  if (tls !== undefined) {
-    const { cert, key } = tls.current();
-    let ownContext = createSecureContext({ cert, key });
-    tls.onChange((next) => {
-      ownContext = createSecureContext({ cert: next.cert, key: next.key });
-    });
-    const SNICallback = (host: string, answer: (error: Error | null, context: typeof ownContext) => void) =>
-      answer(null, certificates.find(host) ?? ownContext);
-    const https = createSecureServer({
-      cert,
-      key,
-      SNICallback,
-      allowHTTP1: true,
-      noDelay: true,
-      keepAlive: true,
-      Http1IncomingMessage: GatewayRequest,
-    });
-    Object.assign(https, http1Limits); // its HTTP/1.1 fallback reads these from the server, not from the options
-    https.on('session', (session) => {
-      sessions.add(session);
-      session.once('close', () => sessions.delete(session));
-    });
-    servers.push([https as unknown as Listening, httpsPort]); // compatible in the methods used here
-  }
-  const sockets = new Set<{ destroy(): void }>();
-  for (const [server, port] of servers) {
-    server.on('request', (request: IncomingMessage, response: ServerResponse) => void gateway.serve({ request, response }));
-    server.on('upgrade', (request, _socket, head) => {
-      const exchange = upgradeExchange(request, head);
-      if (exchange !== undefined) void gateway.serve(exchange);
-    });
-    server.on('connection', (socket) => {
-      sockets.add(socket);
-      socket.once('close', () => sockets.delete(socket));
-    });
-    await listen(server, port, address);
-  }
+  http2.on('session', (session: Http2Session) => {
+    sessions.add(session);
+    session.once('close', () => sessions.delete(session));
+  });
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket) => {
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  });
+  await listen(server, port, address);
   return async () => {
-    tls?.close();
     for (const session of sessions) session.close();
+    for (const socket of sockets) if (socket.bytesRead === 0) socket.destroy();
     const cancel = clock.after(drainMs, () => {
       for (const socket of sockets) socket.destroy();
     });
-    await Promise.all(servers.map(([server]) => new Promise((resolve) => server.close(resolve))));
+    await new Promise((resolve) => server.close(resolve));
     cancel();
   };
+}
+
+function createTlsServer({ fallback, certificateFor }: ServerOptions): Http2SecureServer {
+  const server = createSecureServer({
+    ...fallback?.tls.current(),
+    SNICallback: (host, answer) => answer(null, certificateFor(host) ?? fallback?.context()),
+    allowHTTP1: true,
+    noDelay: true,
+    keepAlive: true,
+    Http1IncomingMessage: GatewayRequest,
+  });
+  return Object.assign(server, http1Limits); // its HTTP/1.1 fallback reads these from the server, not from the options
 }

@@ -1,8 +1,8 @@
 import { matchesLabelSelector, type Persisted } from '@flotilla/api';
 import { bad, good, type Verdict } from './conditions.js';
 import { intersection } from './hostnames.js';
-import type { JudgedListener } from './listeners.js';
-import type { Gateway, HTTPRoute, ParentRef } from './types.js';
+import { type JudgedListener, servedKinds } from './listeners.js';
+import type { Gateway, HTTPRoute, ParentRef, RouteKind } from './types.js';
 
 export interface Attachment {
   readonly listener: JudgedListener;
@@ -20,6 +20,7 @@ export interface Attached {
 export type LabelsOf = (namespace: string) => Readonly<Record<string, string>> | undefined;
 
 export function attach(
+  kind: RouteKind,
   route: Persisted<HTTPRoute>,
   { sectionName, port }: ParentRef,
   { gateway, listeners }: { readonly gateway: Persisted<Gateway>; readonly listeners: readonly JudgedListener[] },
@@ -31,7 +32,14 @@ export function attach(
       (sectionName === undefined || listener.name === sectionName) && (port === undefined || listener.port === port),
   );
   if (named.length === 0) return refuse('NoMatchingParent', 'the Gateway has no listener of this name and port');
-  const allowing = named.filter((one) => allows(one, gateway, route.metadata.namespace ?? '', labelsOf));
+  if (!servedKinds.includes(kind))
+    return refuse(
+      'NotAllowedByListeners',
+      `${kind} is not supported, only ${servedKinds.join(' and ')} are; use a Service of type LoadBalancer`,
+    );
+  const allowing = named.filter(
+    (one) => one.kinds.some((allowed) => allowed.kind === kind) && allows(one, gateway, route.metadata.namespace ?? '', labelsOf),
+  );
   if (allowing.length === 0) return refuse('NotAllowedByListeners', 'no listener allows routes of this kind and namespace');
   const attachments = allowing
     .map((listener) => ({ listener, hosts: commonHosts(listener.hostname, route.spec.hostnames ?? []) }))
@@ -40,14 +48,8 @@ export function attach(
   return { verdict: good('Accepted'), attachments };
 }
 
-function allows(
-  { listener, kinds }: JudgedListener,
-  { metadata }: Persisted<Gateway>,
-  namespace: string,
-  labelsOf: LabelsOf,
-): boolean {
+function allows({ listener }: JudgedListener, { metadata }: Persisted<Gateway>, namespace: string, labelsOf: LabelsOf): boolean {
   const { from = 'Same', selector } = listener.allowedRoutes?.namespaces ?? {};
-  if (kinds.length === 0) return false;
   if (from === 'All') return true;
   if (from === 'Same') return namespace === metadata.namespace;
   const labels = from === 'Selector' ? labelsOf(namespace) : undefined;

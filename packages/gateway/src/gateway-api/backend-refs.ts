@@ -1,9 +1,9 @@
 import type { Destination } from '../routing/rule.js';
 import type { Grants } from './grants.js';
-import { apiGroup, type BackendRef } from './types.js';
+import { apiGroup, type BackendRef, type RouteKind } from './types.js';
 
 /** Resolves a backendRef. An invalid or forbidden one gets a `refusal` for `ResolvedRefs`. */
-export function destinationOf(ref: BackendRef, routeNamespace: string, grants: Grants): Destination {
+export function destinationOf(ref: BackendRef, routeKind: RouteKind, routeNamespace: string, grants: Grants): Destination {
   const { group = '', kind = 'Service', name, namespace = routeNamespace, port } = ref;
   const destination = {
     namespace,
@@ -14,13 +14,13 @@ export function destinationOf(ref: BackendRef, routeNamespace: string, grants: G
   if (group !== '' || kind !== 'Service')
     return refuse('InvalidKind', `the backend is a ${kind}${group === '' ? '' : `.${group}`}, but only Services are supported`);
   const reference = {
-    from: { group: apiGroup, kind: 'HTTPRoute', namespace: routeNamespace },
+    from: { group: apiGroup, kind: routeKind, namespace: routeNamespace },
     to: { kind, namespace, name },
   } as const;
   if (!grants.allow(reference))
     return refuse(
       'RefNotPermitted',
-      `no ReferenceGrant in "${namespace}" lets HTTPRoutes of "${routeNamespace}" use service "${name}"`,
+      `no ReferenceGrant in "${namespace}" lets ${routeKind}s of "${routeNamespace}" use service "${name}"`,
     );
   if (port === undefined) return refuse('BackendNotFound', `the reference to service "${namespace}/${name}" has no port`);
   return destination;

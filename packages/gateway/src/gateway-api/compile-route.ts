@@ -3,10 +3,11 @@ import type { CompilePattern } from '../routing/patterns.js';
 import type { Action, Destination } from '../routing/rule.js';
 import { destinationOf } from './backend-refs.js';
 import type { Grants } from './grants.js';
+import { checkGrpcFilters, grpcAction, readGrpcMatch } from './grpc-rules.js';
 import { actionOf, leadsToItself } from './route-action.js';
 import { type MatchPart, readMatch } from './route-matches.js';
 import { RouteProblem } from './route-problem.js';
-import type { BackendRef, HTTPRoute, RouteRule } from './types.js';
+import type { BackendRef, HTTPRoute, RouteKind, RouteRule } from './types.js';
 
 /** A rule without its hosts, which also depend on the route's parents. */
 export interface RoutePart extends MatchPart {
@@ -25,8 +26,8 @@ export interface CompiledRoute {
 }
 
 /** Compiles a route independently of its parents. Never throws, since the CRD may be lax. */
-export function compileRoute(route: HTTPRoute, grants: Grants, compile: CompilePattern): CompiledRoute {
-  const compiler = new RouteCompiler(route.metadata.namespace ?? '', grants, compile);
+export function compileRoute(kind: RouteKind, route: HTTPRoute, grants: Grants, compile: CompilePattern): CompiledRoute {
+  const compiler = new RouteCompiler(kind, route.metadata.namespace ?? '', grants, compile);
   const rules = Array.isArray(route.spec?.rules) ? (route.spec.rules as readonly RouteRule[]) : [{}];
   for (const [at, rule] of rules.entries()) compiler.add(at, rule);
   return { ...compiler, ruleCount: rules.length };
@@ -37,11 +38,13 @@ class RouteCompiler {
   readonly problems = new Map<number, RouteProblem>();
   readonly doubts: string[] = [];
   readonly destinations: Destination[] = [];
+  readonly #kind: RouteKind;
   readonly #namespace: string;
   readonly #grants: Grants;
   readonly #compile: CompilePattern;
 
-  constructor(namespace: string, grants: Grants, compile: CompilePattern) {
+  constructor(kind: RouteKind, namespace: string, grants: Grants, compile: CompilePattern) {
+    this.#kind = kind;
     this.#namespace = namespace;
     this.#grants = grants;
     this.#compile = compile;
@@ -50,8 +53,12 @@ class RouteCompiler {
   add(at: number, rule: RouteRule): void {
     try {
       const { matches = [] } = rule;
-      for (const match of (matches.length === 0 ? [{}] : matches).map((one) => readMatch(one, this.#compile)))
-        this.parts.push({ ...match, action: this.#actionOf(at, rule, match, matches.length) });
+      const isGrpc = this.#kind === 'GRPCRoute';
+      const read = (one: object): MatchPart => (isGrpc ? readGrpcMatch : readMatch)(one, this.#compile);
+      for (const match of (matches.length === 0 ? [{}] : matches).map(read)) {
+        const action = this.#actionOf(at, rule, match, matches.length);
+        this.parts.push({ ...match, action: isGrpc ? grpcAction(action) : action });
+      }
       if (leadsToItself(rule)) this.doubts.push(`rules[${at}] redirects requests to their own URL`);
     } catch (error) {
       this.problems.set(at, problemOf(error));
@@ -64,6 +71,7 @@ class RouteCompiler {
   #actionOf(at: number, rule: RouteRule, match: MatchPart, matchCount: number): Action {
     const prefix = match.pathType === 'Prefix' && matchCount <= 1 ? match.path : undefined;
     try {
+      if (this.#kind === 'GRPCRoute') checkGrpcFilters(rule);
       return actionOf(rule, prefix, (ref) => this.#resolve(ref));
     } catch (error) {
       const problem = problemOf(error);
@@ -75,7 +83,7 @@ class RouteCompiler {
   }
 
   #resolve(ref: BackendRef): Destination {
-    const destination = destinationOf(ref, this.#namespace, this.#grants);
+    const destination = destinationOf(ref, this.#kind, this.#namespace, this.#grants);
     this.destinations.push(destination);
     return destination;
   }

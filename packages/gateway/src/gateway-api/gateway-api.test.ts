@@ -91,7 +91,11 @@ test('reports addresses, conditions and attached routes in Gateway and GatewayCl
     ),
   );
   assert.deepEqual(statusOf()?.addresses, [{ type: 'IPAddress', value: '192.0.2.1' }]);
-  assert.deepEqual(texts(statusOf()?.conditions), ['Accepted=True/ListenersNotValid', 'Programmed=True/Programmed']);
+  assert.deepEqual(texts(statusOf()?.conditions), [
+    'Accepted=True/ListenersNotValid',
+    'Programmed=True/Programmed',
+    'flotilla.local/SharedAddress=True/Distinct',
+  ]);
   assert.deepEqual(texts(listener('tcp')?.conditions).slice(0, 1), ['Accepted=False/UnsupportedProtocol']);
   assert.deepEqual([listener('http')?.attachedRoutes, listener('secure')?.attachedRoutes], [1, 0]);
   assert.equal(listener('http')?.conditions[0]?.observedGeneration, 1);

@@ -6,18 +6,19 @@ import type { Gateway } from './types.js';
 
 /**
  * Computes a Gateway's `Accepted` and `Programmed` conditions.
- * @param addresses the published addresses, which all Gateways share
+ * @param problem why its own address does not work yet
  */
 export function gatewayConditions(
   gateway: Persisted<Gateway>,
   listeners: readonly JudgedListener[],
   addresses: readonly string[],
+  problem?: string,
 ): readonly Verdict[] {
   const rejection = rejectionOf(gateway);
   const accepted = rejection ?? acceptedOf(listeners);
   return [
     accepted,
-    accepted.isTrue ? programmedOf(gateway, listeners, addresses) : bad('Programmed', 'Invalid', accepted.message),
+    accepted.isTrue ? programmedOf(gateway, listeners, addresses, problem) : bad('Programmed', 'Invalid', accepted.message),
   ];
 }
 
@@ -29,7 +30,15 @@ function acceptedOf(listeners: readonly JudgedListener[]): Verdict {
   return { type: 'Accepted', isTrue: invalid.length < listeners.length, reason: 'ListenersNotValid', message };
 }
 
-function programmedOf({ spec }: Persisted<Gateway>, listeners: readonly JudgedListener[], addresses: readonly string[]): Verdict {
+function programmedOf(
+  { spec }: Persisted<Gateway>,
+  listeners: readonly JudgedListener[],
+  addresses: readonly string[],
+  problem: string | undefined,
+): Verdict {
+  if (!listeners.some(({ entry }) => entry !== undefined))
+    return bad('Programmed', 'Invalid', 'no listener is programmed; see the conditions of the listeners');
+  if (problem !== undefined) return bad('Programmed', 'AddressNotAssigned', problem);
   const taken = (spec.addresses ?? []).find(({ value = '' }) => value !== '' && !addresses.includes(value));
   if (taken !== undefined)
     return bad(
@@ -39,6 +48,5 @@ function programmedOf({ spec }: Persisted<Gateway>, listeners: readonly JudgedLi
     );
   if (addresses.length === 0)
     return bad('Programmed', 'AddressNotAssigned', 'the gateway has no address; start it with --publish-addresses');
-  if (listeners.some(({ server }) => server !== undefined)) return good('Programmed');
-  return bad('Programmed', 'Invalid', 'no listener is programmed; see the conditions of the listeners');
+  return good('Programmed');
 }

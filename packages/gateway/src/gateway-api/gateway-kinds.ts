@@ -4,7 +4,15 @@ import { firstListsMs } from '../limits.js';
 import type { LabelsOf } from './attachment.js';
 import { type Listeners, OptionalKind } from './optional-kind.js';
 import type { GatewayObjects } from './plan.js';
-import { type Gateway, type GatewayClass, gatewayTypes, type HTTPRoute, type ReferenceGrant } from './types.js';
+import {
+  type Gateway,
+  type GatewayClass,
+  gatewayTypes,
+  type HTTPRoute,
+  type ReferenceGrant,
+  type RouteKind,
+  routeKinds,
+} from './types.js';
 
 /** Watches the Gateway API resources while their CRDs are installed. */
 export class GatewayKinds {
@@ -12,7 +20,7 @@ export class GatewayKinds {
   readonly #listeners: Listeners;
   readonly classes: OptionalKind<GatewayClass>;
   readonly gateways: OptionalKind<Gateway>;
-  readonly routes: OptionalKind<HTTPRoute>;
+  readonly routes: Readonly<Record<RouteKind, OptionalKind<HTTPRoute>>>;
   readonly grants: OptionalKind<ReferenceGrant>;
   /** Started once the Gateway CRD exists, since only `allowedRoutes` needs namespace labels. */
   #namespaces: Informer<Namespace> | undefined;
@@ -25,13 +33,15 @@ export class GatewayKinds {
     this.#listeners = listeners;
     this.classes = new OptionalKind(factory, gatewayTypes.classes, listeners);
     this.gateways = new OptionalKind(factory, gatewayTypes.gateways, { ...listeners, changed: () => this.#gatewaysChanged() });
-    this.routes = new OptionalKind(factory, gatewayTypes.routes, listeners);
+    const routes = routeKinds.map((kind) => [kind, new OptionalKind(factory, gatewayTypes.routes(kind), listeners)]);
+    this.routes = Object.fromEntries(routes);
     this.grants = new OptionalKind(factory, gatewayTypes.grants, listeners);
   }
 
+  /** Does not wait for routes other than HTTPRoutes: during an upgrade, the role may not allow listing them yet. */
   get hasSynced(): boolean {
     return (
-      [this.classes, this.gateways, this.routes, this.grants].every(({ hasSynced }) => hasSynced) &&
+      [this.classes, this.gateways, this.routes.HTTPRoute, this.grants].every(({ hasSynced }) => hasSynced) &&
       this.#namespaces?.hasSynced !== false
     );
   }
@@ -45,7 +55,12 @@ export class GatewayKinds {
 
   objects(): GatewayObjects {
     const { classes, gateways, routes, grants } = this;
-    return { classes: classes.list(), gateways: gateways.list(), routes: routes.list(), grants: grants.list() };
+    return {
+      classes: classes.list(),
+      gateways: gateways.list(),
+      routes: routeKinds.flatMap((kind) => routes[kind].list().map((route) => ({ kind, route }))),
+      grants: grants.list(),
+    };
   }
 
   readonly labelsOf: LabelsOf = (namespace) => {

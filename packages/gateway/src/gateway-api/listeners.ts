@@ -1,7 +1,9 @@
 import { type LabelSelector, matchesLabelSelector, type Persisted } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
+import { type Entry, sharedEntries } from '../routing/rule.js';
 import { bad, good, type Verdict } from './conditions.js';
 import type { Grants } from './grants.js';
+import { addressAnnotation, sharedPorts } from './placement.js';
 import { rejectionOf } from './rejections.js';
 import { apiGroup, type Gateway, type GroupKindRef, type Listener } from './types.js';
 
@@ -13,21 +15,20 @@ export interface JudgedListener {
   readonly kinds: readonly GroupKindRef[];
   readonly verdicts: readonly Verdict[];
   readonly isAccepted: boolean;
-  /** The server that handles the listener; undefined if it is not programmed. */
-  readonly server: 'http' | 'https' | undefined;
+  /** Undefined if the listener is not programmed. */
+  readonly entry: Entry | undefined;
   /** `namespace/name` of the Secret. */
   readonly certificate: string | undefined;
 }
 
 export interface ListenerDeps {
   readonly grants: Grants;
+  readonly hasOwnAddress: boolean;
   /** Returns why the Secret `namespace/name` is unusable, or undefined if it is valid. */
   secretProblemOf(key: string): string | undefined;
 }
 
-const httpRoute: GroupKindRef = { group: apiGroup, kind: 'HTTPRoute' };
-/** The external ports of the two servers, regardless of which local ports they bind. */
-const ports: Readonly<Record<string, number>> = { HTTP: 80, HTTPS: 443 };
+export const servedKinds: readonly string[] = ['HTTPRoute', 'GRPCRoute'];
 
 export function judgeListeners(gateway: Persisted<Gateway>, deps: ListenerDeps): readonly JudgedListener[] {
   const listeners = gateway.spec.listeners ?? [];
@@ -38,14 +39,15 @@ function judge(
   gateway: Persisted<Gateway>,
   listener: Listener,
   all: readonly Listener[],
-  { grants, secretProblemOf }: ListenerDeps,
+  { grants, hasOwnAddress, secretProblemOf }: ListenerDeps,
 ): JudgedListener {
   const { protocol, allowedRoutes } = listener;
   const asked = allowedRoutes?.kinds ?? [];
-  const isKnown = ({ group = apiGroup, kind }: GroupKindRef) => group === apiGroup && kind === 'HTTPRoute';
-  const isHttp = Object.hasOwn(ports, protocol);
-  const kinds = isHttp && (asked.length === 0 || asked.some(isKnown)) ? [httpRoute] : [];
-  const accepted = acceptedOf(gateway, listener);
+  const isKnown = ({ group = apiGroup, kind = '' }: GroupKindRef) => group === apiGroup && servedKinds.includes(kind);
+  const isHttp = Object.hasOwn(sharedPorts, protocol);
+  const isAllowed = (kind: string) => isHttp && (asked.length === 0 || asked.some((one) => isKnown(one) && one.kind === kind));
+  const kinds = servedKinds.filter(isAllowed).map((kind) => ({ group: apiGroup, kind }));
+  const accepted = acceptedOf(gateway, listener, hasOwnAddress);
   const conflict = conflictOf(listener, all);
   const certificate = protocol === 'HTTPS' ? certificateOf(gateway, listener, grants, secretProblemOf) : undefined;
   const unknown = asked.find((one) => !isKnown(one));
@@ -60,18 +62,35 @@ function judge(
     ? good('Programmed')
     : bad('Programmed', 'Invalid', 'the listener is invalid; see its other conditions');
   return {
-    ...{ listener, hostname: (listener.hostname ?? '').toLowerCase(), kinds, isAccepted },
+    listener,
+    hostname: (listener.hostname ?? '').toLowerCase(),
+    kinds,
+    isAccepted,
     verdicts: [accepted, conflict, resolved, programmed],
-    server: isProgrammed ? (protocol === 'HTTPS' ? 'https' : 'http') : undefined,
+    entry: isProgrammed ? entryOf(gateway, listener, hasOwnAddress) : undefined,
     certificate: isProgrammed ? certificate?.key : undefined,
   };
 }
 
-function acceptedOf({ spec }: Persisted<Gateway>, { protocol, port, tls, allowedRoutes }: Listener): Verdict {
-  const expected = Object.hasOwn(ports, protocol) ? ports[protocol] : undefined;
+function entryOf({ metadata }: Persisted<Gateway>, { protocol, port }: Listener, hasOwnAddress: boolean): Entry {
+  const scheme = protocol === 'HTTPS' ? 'https' : 'http';
+  return hasOwnAddress ? { id: `${metadata.uid} ${scheme} ${port}`, scheme, port } : sharedEntries[scheme];
+}
+
+function acceptedOf(
+  { spec }: Persisted<Gateway>,
+  { protocol, port, tls, allowedRoutes }: Listener,
+  hasOwnAddress: boolean,
+): Verdict {
+  const expected = Object.hasOwn(sharedPorts, protocol) ? sharedPorts[protocol] : undefined;
   if (expected === undefined)
     return bad('Accepted', 'UnsupportedProtocol', `the protocol ${protocol} is not supported, only HTTP and HTTPS are`);
-  if (port !== expected) return bad('Accepted', 'PortUnavailable', `${protocol} is supported only on port ${expected}`);
+  if (!hasOwnAddress && port !== expected)
+    return bad(
+      'Accepted',
+      'PortUnavailable',
+      `the shared address has ${protocol} only on port ${expected}; set the annotation ${addressAnnotation}=own for other ports`,
+    );
   if (protocol === 'HTTPS' && spec.tls?.frontend !== undefined)
     return bad('Accepted', 'UnsupportedValue', 'client certificate validation (spec.tls.frontend) is not supported');
   if (protocol === 'HTTPS' && (tls?.mode ?? 'Terminate') !== 'Terminate')
@@ -93,7 +112,7 @@ function selectorProblem(selector: LabelSelector | undefined): string | undefine
  * Computes `Conflicted`. A request must match one listener, so all conflicting ones are rejected.
  */
 function conflictOf(listener: Listener, all: readonly Listener[]): Verdict {
-  const isKnown = ({ protocol }: Listener) => Object.hasOwn(ports, protocol);
+  const isKnown = ({ protocol }: Listener) => Object.hasOwn(sharedPorts, protocol);
   const others = isKnown(listener) ? all.filter((one) => one !== listener && one.port === listener.port && isKnown(one)) : [];
   const conflicted = (reason: string, message: string) => ({ type: 'Conflicted', isTrue: true, reason, message });
   const other = others.find(({ protocol }) => protocol !== listener.protocol);

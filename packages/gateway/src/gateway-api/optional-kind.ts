@@ -1,5 +1,6 @@
 import {
   type CustomResourceDefinition,
+  equalJson,
   type KubernetesObject,
   type Persisted,
   type ResourceType,
@@ -9,9 +10,9 @@ import { type Informer, type InformerFactory, keyOf } from '@flotilla/client';
 
 /** Change callbacks. */
 export interface Listeners {
-  /** An object was added or deleted, its spec changed, or a CRD was installed or removed. */
+  /** An object was added or deleted, its spec or annotations changed, or a CRD was installed or removed. */
   changed(): void;
-  /** Only an object's status or metadata changed. */
+  /** Only an object's status or other metadata changed. */
   touched(): void;
 }
 
@@ -75,7 +76,10 @@ export class OptionalKind<T extends KubernetesObject> {
     informer.synced(gone.signal).then(changed, () => {}); // an empty list calls no handler
     const removeHandler = informer.addHandler({
       ...{ added: changed, deleted: changed },
-      updated: ({ metadata }, next) => (metadata.generation === next.metadata.generation ? touched() : changed()),
+      updated: ({ metadata }, next) =>
+        metadata.generation === next.metadata.generation && equalJson(metadata.annotations, next.metadata.annotations)
+          ? touched()
+          : changed(),
     });
     const stop = () => {
       gone.abort();

@@ -18,7 +18,8 @@ function object<T extends KubernetesObject>(name: string, spec: object, namespac
   return { apiVersion: '', kind: '', metadata, spec } as unknown as Persisted<T>; // callers pass a spec of kind T
 }
 
-const ours = object<GatewayClass>('flotilla', { controllerName: 'flotilla.local/gateway' }, '');
+const plain = object<GatewayClass>('flotilla', { controllerName: 'flotilla.local/gateway' }, '');
+const ours = { ...plain, metadata: { ...plain.metadata, annotations: { 'flotilla.local/address': 'shared' } } };
 const http = (more: Partial<Listener> = {}): Listener => ({ name: 'http', port: 80, protocol: 'HTTP', ...more });
 const web = (...listeners: Listener[]) => object<Gateway>('web', { gatewayClassName: 'flotilla', listeners });
 const to = (name: string, match: RouteMatch = {}): RouteRule => ({ matches: [match], backendRefs: [{ name, port: 80 }] });
@@ -27,9 +28,17 @@ const route = (hostnames: string[], rules: readonly RouteRule[], parent: object 
 
 function plan(gateway: Persisted<Gateway>, routes: readonly Persisted<HTTPRoute>[], more: Partial<GatewayObjects> = {}): Plan {
   return planGateways(
-    { classes: [ours], gateways: [gateway], routes, grants: [], ...more },
+    {
+      classes: [ours],
+      gateways: [gateway],
+      routes: routes.map((one) => ({ kind: 'HTTPRoute', route: one })),
+      grants: [],
+      ...more,
+    },
     {
       compile: compilePattern,
+      sharedAddresses: ['192.0.2.1'],
+      hasService: () => false,
       labelsOf: (name) => ({ name }),
       secretProblemOf: (key) => (key.endsWith('/good') ? undefined : `secret "${key}" not found`),
     },
@@ -177,7 +186,7 @@ const listeners: readonly (readonly [string, readonly Listener[], readonly strin
   ],
   [
     'strange kinds',
-    [http({ allowedRoutes: { kinds: [{ kind: 'GRPCRoute' }] } })],
+    [http({ allowedRoutes: { kinds: [{ kind: 'TCPRoute' }] } })],
     ['http: ResolvedRefs/InvalidRouteKinds, Programmed/Invalid'],
   ],
   [

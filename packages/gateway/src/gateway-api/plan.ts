@@ -2,15 +2,24 @@ import type { Persisted } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { joinKey, keyOf } from '@flotilla/client';
 import type { CompilePattern } from '../routing/patterns.js';
-import type { Rule } from '../routing/rule.js';
+import type { Entry, Rule } from '../routing/rule.js';
 import type { CertificateClaim } from '../tls/certificates.js';
 import { type Attached, attach, type LabelsOf } from './attachment.js';
 import { type CompiledRoute, compileRoute } from './compile-route.js';
 import { Grants, isWellFormed } from './grants.js';
 import { type JudgedListener, judgeListeners } from './listeners.js';
+import { byClaimToSharedAddress, type Placement, type PlacementDeps, Placer } from './placement.js';
 import { classVerdict } from './rejections.js';
 import { routeRules } from './route-rules.js';
-import { apiGroup, type Gateway, type GatewayClass, type HTTPRoute, type ParentRef, type ReferenceGrant } from './types.js';
+import {
+  apiGroup,
+  type Gateway,
+  type GatewayClass,
+  type HTTPRoute,
+  type ParentRef,
+  type ReferenceGrant,
+  type RouteKind,
+} from './types.js';
 
 export const controllerName = 'flotilla.local/gateway';
 
@@ -18,18 +27,22 @@ export const controllerName = 'flotilla.local/gateway';
 export interface GatewayObjects {
   readonly classes: readonly Persisted<GatewayClass>[];
   readonly gateways: readonly Persisted<Gateway>[];
-  readonly routes: readonly Persisted<HTTPRoute>[];
+  readonly routes: readonly { readonly kind: RouteKind; readonly route: Persisted<HTTPRoute> }[];
   readonly grants: readonly Persisted<ReferenceGrant>[];
 }
 
 export interface PlannedGateway {
   readonly gateway: Persisted<Gateway>;
+  readonly placement: Placement;
   readonly listeners: readonly JudgedListener[];
+  /** The ports of its own Service; none if it uses the shared address. */
+  readonly entries: readonly Entry[];
   /** How many routes each listener has, by its name. */
   readonly attachedRoutes: ReadonlyMap<string, number>;
 }
 
 export interface PlannedRoute {
+  readonly kind: RouteKind;
   readonly route: Persisted<HTTPRoute>;
   readonly compiled: CompiledRoute;
   /** The parentRefs that refer to this controller's Gateways. */
@@ -39,7 +52,7 @@ export interface PlannedRoute {
 /** The rules and certificates to serve, and the data for status updates. */
 export interface Plan {
   readonly rules: readonly Rule[];
-  readonly certificates: readonly CertificateClaim[];
+  readonly certificates: readonly (CertificateClaim & { readonly entryId: string })[];
   /** Only this controller's classes; `gateways` likewise. */
   readonly classes: readonly Persisted<GatewayClass>[];
   readonly gateways: readonly PlannedGateway[];
@@ -50,7 +63,7 @@ export interface Plan {
 
 export const noPlan: Plan = { rules: [], certificates: [], classes: [], gateways: [], routes: [], malformed: new Map() };
 
-export interface PlanDeps {
+export interface PlanDeps extends PlacementDeps {
   readonly labelsOf: LabelsOf;
   secretProblemOf(key: string): string | undefined;
   readonly compile: CompilePattern;
@@ -60,7 +73,7 @@ export interface PlanDeps {
 export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
   const planner = new Planner(new Grants(objects.grants), deps);
   const classes = objects.classes.filter(({ spec }) => spec?.controllerName === controllerName);
-  const accepted = new Set(classes.filter((one) => classVerdict(one).isTrue).map(({ metadata }) => metadata.name));
+  const accepted = new Map(classes.filter((one) => classVerdict(one).isTrue).map((one) => [one.metadata.name, one]));
   const malformed = new Map<Persisted, string>();
   for (const grant of objects.grants) if (!isWellFormed(grant)) malformed.set(grant, 'from and to must be lists of objects');
   // A CRD other than the Gateway API's own may accept anything.
@@ -72,11 +85,12 @@ export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
       malformed.set(object, errorMessage(error));
     }
   };
-  for (const gateway of objects.gateways)
-    if (accepted.has(gateway.spec?.gatewayClassName ?? ''))
-      attempt(gateway, [gateway.spec.listeners], () => planner.addGateway(gateway));
-  for (const route of objects.routes)
-    attempt(route, [route.spec?.parentRefs, route.spec?.hostnames], () => planner.addRoute(route));
+  for (const gateway of objects.gateways.toSorted(byClaimToSharedAddress)) {
+    const gatewayClass = accepted.get(gateway.spec?.gatewayClassName ?? '');
+    if (gatewayClass !== undefined) attempt(gateway, [gateway.spec.listeners], () => planner.addGateway(gateway, gatewayClass));
+  }
+  for (const { kind, route } of objects.routes)
+    attempt(route, [route.spec?.parentRefs, route.spec?.hostnames], () => planner.addRoute(kind, route));
   const gateways = [...planner.gateways.values()];
   return {
     rules: planner.rules,
@@ -93,32 +107,40 @@ class Planner {
   readonly routes: PlannedRoute[] = [];
   readonly rules: Rule[] = [];
   readonly #grants: Grants;
+  readonly #placer: Placer;
   readonly #deps: PlanDeps;
 
   constructor(grants: Grants, deps: PlanDeps) {
     this.#grants = grants;
+    this.#placer = new Placer(deps);
     this.#deps = deps;
   }
 
-  addGateway(gateway: Persisted<Gateway>): void {
-    const listeners = judgeListeners(gateway, { grants: this.#grants, secretProblemOf: this.#deps.secretProblemOf });
-    this.gateways.set(keyOf(gateway), { gateway, listeners, attachedRoutes: new Map() });
+  addGateway(gateway: Persisted<Gateway>, gatewayClass: GatewayClass): void {
+    const placement = this.#placer.place(gateway, gatewayClass);
+    const hasOwnAddress = placement === 'OwnService';
+    const { secretProblemOf } = this.#deps;
+    const listeners = judgeListeners(gateway, { grants: this.#grants, hasOwnAddress, secretProblemOf });
+    const all = hasOwnAddress ? listeners.flatMap(({ entry }) => entry ?? []) : [];
+    const entries = [...new Map(all.map((entry) => [entry.id, entry])).values()];
+    this.gateways.set(keyOf(gateway), { gateway, placement, listeners, entries, attachedRoutes: new Map() });
   }
 
-  addRoute(route: Persisted<HTTPRoute>): void {
+  addRoute(kind: RouteKind, route: Persisted<HTTPRoute>): void {
     const parents = (route.spec.parentRefs ?? []).flatMap((parentRef) => {
       const gateway = this.#parentOf(route, parentRef);
       return gateway === undefined
         ? []
-        : { parentRef, gateway, attached: attach(route, parentRef, gateway, this.#deps.labelsOf) };
+        : { parentRef, gateway, attached: attach(kind, route, parentRef, gateway, this.#deps.labelsOf) };
     });
-    const compiled = parents.length === 0 ? nothing : compileRoute(route, this.#grants, this.#deps.compile);
-    this.routes.push({ route, compiled, parents });
-    if (!isServed(compiled)) return;
+    const hasRules = kind === 'HTTPRoute' || kind === 'GRPCRoute';
+    const compiled = parents.length === 0 || !hasRules ? nothing : compileRoute(kind, route, this.#grants, this.#deps.compile);
+    this.routes.push({ kind, route, compiled, parents });
+    if (!hasRules || !isServed(compiled)) return;
     const attachments = parents.flatMap(({ gateway, attached }) =>
       attached.attachments.map((one) => ({ ...one, gateway, siblings: gateway.listeners })),
     );
-    this.rules.push(...routeRules(route, compiled.parts, attachments));
+    this.rules.push(...routeRules(kind, route, compiled.parts, attachments));
     for (const { gateway, listener } of uniqueListeners(attachments)) {
       const { name } = listener.listener;
       gateway.attachedRoutes.set(name, (gateway.attachedRoutes.get(name) ?? 0) + 1);
@@ -145,9 +167,11 @@ function uniqueListeners<A extends { readonly listener: JudgedListener }>(attach
   return new Map(attachments.map((one) => [one.listener, one])).values();
 }
 
-function certificatesOf({ gateway, listeners }: PlannedGateway): readonly CertificateClaim[] {
+function certificatesOf({ gateway, listeners }: PlannedGateway): Plan['certificates'] {
   const { creationTimestamp } = gateway.metadata;
-  return listeners.flatMap(({ hostname, certificate }) =>
-    certificate === undefined ? [] : { host: hostname, secret: certificate, age: `${creationTimestamp} ${keyOf(gateway)}` },
+  return listeners.flatMap(({ hostname, certificate, entry }) =>
+    certificate === undefined || entry === undefined
+      ? []
+      : { entryId: entry.id, host: hostname, secret: certificate, age: `${creationTimestamp} ${keyOf(gateway)}` },
   );
 }

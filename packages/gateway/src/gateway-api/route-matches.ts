@@ -21,11 +21,11 @@ export function readMatch({ path, headers = [], queryParams = [], method }: Rout
     throw new RouteProblem(`the method ${JSON.stringify(method)} is not supported`);
   const match: RequestMatch = {
     method,
-    headers: testsOf(
+    headers: valueTests(
       headers.map((one) => ({ ...one, name: one.name.toLowerCase() })),
       compile,
     ),
-    queryParams: testsOf(queryParams, compile),
+    queryParams: valueTests(queryParams, compile),
   };
   const isMore = method !== undefined || headers.length + queryParams.length > 0;
   return { ...readPath(path, compile), ...(isMore && { match }) };
@@ -42,7 +42,7 @@ function readPath(
 }
 
 /** Compiles header or query parameter matches. If a name repeats, only the first entry counts. */
-function testsOf(matches: readonly ValueMatch[], compile: CompilePattern): readonly ValueTest[] {
+export function valueTests(matches: readonly ValueMatch[], compile: CompilePattern): readonly ValueTest[] {
   const firsts = matches.filter(({ name }, i) => matches.findIndex((one) => one.name === name) === i);
   return firsts.map(({ type = 'Exact', name, value }) => {
     if (type === expression) return { name, isValue: compiled(value, compile) };

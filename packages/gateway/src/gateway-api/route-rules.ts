@@ -1,14 +1,14 @@
 import type { Persisted } from '@flotilla/api';
-import { ownerOf, type Rule } from '../routing/rule.js';
+import { type Owner, ownerOf, type Rule } from '../routing/rule.js';
 import type { Attachment } from './attachment.js';
 import type { RoutePart } from './compile-route.js';
 import { covers } from './hostnames.js';
 import type { JudgedListener } from './listeners.js';
 import type { HTTPRoute } from './types.js';
 
-/** A hostname on one server, excluding `others`, which belong to more specific listeners. */
+/** A hostname on one entry, excluding `others`, which belong to more specific listeners. */
 interface Site {
-  readonly server: 'http' | 'https';
+  readonly server: string;
   readonly host: string;
   readonly others: readonly string[];
 }
@@ -19,17 +19,19 @@ interface Site {
  *   specific one
  */
 export function routeRules(
+  kind: Owner['kind'],
   route: Persisted<HTTPRoute>,
   parts: readonly RoutePart[],
   attachments: readonly (Attachment & { readonly siblings: readonly JudgedListener[] })[],
 ): readonly Rule[] {
-  const owner = ownerOf('HTTPRoute', route);
+  const owner = ownerOf(kind, route);
   const sites = new Map<string, Site>();
   for (const { listener, hosts, siblings } of attachments) {
-    const { server, hostname } = listener;
+    const { hostname } = listener;
+    const server = listener.entry?.id;
     if (server === undefined) continue;
     const narrower = siblings.filter(
-      (one) => one.server === server && one.hostname !== hostname && covers(hostname, one.hostname),
+      (one) => one.entry?.id === server && one.hostname !== hostname && covers(hostname, one.hostname),
     );
     for (const host of hosts) {
       if (narrower.some((one) => covers(one.hostname, host))) continue;

@@ -5,9 +5,13 @@ import type { ApiClient } from '@flotilla/client';
 import { type EventRecorder, timestamp } from '@flotilla/controller-kit';
 import type { Backends } from '../routing/backends.js';
 import { withVerdicts } from './conditions.js';
+import { supportedFeatures } from './features.js';
 import { gatewayConditions } from './gateway-conditions.js';
 import type { GatewayKinds } from './gateway-kinds.js';
 import type { OptionalKind } from './optional-kind.js';
+import type { OwnAddresses, Reachability } from './own-addresses.js';
+import { serviceNameOf } from './own-service.js';
+import { placementVerdict } from './placement.js';
 import { controllerName, type Plan, type PlannedGateway, type PlannedRoute } from './plan.js';
 import { classVerdict } from './rejections.js';
 import { routeConditions } from './route-conditions.js';
@@ -20,11 +24,12 @@ export interface StatusReporterDeps {
   readonly recorder: Pick<EventRecorder, 'warning'>;
   readonly backends: Pick<Backends, 'find'>;
   readonly kinds: Pick<GatewayKinds, 'classes' | 'gateways' | 'routes'>;
-  /** The published addresses, which all Gateways share. */
+  /** The shared address, as published. */
   readonly addresses: readonly string[];
+  readonly ownAddresses: Pick<OwnAddresses, 'reachabilityOf'>;
 }
 
-/** Updates the status of GatewayClasses, Gateways and HTTPRoutes when it differs. */
+/** Updates the status of GatewayClasses, Gateways and routes when it differs. */
 export class StatusReporter {
   readonly #deps: StatusReporterDeps;
   readonly #warned = new WeakSet<Persisted>();
@@ -41,7 +46,8 @@ export class StatusReporter {
     for (const one of classes) await this.#write(kinds.classes, one, (latest) => classStatus(latest, now), signal);
     for (const one of gateways)
       await this.#write(kinds.gateways, one.gateway, (latest) => this.#gatewayStatus(one, latest, now), signal);
-    for (const one of routes) await this.#write(kinds.routes, one.route, (latest) => this.#routeStatus(one, latest, now), signal);
+    for (const one of routes)
+      await this.#write(kinds.routes[one.kind], one.route, (latest) => this.#routeStatus(one, latest, now), signal);
   }
 
   /** Emits a Warning event once per object version. */
@@ -50,14 +56,20 @@ export class StatusReporter {
     this.#warned.add(object);
   }
 
-  #gatewayStatus({ gateway, listeners, attachedRoutes }: PlannedGateway, latest: Gateway, now: string): GatewayStatus {
+  #gatewayStatus(planned: PlannedGateway, latest: Gateway, now: string): GatewayStatus {
+    const { gateway, placement, listeners, attachedRoutes } = planned;
     const { status, metadata } = latest;
-    const { addresses } = this.#deps;
+    const { addresses, problem }: Reachability =
+      placement === 'OwnService' ? this.#deps.ownAddresses.reachabilityOf(planned) : { addresses: this.#deps.addresses };
+    const own = [
+      ...gatewayConditions(gateway, listeners, addresses, problem),
+      placementVerdict(placement, serviceNameOf(gateway)),
+    ];
     const when = { generation: metadata.generation, now };
     return {
       ...status,
       addresses: addresses.map((value) => ({ type: isIP(value) === 0 ? 'Hostname' : 'IPAddress', value })),
-      conditions: withVerdicts(status?.conditions, gatewayConditions(gateway, listeners, addresses), when),
+      conditions: withVerdicts(status?.conditions, own, when),
       listeners: listeners.map(({ listener: { name }, kinds, verdicts }) => {
         const before = status?.listeners?.find((one) => one.name === name);
         const conditions = withVerdicts(before?.conditions, verdicts, when);
@@ -110,5 +122,5 @@ export class StatusReporter {
 function classStatus(latest: GatewayClass, now: string): GatewayClass['status'] {
   const { status, metadata } = latest;
   const when = { generation: metadata.generation, now };
-  return { ...status, conditions: withVerdicts(status?.conditions, [classVerdict(latest)], when) };
+  return { ...status, conditions: withVerdicts(status?.conditions, [classVerdict(latest)], when), supportedFeatures };
 }

@@ -8,7 +8,7 @@ export const apiGroup = 'gateway.networking.k8s.io';
 
 export interface GatewayClass extends KubernetesObject {
   readonly spec: { readonly controllerName?: string; readonly parametersRef?: object };
-  readonly status?: { readonly conditions?: readonly Condition[] };
+  readonly status?: { readonly conditions?: readonly Condition[]; readonly supportedFeatures?: readonly object[] };
 }
 
 export interface GroupKindRef {
@@ -56,7 +56,11 @@ export interface Gateway extends KubernetesObject {
     readonly gatewayClassName?: string;
     readonly listeners?: readonly Listener[];
     readonly addresses?: readonly GatewayAddress[];
-    readonly infrastructure?: { readonly parametersRef?: object };
+    readonly infrastructure?: {
+      readonly parametersRef?: object;
+      readonly labels?: Readonly<Record<string, string>>;
+      readonly annotations?: Readonly<Record<string, string>>;
+    };
     readonly tls?: { readonly frontend?: object };
   };
   readonly status?: GatewayStatus;
@@ -78,6 +82,11 @@ export interface RouteMatch {
   readonly headers?: readonly ValueMatch[];
   readonly queryParams?: readonly ValueMatch[];
   readonly method?: string;
+}
+
+export interface GRPCMatch {
+  readonly method?: { readonly type?: string; readonly service?: string; readonly method?: string };
+  readonly headers?: readonly ValueMatch[];
 }
 
 export interface HeaderFilter {
@@ -144,6 +153,11 @@ export interface RouteParentStatus {
   readonly conditions: readonly Condition[];
 }
 
+/** The first two are served. The others only get a status. */
+export const routeKinds = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
+export type RouteKind = (typeof routeKinds)[number];
+
+/** Also stands for the other kinds of routes, which differ only in their rules. */
 export interface HTTPRoute extends KubernetesObject {
   readonly spec: {
     readonly parentRefs?: readonly ParentRef[];
@@ -167,7 +181,8 @@ const of = <T extends KubernetesObject>(version: string, kind: string, plural: s
 export const gatewayTypes = {
   classes: [of<GatewayClass>('v1', 'GatewayClass', 'gatewayclasses', false)],
   gateways: [of<Gateway>('v1', 'Gateway', 'gateways')],
-  routes: [of<HTTPRoute>('v1', 'HTTPRoute', 'httproutes')],
+  routes: (kind: RouteKind) =>
+    ['v1', 'v1alpha3', 'v1alpha2'].map((version) => of<HTTPRoute>(version, kind, `${kind.toLowerCase()}s`)),
   grants: [
     of<ReferenceGrant>('v1', 'ReferenceGrant', 'referencegrants'),
     of<ReferenceGrant>('v1beta1', 'ReferenceGrant', 'referencegrants'),

@@ -12,5 +12,5 @@ export function resolveBackend(
   if (typeof found === 'string') return { reason: 'BackendNotFound', message: found };
   if (isInternal !== true || !found.isExternal) return found;
   const name = `${namespace}/${backend.service?.name}`;
-  return { reason: 'InvalidKind', message: `service "${name}" is of type ExternalName, which HTTPRoutes do not support` };
+  return { reason: 'InvalidKind', message: `service "${name}" is of type ExternalName, which Gateway API routes do not support` };
 }

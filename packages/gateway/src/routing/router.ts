@@ -2,14 +2,14 @@ import type { IncomingMessage } from 'node:http';
 import { requestUrl } from '@flotilla/process';
 import type { Backend } from '../forward/backend.js';
 import { type Change, changedPath, queryOf } from '../forward/change.js';
-import { hopsOf, hostOf, schemeOf } from '../forward/headers.js';
+import { hopsOf, hostOf } from '../forward/headers.js';
 import { LocalReply } from '../forward/local-reply.js';
 import { hopsMax } from '../limits.js';
 import type { Backends } from './backends.js';
 import { decodePath } from './paths.js';
 import { Asked } from './request-match.js';
 import { resolveBackend } from './resolve-backend.js';
-import type { Destination, Rule } from './rule.js';
+import type { Destination, Entry, Rule } from './rule.js';
 import type { RoutingTable } from './table.js';
 
 /** The matched rule, with the request's normalized and decoded paths. */
@@ -51,16 +51,16 @@ function toOriginForm(request: IncomingMessage): void {
 
 /** Matches requests to rules and resolves their backends. */
 export class Router {
-  readonly #table: (server: 'http' | 'https') => RoutingTable;
+  readonly #table: (entryId: string) => RoutingTable;
   readonly #backends: Pick<Backends, 'find'>;
 
-  constructor(table: (server: 'http' | 'https') => RoutingTable, backends: Pick<Backends, 'find'>) {
+  constructor(table: (entryId: string) => RoutingTable, backends: Pick<Backends, 'find'>) {
     this.#table = table;
     this.#backends = backends;
   }
 
   /** @throws LocalReply */
-  find(request: IncomingMessage): Found {
+  find(request: IncomingMessage, entry: Entry): Found {
     if (hopsOf(request) >= hopsMax)
       throw new LocalReply(508, 'routing loop detected: the request has passed through the gateway too many times');
     if (request.url?.startsWith('/') !== true) toOriginForm(request);
@@ -68,7 +68,7 @@ export class Router {
       .replace(/\.?(?::\d*)?$/, '')
       .toLowerCase();
     const { path, decodedPath } = pathsOf(request);
-    const rule = this.#table(schemeOf(request)).find(new Asked(host, path, request, decodedPath));
+    const rule = this.#table(entry.id).find(new Asked(host, path, request, decodedPath));
     if (rule === undefined) throw new LocalReply(404, 'no Ingress or HTTPRoute matches this host and path');
     return { rule, path, decodedPath };
   }
@@ -80,7 +80,7 @@ export class Router {
   next({ rule, path, decodedPath }: Found, request: IncomingMessage): Way {
     const { action } = rule;
     const destination = action.choose();
-    if (destination === undefined) throw new LocalReply(500, 'the rule for this request has no backends');
+    if (destination === undefined) throw new LocalReply(action.missingCode, 'the rule for this request has no backends');
     const way = this.wayTo(destination, action.missingCode, path, request);
     return action.rewrite === undefined ? way : { ...way, url: action.rewrite(decodedPath, queryOf(request.url)) };
   }

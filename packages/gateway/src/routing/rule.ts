@@ -6,9 +6,24 @@ import type { ProxyOptions } from '../forward/exchange.js';
 import type { Redirect } from '../forward/redirect.js';
 import type { MatchBudget, RequestMatch } from './request-match.js';
 
-/** The Ingress or HTTPRoute that defines a rule. */
+/** A port on which requests arrive. Each has its own routing table and certificates. */
+export interface Entry {
+  /** The scheme for the two shared entries. */
+  readonly id: string;
+  readonly scheme: 'http' | 'https';
+  /** The port in the Gateway's listener. */
+  readonly port: number;
+}
+
+/** The entries of all Ingresses, and of the Gateways that share their address. */
+export const sharedEntries = {
+  http: { id: 'http', scheme: 'http', port: 80 },
+  https: { id: 'https', scheme: 'https', port: 443 },
+} as const;
+
+/** The Ingress or route that defines a rule. */
 export interface Owner {
-  readonly kind: 'Ingress' | 'HTTPRoute';
+  readonly kind: 'Ingress' | 'HTTPRoute' | 'GRPCRoute';
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
@@ -61,7 +76,7 @@ export interface Action {
   readonly timeoutMs?: number;
 }
 
-/** A routing rule compiled from an Ingress or HTTPRoute: match conditions and an action. */
+/** A routing rule compiled from an Ingress or route: match conditions and an action. */
 export interface Rule {
   readonly owner: Owner;
   /** `foo.example.com`, `*.example.com`, or '' for every host. In lower case. */
@@ -77,8 +92,8 @@ export interface Rule {
   readonly match?: RequestMatch;
   /** Marks a default backend, which is not reported as a conflict when it is shadowed. */
   readonly isLeftover?: boolean;
-  /** The server that the rule applies to; undefined for both. */
-  readonly server?: 'http' | 'https';
+  /** The ID of the entry that the rule applies to; undefined for both shared ones. */
+  readonly server?: string;
   readonly action: Action;
 }
 

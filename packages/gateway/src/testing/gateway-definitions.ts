@@ -20,6 +20,8 @@ const crds = {
   classes: definitionFor('GatewayClass', 'gatewayclasses', 'Cluster'),
   gateways: definitionFor('Gateway', 'gateways'),
   routes: definitionFor('HTTPRoute', 'httproutes'),
+  grpcRoutes: definitionFor('GRPCRoute', 'grpcroutes'),
+  tcpRoutes: definitionFor('TCPRoute', 'tcproutes'),
   grants: definitionFor('ReferenceGrant', 'referencegrants'),
 };
 const parts = {
@@ -33,7 +35,12 @@ function same<T>(object: T): T {
 
 const made = ({ ...crd }: CustomResourceDefinition): Definition => customDefinition(crd, version, parts);
 export const gatewayDefinitions = {
-  ...{ classes: made(crds.classes), gateways: made(crds.gateways), routes: made(crds.routes), grants: made(crds.grants) },
+  classes: made(crds.classes),
+  gateways: made(crds.gateways),
+  routes: made(crds.routes),
+  grpcRoutes: made(crds.grpcRoutes),
+  tcpRoutes: made(crds.tcpRoutes),
+  grants: made(crds.grants),
 };
 
 /** Installs the Gateway API CRDs. */

@@ -1,0 +1,44 @@
+import type { CompilePattern } from '../routing/patterns.js';
+import type { MatchBudget, ValueTest } from '../routing/request-match.js';
+import type { Action } from '../routing/rule.js';
+import { type MatchPart, valueTests } from './route-matches.js';
+import { RouteProblem } from './route-problem.js';
+import type { GRPCMatch, RouteRule } from './types.js';
+
+/** Lets an HTTPRoute and a GRPCRoute share a hostname. */
+const isGrpc: ValueTest = { name: 'content-type', isValue: (value) => /^application\/grpc($|[+;])/.test(value) };
+const filterTypes = ['RequestHeaderModifier', 'ResponseHeaderModifier'];
+
+/**
+ * A gRPC call is a request for `/SERVICE/METHOD`.
+ * @throws RouteProblem
+ */
+export function readGrpcMatch({ method: wanted = {}, headers = [] }: GRPCMatch, compile: CompilePattern): MatchPart {
+  const { type = 'Exact', service = '', method = '' } = wanted;
+  const [isService, isMethod] = [service, method].map((value) =>
+    value === '' ? undefined : valueTests([{ type, name: '', value }], compile)[0],
+  );
+  const isPath = (path: string, budget?: MatchBudget): boolean => {
+    const [, calledService = '', calledMethod = ''] = path.split('/');
+    return isService?.isValue(calledService, budget) !== false && isMethod?.isValue(calledMethod, budget) !== false;
+  };
+  const lowered = headers.map((one) => ({ ...one, name: one.name.toLowerCase() }));
+  return {
+    // These two only rank the rule: a service and a method, then a service, then a method.
+    pathType: service !== '' && method !== '' ? 'Exact' : service !== '' ? 'Pattern' : 'Prefix',
+    path: service + method,
+    isPath,
+    match: { method: undefined, headers: [isGrpc, ...valueTests(lowered, compile)], queryParams: [] },
+  };
+}
+
+/** @throws RouteProblem */
+export function checkGrpcFilters({ filters = [], backendRefs = [] }: RouteRule): void {
+  for (const { type } of [...filters, ...backendRefs.flatMap((ref) => ref.filters ?? [])])
+    if (!filterTypes.includes(type)) throw new RouteProblem(`filters of type ${type} are not supported in a GRPCRoute`);
+}
+
+/** Clients read 503 as UNAVAILABLE. A stream may be silent for any time, and callers set their own deadlines. */
+export function grpcAction(action: Action): Action {
+  return { ...action, missingCode: 503, proxy: { isHttp2: true }, timeoutMs: 0 };
+}

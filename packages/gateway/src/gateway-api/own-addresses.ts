@@ -1,0 +1,94 @@
+import type { EndpointSlice, Persisted, Service } from '@flotilla/api';
+import type { Cancel, Clock } from '@flotilla/base';
+import { type ApiClient, type Informer, keyOf } from '@flotilla/client';
+import { Debouncer } from '../debouncer.js';
+import { retryMs, settleMs } from '../limits.js';
+import { OwnServers, type WantedServer } from '../own-servers.js';
+import type { StopServer } from '../servers.js';
+import { addressesOf, gatewayUidLabel, localPortOf, serviceKeyOf } from './own-service.js';
+import type { Plan, PlannedGateway } from './plan.js';
+import { ServiceWriter, sharedSliceKey } from './service-writer.js';
+
+export interface OwnAddressesDeps {
+  readonly client: ApiClient;
+  readonly services: Informer<Service>;
+  readonly slices: Informer<EndpointSlice>;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  plan(): Plan;
+  startServer(wanted: WantedServer): Promise<StopServer>;
+  /** Called after each round, since the status of Gateways may have changed. */
+  synced(): void;
+}
+
+export interface Reachability {
+  readonly addresses: readonly string[];
+  /** Why the Gateway cannot be reached on an address yet. */
+  readonly problem?: string | undefined;
+}
+
+/** Gives Gateways their own address: a Service, its endpoints, and a server for each of its ports. */
+export class OwnAddresses {
+  readonly #deps: OwnAddressesDeps;
+  readonly #writer: ServiceWriter;
+  readonly #servers: OwnServers;
+  readonly #rounds: Debouncer;
+  #cancelRetry: Cancel | undefined;
+
+  constructor(deps: OwnAddressesDeps) {
+    const { services, slices } = deps;
+    this.#deps = deps;
+    this.#writer = new ServiceWriter(deps);
+    this.#servers = new OwnServers(deps.startServer);
+    this.#rounds = new Debouncer(deps.clock, settleMs, () => this.#sync());
+    const onService = (service: Service | undefined) => {
+      if (service?.metadata.labels?.[gatewayUidLabel] !== undefined) this.request();
+    };
+    const onSlice = (slice: Persisted<EndpointSlice>) =>
+      keyOf(slice) === sharedSliceKey ? this.request() : onService(services.get(keyOf(slice)));
+    services.addHandler({ added: onService, updated: onService, deleted: onService });
+    slices.addHandler({ added: onSlice, updated: onSlice, deleted: onSlice });
+  }
+
+  request(): void {
+    if (this.#deps.plan().gateways.length > 0 || !this.#servers.isIdle) this.#rounds.request();
+  }
+
+  reachabilityOf({ gateway, entries }: PlannedGateway): Reachability {
+    const key = serviceKeyOf(gateway);
+    const service = this.#deps.services.get(key);
+    const addresses = addressesOf(service);
+    const failure = [this.#writer.problemOf(gateway.metadata.uid), ...entries.map(({ id }) => this.#servers.problemOf(id))].find(
+      (one) => one !== undefined,
+    );
+    if (failure !== undefined) return { addresses, problem: failure };
+    if (service === undefined || this.#deps.slices.get(key) === undefined)
+      return { addresses, problem: `the Service ${key} is being created` };
+    if (addresses.length > 0) return { addresses };
+    const ports = (service.spec.ports ?? []).map(({ port, nodePort }) => `${nodePort} for port ${port}`).join(', ');
+    return { addresses, problem: `the Service ${key} has no load balancer address; until then, use its node ports: ${ports}` };
+  }
+
+  async close(): Promise<void> {
+    this.#rounds.stop();
+    this.#cancelRetry?.();
+    await this.#servers.close();
+  }
+
+  async #sync(): Promise<void> {
+    const { services, slices, clock, signal } = this.#deps;
+    if (signal.aborted || !services.hasSynced || !slices.hasSynced) return;
+    const plan = this.#deps.plan();
+    const wanted = plan.gateways.flatMap(({ gateway, entries }) =>
+      entries.flatMap((entry) => {
+        const port = localPortOf(services.get(serviceKeyOf(gateway)), entry.port);
+        return port === undefined ? [] : { entry, port };
+      }),
+    );
+    const isListening = await this.#servers.update(wanted);
+    const isWritten = await this.#writer.write(plan, signal);
+    this.#cancelRetry?.();
+    if (!(isListening && isWritten) && !signal.aborted) this.#cancelRetry = clock.after(retryMs, () => this.request());
+    this.#deps.synced();
+  }
+}

@@ -1,0 +1,93 @@
+import { createHash } from 'node:crypto';
+import type { EndpointSlice, Persisted, Service } from '@flotilla/api';
+import { joinKey } from '@flotilla/client';
+import { apiGroup, type Gateway } from './types.js';
+
+/** Marks the Services of Gateways. */
+export const gatewayUidLabel = 'flotilla.local/gateway-uid';
+
+/** Includes a hash of the UID, so that it is neither a user's Service nor that of an earlier Gateway of the same name. */
+export function serviceNameOf({ metadata }: Persisted<Gateway>): string {
+  const hash = createHash('sha256').update(metadata.uid).digest('hex').slice(0, 6);
+  return `gateway-${metadata.name.replaceAll('.', '-').slice(0, 48)}-${hash}`;
+}
+
+export function serviceKeyOf(gateway: Persisted<Gateway>): string {
+  return joinKey(gateway.metadata.namespace, serviceNameOf(gateway));
+}
+
+/**
+ * The port on which all gateway processes serve a Service port. It derives from the node port,
+ * which the API server keeps unique: 30000–32767 become 13616–16383.
+ */
+export function localPortOf(service: Service | undefined, port: number): number | undefined {
+  const nodePort = service?.spec.ports?.find((one) => one.port === port)?.nodePort;
+  return nodePort === undefined ? undefined : nodePort ^ 0x4000;
+}
+
+export function addressesOf(service: Service | undefined): readonly string[] {
+  return (service?.status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
+}
+
+/** @param current keeps its node ports, and the labels and annotations that others have added */
+export function desiredService(gateway: Persisted<Gateway>, ports: readonly number[], current: Service | undefined): Service {
+  const { name, namespace = '', uid } = gateway.metadata;
+  const { labels, annotations } = gateway.spec.infrastructure ?? {};
+  const loadBalancerIP = gateway.spec.addresses?.find(({ value = '' }) => value !== '')?.value;
+  const { loadBalancerIP: _, ...spec } = current?.spec ?? {};
+  return {
+    ...current,
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: {
+      ...current?.metadata,
+      name: serviceNameOf(gateway),
+      namespace,
+      labels: {
+        ...current?.metadata.labels,
+        ...labels,
+        ...(name.length <= 63 && { [`${apiGroup}/gateway-name`]: name }),
+        [gatewayUidLabel]: uid,
+      },
+      ...(Object.keys(annotations ?? {}).length > 0 && { annotations: { ...current?.metadata.annotations, ...annotations } }),
+      ownerReferences: [{ apiVersion: `${apiGroup}/v1`, kind: 'Gateway', name, uid, controller: true }],
+    },
+    spec: {
+      ...spec,
+      type: 'LoadBalancer',
+      ...(loadBalancerIP !== undefined && { loadBalancerIP }),
+      ports: ports.map((port) => spec.ports?.find((one) => one.port === port) ?? { name: `port-${port}`, protocol: 'TCP', port }),
+    },
+  };
+}
+
+/** @param shared the slice of the Service `kube-system/gateway`, which follows the health of the gateway processes */
+export function desiredSlice(
+  service: Persisted<Service>,
+  shared: EndpointSlice,
+  current: EndpointSlice | undefined,
+): EndpointSlice {
+  const { name, namespace = '', uid } = service.metadata;
+  return {
+    ...current,
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: {
+      ...current?.metadata,
+      name,
+      namespace,
+      labels: {
+        ...current?.metadata.labels,
+        'kubernetes.io/service-name': name,
+        'endpointslice.kubernetes.io/managed-by': 'gateway.flotilla.local',
+      },
+      ownerReferences: [{ apiVersion: 'v1', kind: 'Service', name, uid, controller: true }],
+    },
+    addressType: 'IPv4',
+    endpoints: shared.endpoints,
+    ports: (service.spec.ports ?? []).flatMap(({ name = '', port: exposed }) => {
+      const port = localPortOf(service, exposed);
+      return port === undefined ? [] : { name, protocol: 'TCP' as const, port };
+    }),
+  };
+}

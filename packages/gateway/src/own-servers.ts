@@ -1,0 +1,66 @@
+import { errorMessage } from '@flotilla/base';
+import type { Entry } from './routing/rule.js';
+import type { StopServer } from './servers.js';
+
+export interface WantedServer {
+  readonly entry: Entry;
+  /** The port to bind. */
+  readonly port: number;
+}
+
+/** The servers of Gateways with their own address, which come and go with their listeners. */
+export class OwnServers {
+  readonly #start: (wanted: WantedServer) => Promise<StopServer>;
+  readonly #running = new Map<number, { readonly id: string; readonly stop: StopServer }>();
+  readonly #draining = new Set<Promise<void>>();
+  #problems: ReadonlyMap<string, string> = new Map();
+  #isClosed = false;
+
+  constructor(start: (wanted: WantedServer) => Promise<StopServer>) {
+    this.#start = start;
+  }
+
+  get isIdle(): boolean {
+    return this.#running.size === 0;
+  }
+
+  /** Why the entry with this ID is not served. */
+  problemOf(id: string): string | undefined {
+    return this.#problems.get(id);
+  }
+
+  /**
+   * Never rejects. Calls must not overlap.
+   * @returns false if a port could not be bound
+   */
+  async update(wanted: readonly WantedServer[]): Promise<boolean> {
+    const ids = new Map(wanted.map(({ port, entry }) => [port, entry.id]));
+    for (const [port, { id }] of this.#running) if (ids.get(port) !== id) this.#stop(port);
+    const problems = new Map<string, string>();
+    for (const one of wanted.filter(({ port }) => !this.#running.has(port))) {
+      try {
+        this.#running.set(one.port, { id: one.entry.id, stop: await this.#start(one) });
+        if (this.#isClosed) this.#stop(one.port);
+      } catch (error) {
+        problems.set(one.entry.id, errorMessage(error));
+      }
+    }
+    this.#problems = problems;
+    return problems.size === 0;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.update([]);
+    await Promise.all(this.#draining);
+  }
+
+  /** The port is free at once, while its connections drain. */
+  #stop(port: number): void {
+    const draining = this.#running.get(port)?.stop();
+    this.#running.delete(port);
+    if (draining === undefined) return;
+    this.#draining.add(draining);
+    void draining.then(() => this.#draining.delete(draining));
+  }
+}
