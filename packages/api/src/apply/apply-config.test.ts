@@ -10,6 +10,7 @@ import { equalSets, isEmptySet } from './field-set.js';
 import { appliedFields } from './fields-of.js';
 import type { Ownership } from './ownership.js';
 import { structuralApplySchema } from './structural-apply-schema.js';
+import { ownersAfterUpdate } from './update-owners.js';
 
 const text = { type: 'string' };
 const schema = structuralApplySchema({
@@ -206,4 +207,12 @@ test('pruning keeps the keys of a list item when the applier owned only its key 
     { port: 2, protocol: 'UDP' },
   ];
   assert.deepEqual(unowned(apply(live, wanted, 'one')), { ...nothing, spec: { ports } });
+});
+
+test('the fields of a manager are sorted, list items by the values of their keys', () => {
+  const object = { metadata: {}, spec: { size: 1, ports: [{ port: 443, name: 'b' }, { port: 80 }] } };
+  const applied = applyConfig(ownership, { metadata: {} } as KubernetesObject, object, { manager: 'a', force: false });
+  for (const entries of [applied.managedFields, ownersAfterUpdate(ownership, ownership.nothing, object, 'a')]) {
+    assert.match(JSON.stringify(entries?.[0]?.fieldsV1), /f:ports.*:80,.*:443,.*"\.":\{\},"f:name".*"f:port".*f:size/);
+  }
 });

@@ -10,6 +10,7 @@ import { type Manager, managedFieldsOf, managerKey } from './managers.js';
 import { mergeApplied } from './merge.js';
 import { type Ownership, settle, systemFields } from './ownership.js';
 import { prune } from './prune.js';
+import { sortFields } from './sort-fields.js';
 import { ownersBeforeApply } from './update-owners.js';
 
 export interface ApplyOptions {
@@ -48,7 +49,7 @@ export function applyConfig(ownership: Ownership, live: KubernetesObject, config
   const { conflicts, others } = settle(ownership, managers, before, pruned, by);
   const serious = options.force ? [] : withoutAdopted(ownership, live, conflicts, options.manager);
   if (serious.length > 0) throw conflictError(serious);
-  const fields = difference(wanted, systemFields);
+  const fields = sortFields(difference(wanted, systemFields));
   // An apply that changes nothing keeps the manager's timestamp, or sets none for a new manager.
   const time = equalJson(before, pruned) ? last?.time : ownership.now;
   const self = last !== undefined && time === last.time && equalSets(fields, last.fields) ? last : { ...identity, time, fields };

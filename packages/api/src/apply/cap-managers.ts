@@ -1,6 +1,7 @@
 import { compareText } from '@flotilla/base';
 import { type FieldSet, noFields, unionOf } from './field-set.js';
 import { type Manager, managerKey } from './managers.js';
+import { sortFields } from './sort-fields.js';
 
 /**
  * Limit on Update entries, which bounds the size of managedFields. Apply entries are few and are
@@ -40,7 +41,7 @@ export function capUpdateManagers(managers: readonly Manager[]): readonly Manage
   }
   for (const [bucket, sets] of gathered) {
     const manager = left.get(bucket);
-    if (manager !== undefined) left.set(bucket, { ...manager, fields: unionOf(sets) });
+    if (manager !== undefined) left.set(bucket, { ...manager, fields: sortFields(unionOf(sets)) });
   }
   return [...left.values()];
 }

@@ -3,6 +3,7 @@ import type { ManagedFieldsEntry } from '../generated/types.js';
 import { isRecord, type Mutable } from '../json.js';
 import type { FieldSet } from './field-set.js';
 import { parseFieldSet } from './parse-field-set.js';
+import { sortFields } from './sort-fields.js';
 
 /** A parsed managedFields entry. */
 export interface Manager {
@@ -58,7 +59,7 @@ function parseManager(entry: unknown, index: number): Manager | string {
   const fields = parseFieldSet(fieldsV1);
   const typed = typeof name === 'string' && typeof subresource === 'string' && (time === undefined || typeof time === 'string');
   if (!typed || fields === undefined) return `error decoding managed fields entry ${index}`;
-  return { name, operation, subresource, apiVersion, time, fields };
+  return { name, operation, subresource, apiVersion, time, fields: sortFields(fields) };
 }
 
 /**

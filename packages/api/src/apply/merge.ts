@@ -12,6 +12,8 @@ import { itemElement } from './path-element.js';
 export function mergeApplied(schema: ApplySchema, live: unknown, config: unknown): unknown {
   if (config === undefined) return live;
   if (live === undefined || live === null) return config;
+  // A template that renders `annotations:` without entries must not remove other managers' entries.
+  if (config === null && hasOwnedParts(schema, live)) return live;
   const type = resolved(schema, config);
   if (type.kind === 'map' && !type.atomic && isRecord(live) && isRecord(config)) return mergeMaps(type, live, config);
   if (type.kind === 'list' && type.listType !== 'atomic' && Array.isArray(live) && Array.isArray(config)) {
@@ -19,6 +21,13 @@ export function mergeApplied(schema: ApplySchema, live: unknown, config: unknown
     return merged.length === live.length && merged.every((item, index) => item === live[index]) ? live : merged;
   }
   return equalJson(live, config) ? live : config;
+}
+
+/** Whether the value has entries or items that are owned individually. */
+function hasOwnedParts(schema: ApplySchema, value: unknown): boolean {
+  const type = resolved(schema, value);
+  if (type.kind === 'map') return !type.atomic && isRecord(value) && Object.keys(value).length > 0;
+  return type.kind === 'list' && type.listType !== 'atomic' && Array.isArray(value) && value.length > 0;
 }
 
 function mergeMaps(type: MapSchema, live: Record<string, unknown>, config: Record<string, unknown>): Record<string, unknown> {

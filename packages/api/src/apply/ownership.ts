@@ -8,6 +8,8 @@ export interface Ownership {
   /** The API version of the request and its object, such as `apps/v1`. */
   readonly apiVersion: string;
   readonly schema: ApplySchema;
+  /** Set for custom resources, whose managedFields may have been recorded under another schema. */
+  readonly schemaMayChange?: boolean;
   /** An empty object of the kind. */
   readonly nothing: object;
   /** Such as `status` or `scale`; empty for the main resource. */
@@ -18,7 +20,7 @@ export interface Ownership {
   readonly now: string;
   /**
    * Returns the schema and conversions for another version that a manager used, or undefined if
-   * that version is not served. Its managers are then dropped.
+   * that version no longer exists. Its managers are then dropped.
    */
   version(apiVersion: string): OtherVersion | undefined;
 }

@@ -17,6 +17,7 @@ export function emptyObjectOf(definition: Definition): object {
 }
 
 const status = setOf(['f:status']);
+const specAndMetadata = setOf(['f:spec'], ['f:metadata']);
 
 /**
  * Returns the fields that a write to this subresource cannot change.
@@ -27,11 +28,8 @@ export function resetFieldsOf(definition: Definition, subresource: string): Fiel
   return subresource === '' && definition.subresources.some(({ name }) => name === 'status') ? status : noFields;
 }
 
-/**
- * The fields that a status update resets; see `prepareForStatusUpdate`. For custom resources,
- * Kubernetes lists only the spec.
- */
+/** The fields that a status update resets; see `prepareForStatusUpdate`. */
 function resetByStatus({ schema, statusKeeps = [] }: Definition): FieldSet {
-  const kept = schema === undefined ? statusKeeps : [];
-  return setOf(['f:spec'], ...kept.map((name) => ['f:metadata', `f:${name}`]));
+  if (schema !== undefined) return specAndMetadata;
+  return setOf(['f:spec'], ...statusKeeps.map((name) => ['f:metadata', `f:${name}`]));
 }

@@ -6,6 +6,8 @@ import { difference, equalSets, isEmptySet, noFields, union } from './field-set.
 import { type Manager, managedFieldsOf, managerKey, managersOf, parseManagers } from './managers.js';
 import { type Ownership, type Settlement, settle } from './ownership.js';
 import { ElementError } from './path-element.js';
+import { fitToSchema } from './schema-changes.js';
+import { sortFields } from './sort-fields.js';
 
 interface WithOwners {
   readonly metadata?: { readonly uid?: string | undefined; readonly managedFields?: readonly unknown[] | undefined } | undefined;
@@ -23,7 +25,7 @@ export function ownersAfterUpdate(
   draft: WithOwners,
   name: string,
 ): readonly ManagedFieldsEntry[] | undefined {
-  const managers = ownersBefore(ownership, live, draft);
+  const managers = fitToSchema(ownership, ownersBefore(ownership, live, draft));
   // For an existing object without managedFields, tracking resumes only with the next apply.
   if (managers.length === 0 && live.metadata?.uid !== undefined) return undefined;
   const { apiVersion, subresource } = ownership;
@@ -34,7 +36,8 @@ export function ownersAfterUpdate(
   const { comparison, others } = settled;
   const before = managers.find((manager) => managerKey(manager) === by);
   const taken = union(comparison.modified, comparison.added);
-  const fields = union(difference(before?.fields ?? noFields, comparison.removed), taken);
+  const owned = union(difference(before?.fields ?? noFields, comparison.removed), taken);
+  const fields = owned === before?.fields ? owned : sortFields(owned);
   const time = isEmptySet(taken) ? before?.time : ownership.now;
   const after = isEmptySet(fields) ? others : [...others, { ...self, time, fields }];
   return managedFieldsOf(capUpdateManagers(after));
@@ -45,7 +48,7 @@ export function ownersAfterUpdate(
  * all its fields, so that changing them is a conflict.
  */
 export function ownersBeforeApply(ownership: Ownership, live: KubernetesObject): readonly Manager[] {
-  const managers = managersOf(live.metadata.managedFields);
+  const managers = fitToSchema(ownership, managersOf(live.metadata.managedFields));
   return managers.length > 0 ? managers : managersOf(ownersAfterUpdate(ownership, ownership.nothing, live, 'before-first-apply'));
 }
 

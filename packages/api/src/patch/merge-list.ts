@@ -40,8 +40,9 @@ export function mergeList(merge: ListMerge, mergeMaps: MergeMaps): unknown[] {
   const { mergeKey } = merge;
   if (mergeKey === undefined) {
     const deleted = new Places(deletionsOf(merge));
-    const present = new Places(before);
-    const merged = [...before, ...patch.filter((item) => !present.has(item))].filter((item) => !deleted.has(item));
+    const all = [...before, ...patch];
+    const places = new Places(all);
+    const merged = all.filter((item, index) => (index < before.length || places.of(item) === index) && !deleted.has(item));
     return inElementOrder(merged, before, order, (item) => item);
   }
   const keyOf = (item: unknown) => (isRecord(item) && Object.hasOwn(item, mergeKey) ? item[mergeKey] : undefined);

@@ -65,6 +65,8 @@ function mergeMember(
   // Without a schema this is part of a replacement, whose lists Kubernetes takes as they are.
   if (schema !== undefined && Array.isArray(value) && !Array.isArray(before)) return withoutDirectives(value);
   if (!isRecord(value)) return value === undefined ? before : cloneJson(value);
+  // Deleting an absent object must not create an empty one, which may select a volume type or a probe.
+  if (before === undefined && value['$patch'] === 'delete') return undefined;
   if (rule?.patchStrategy === 'replace') return stripped(value);
   return mergeMaps(isRecord(before) ? before : {}, value, memberSchema);
 }
