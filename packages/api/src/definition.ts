@@ -98,6 +98,10 @@ export interface Definition<T extends KubernetesObject = KubernetesObject> {
   readonly storagePath: string;
   /** The storage version of a custom resource. */
   readonly storageVersion?: string;
+  /** Returns a version that the CRD declares but does not serve. Field managers may still refer to it. */
+  unservedVersion?(apiVersion: string): Definition | undefined;
+  /** Set while the CRD is being deleted, when no object may be created. */
+  readonly terminating?: boolean;
   readonly conversion: Conversion | undefined;
   readonly subresources: readonly Subresource<T>[];
   readonly scale: ScaleRules<T> | undefined;

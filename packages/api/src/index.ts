@@ -160,6 +160,7 @@ export {
 } from './strategy/prepare.js';
 export { checkCreate, checkPartUpdate, checkStatusUpdate, checkUpdate } from './strategy/validate.js';
 export { applySchemaDefaults, dropForbiddenNulls } from './structural/apply-schema-defaults.js';
+export { looseDateTimeErrors } from './structural/date-times.js';
 export { pruneObject } from './structural/prune.js';
 export { additionalSchema, type StructuralSchema } from './structural/structural-schema.js';
 export { fieldManagerBytesMax, isPrintable, validateFieldManager } from './validation/field-manager.js';

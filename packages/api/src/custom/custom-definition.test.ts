@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { unknownFormats } from '../kinds/apiextensions/unknown-formats.js';
 import type { KubernetesObject } from '../objects.js';
 import { customDefinition } from './custom-definition.js';
+import { decodeCustom } from './decode-custom.js';
 
 const version = {
   name: 'v1',
@@ -45,4 +47,23 @@ test('a deprecated CRD version warns with the best newer served version, unless 
   assert.equal(deprecation(old), 'example.com/v1beta1 Shirt is deprecated; use example.com/v1 Shirt');
   assert.equal(deprecation({ ...old, name: 'v4' }), 'example.com/v4 Shirt is deprecated');
   assert.equal(deprecation({ ...old, deprecationWarning: 'wear a coat' }), 'wear a coat');
+});
+
+test('unknown fields in the metadata of embedded resources are dropped and reported', () => {
+  const items = { type: 'object', 'x-kubernetes-embedded-resource': true, 'x-kubernetes-preserve-unknown-fields': true };
+  const schema = { type: 'object', properties: { parts: { type: 'array', items } } };
+  assert.deepEqual(decodeCustom(schema, { parts: [{ metadata: { name: 'a', lables: {} }, kept: 1 }] }), {
+    value: { parts: [{ metadata: { name: 'a' }, kept: 1 }] },
+    unknownFields: ['parts[0].metadata.lables'],
+  });
+});
+
+test('a format is unrecognized unless it belongs to the type of its field', () => {
+  const properties = {
+    name: { type: 'string', format: 'k8s-short-name' },
+    size: { type: 'integer', format: 'int64' },
+    port: { type: 'integer', format: 'uint16' },
+    default: { type: 'number', format: 'int32' },
+  };
+  assert.deepEqual(unknownFormats([{ schema: { openAPIV3Schema: { type: 'object', properties } } }]), ['uint16', 'int32']);
 });

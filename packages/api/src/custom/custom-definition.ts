@@ -15,8 +15,10 @@ import { propertySchema } from '../structural/structural-schema.js';
 import { validateEmbedded } from '../structural/validate-embedded.js';
 import { validateValue } from '../structural/validate-value.js';
 import { compareVersions } from '../values/compare-versions.js';
+import { finalizerWarnings } from './finalizer-warnings.js';
 import { printerColumns } from './printer-columns.js';
 import { publishedModel } from './published-schema.js';
+import { selectableFields } from './selectable-fields.js';
 
 /** Evaluates a schema's CEL validation rules against an object and, on update, the old object. */
 export type RuleCheck = (
@@ -132,7 +134,7 @@ function checksOf(
     return [...errors, ...found.errors];
   };
   return {
-    warnings: (draft) => (forgiven.get(draft) ?? []).map(fieldErrorText),
+    warnings: (draft, old) => [...(forgiven.get(draft) ?? []).map(fieldErrorText), ...finalizerWarnings(draft, old)],
     validate(draft, old) {
       const { apiVersion, kind, ...rest } = draft as Record<string, unknown>; // any object of the API is a record
       const errors = [
@@ -146,7 +148,8 @@ function checksOf(
     validateStatusUpdate(draft, old) {
       const status = propertySchema(schema, 'status');
       const value = statusIn(draft);
-      if (value === undefined || status === undefined) return withRules([], draft, old);
+      if (value === undefined || status === undefined)
+        return withRules(checkReplicas(draft, scale?.statusReplicasPath), draft, old);
       const before = statusIn(old);
       const errors = [
         ...validateValue(status, value, { field: 'status', ...(before === undefined ? {} : { old: before }) }),
@@ -230,18 +233,4 @@ function scaleRules(scale: {
       return typeof value === 'string' ? value : '';
     },
   };
-}
-
-function selectableFields({ selectableFields: given = [] }: CustomResourceDefinitionVersion) {
-  return Object.fromEntries(
-    given.map(({ jsonPath }) => {
-      const path = JsonPath.parse(jsonPath);
-      const read = (object: KubernetesObject) => {
-        const [value] = path.find(object);
-        // An object stored under an older schema may have another type here.
-        return typeof value === 'object' || value === undefined ? '' : String(value);
-      };
-      return [jsonPath.replace(/^\./, ''), read];
-    }),
-  );
 }

@@ -25,23 +25,28 @@ export function decodeCustom(schema: StructuralSchema, input: Record<string, unk
   }
   // No spread: there may be more paths than a call accepts arguments.
   for (const path of pruneObject(value, schema)) unknown.push(path);
-  for (const name of Object.keys(value)) decodeEmbedded(value[name], memberSchema(schema, name));
+  for (const name of Object.keys(value)) decodeEmbedded(value[name], memberSchema(schema, name), name, unknown);
   return { value, unknownFields: unknown };
 }
 
 /**
  * Decodes the metadata of embedded resources. Invalid metadata is left for validation to report.
+ * @param unknown collects the paths of the dropped fields
  */
-function decodeEmbedded(value: unknown, schema: StructuralSchema | undefined): void {
-  if (schema === undefined) return;
-  if (Array.isArray(value)) for (const item of value) decodeEmbedded(item, schema.items);
+function decodeEmbedded(value: unknown, schema: StructuralSchema | undefined, path: string, unknown: string[]): void {
+  if (schema === undefined || typeof value !== 'object') return;
+  if (Array.isArray(value)) {
+    for (const [index, item] of value.entries()) decodeEmbedded(item, schema.items, `${path}[${index}]`, unknown);
+  }
   if (!isRecord(value)) return;
   if (schema['x-kubernetes-embedded-resource'] === true && value['metadata'] !== undefined) {
     try {
-      value['metadata'] = decodeModel('ObjectMeta', value['metadata']).value;
+      const meta = decodeModel('ObjectMeta', value['metadata']);
+      value['metadata'] = meta.value;
+      for (const field of meta.unknownFields) unknown.push(`${path}.metadata.${field}`);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
     }
   }
-  for (const name of Object.keys(value)) decodeEmbedded(value[name], memberSchema(schema, name));
+  for (const name of Object.keys(value)) decodeEmbedded(value[name], memberSchema(schema, name), `${path}.${name}`, unknown);
 }

@@ -1,6 +1,6 @@
 import type { Definition, PartUpdate } from '../definition.js';
 import { increment } from '../exact-json.js';
-import { cloneJson, equalButEmptyLists } from '../json.js';
+import { cloneJson, equalButEmptyLists, equalJson } from '../json.js';
 import type { Draft, KubernetesObject } from '../objects.js';
 import { zeroStruct } from '../schema/decode.js';
 import { modelSchema } from '../schema/schema.js';
@@ -68,7 +68,9 @@ export function prepareForPartUpdate(
 
 function countGeneration(definition: Definition, object: AnyObject, old: KubernetesObject): void {
   const counted = (of: object) => (hasStatus(definition) ? withoutStatus(withoutMeta(of)) : withoutMeta(of));
-  if (!definition.generation || equalButEmptyLists(counted(object), counted(old))) return;
+  // In a custom resource, an empty list differs from an absent one.
+  const isSame = definition.schema === undefined ? equalButEmptyLists : equalJson;
+  if (!definition.generation || isSame(counted(object), counted(old))) return;
   const meta = object.metadata ?? {};
   object.metadata = meta;
   meta.generation = increment(old.metadata.generation ?? 0);

@@ -115,10 +115,9 @@ const nothingExempt: Exempt = { anyOf: false, firstAllOf: false };
  * `anyOf`.
  */
 function intOrStringIn(schema: StructuralSchema): Exempt {
-  const exempt = schema['x-kubernetes-int-or-string'] === true;
   return {
-    anyOf: exempt && equalJson(schema.anyOf, intOrString),
-    firstAllOf: exempt && equalJson(schema.allOf?.[0]?.anyOf, intOrString),
+    anyOf: equalJson(schema.anyOf, intOrString),
+    firstAllOf: equalJson(schema.allOf?.[0]?.anyOf, intOrString),
   };
 }
 

@@ -18,7 +18,7 @@ const formats: Readonly<Record<string, Check>> = {
   uri: isUri,
   email: isEmail,
   hostname: isHostname,
-  ipv4: (text) => isIpv4(text),
+  ipv4: (text) => isIpv4(withoutLeadingZeros(text)) || (isIpv6(text) && text.includes('.')),
   ipv6: (text) => isIpv6(text),
   cidr: isCidr,
   mac: matching(
@@ -44,18 +44,28 @@ const formats: Readonly<Record<string, Check>> = {
   k8slongname: (text) => dns1123SubdomainProblems(text).length === 0,
 };
 
+/** Whether strings of this format are validated. */
+export function isKnownFormat(format: string): boolean {
+  return Object.hasOwn(formats, format.replaceAll('-', ''));
+}
+
 /** Whether a string is valid in a format. Unknown formats accept everything. */
 export function hasFormat(text: string, format: string): boolean {
   const name = format.replaceAll('-', '');
   return !Object.hasOwn(formats, name) || formats[name]?.(text) !== false;
 }
 
+/** An absolute URI or path. Spaces are allowed after the host, and the query is not checked. */
 function isUri(text: string): boolean {
-  return /^(?:[a-z][a-z0-9+.-]*:|\/)[^\s\p{Cc}]*$/iu.test(text) && !/%(?![0-9a-f]{2})/i.test(text);
+  const [beforeQuery, host = ''] = /^(?:[a-z][a-z0-9+.-]*:(?:\/\/([^/?]*))?|\/)[^?]*/i.exec(text) ?? [];
+  if (beforeQuery === undefined) return text === '*';
+  return !/\p{Cc}/u.test(text) && !host.includes(' ') && !/%(?![0-9a-f]{2})/i.test(beforeQuery);
 }
 
+/** An address, optionally with a display name: `Ann <ann@example.com>`. */
 function isEmail(text: string): boolean {
-  return /^[^\s@<>()[\],;:\\"]+@[^\s@<>()[\],;:\\"]+$/.test(text) && !/(^|\.)\.|\.@|@\.|\.$/.test(text);
+  const address = /^[^<>]*<([^<>]*)>$/.exec(text.trim())?.[1] ?? text.trim();
+  return /^[^\s@<>()[\],;:\\"]+@[^\s@<>()[\],;:\\"]+$/.test(address) && !/(^|\.)\.|\.@|@\.|\.$/.test(address);
 }
 
 function isHostname(text: string): boolean {
@@ -64,8 +74,13 @@ function isHostname(text: string): boolean {
   return labels.every((label) => /^[\p{L}\p{N}](?:[\p{L}\p{N}-]{0,61}[\p{L}\p{N}])?$/u.test(label));
 }
 
+/** The `ipv4` and `cidr` formats tolerate them, unlike the fields of built-in kinds. */
+function withoutLeadingZeros(text: string): string {
+  return text.replace(/\b0+(?=\d)/g, '');
+}
+
 function isCidr(text: string): boolean {
-  const [address = '', bits = '', ...rest] = text.split('/');
+  const [address = '', bits = '', ...rest] = withoutLeadingZeros(text).split('/');
   if (rest.length > 0 || !/^(?:0|[1-9]\d{0,2})$/.test(bits)) return false;
   return (isIpv4(address) && Number(bits) <= 32) || (isIpv6(address) && Number(bits) <= 128);
 }
@@ -108,6 +123,7 @@ function isDate(text: string): boolean {
   return date.getUTCMonth() === month - 1 && date.getUTCDate() === day;
 }
 
+/** Also accepts notations outside RFC 3339, which `looseDateTimeErrors` reports. */
 function isDateTime(text: string): boolean {
   const match = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d):(\d\d)(?::(\d\d))?(?:\.\d+)?(?:[Zz]|[+-]\d\d:?\d\d)?$/.exec(text);
   if (match === null || !isDate(match[1] ?? '')) return false;
@@ -115,17 +131,14 @@ function isDateTime(text: string): boolean {
   return hours < 24 && minutes < 60 && seconds < 60;
 }
 
-/**
- * Accepts a Go duration, or one number with a unit that may be spelled out: `22 ns`, `1.5 hours`.
- */
+/** Accepts a Go duration, or any text with a number and a unit: `22 ns`, `1d12h`, `2 Hours`. */
 function isDuration(text: string): boolean {
-  return isGoDuration(text) || wordyDuration.test(text);
+  return isGoDuration(text) || durationTerm.test(text);
 }
 
 // Keep `\u03bc` escaped. A single non-Latin-1 character makes V8 store the whole bundled file with
 // two bytes per character, which costs 1 MB per process.
-const wordyDuration =
-  /^\d+(?:\.\d+)?\s*(?:n|ns|nanos?|nanoseconds?|us|µs|\u03bcs|micros?|microseconds?|ms|millis?|milliseconds?|s|secs?|seconds?|m|mins?|minutes?|h|hr|hours?|d|days?|w|wk|weeks?)$/;
+const durationTerm = /\d\s*(?:nano|micro|milli|sec|min|hour|day|week|(?:ns?|[uµ\u03bc]s|ms?|s|hr?|d|wk?)(?![a-zµ]))/i;
 
 function isGoDuration(text: string): boolean {
   try {

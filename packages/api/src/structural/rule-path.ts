@@ -6,7 +6,7 @@ import { additionalSchema, propertySchema, type StructuralSchema } from './struc
  */
 export function rulePathNames(path: string): readonly string[] | undefined {
   const names: string[] = [];
-  const part = /\.([A-Za-z_][\w-]*)|\['((?:\\.|[^'\\])*)'\]/y;
+  const part = /\.([^.[\]]+)|\['((?:\\.|[^'\\])*)'\]/y;
   while (part.lastIndex < path.length) {
     const match = part.exec(path);
     if (match === null) return undefined;

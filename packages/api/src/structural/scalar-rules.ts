@@ -21,9 +21,6 @@ export function checkType(schema: StructuralSchema, value: unknown, place: Place
   if (value === null) {
     return wanted.length === 0 || schema.nullable === true ? [] : [wrongType(place, wanted.join(','), 'null')];
   }
-  // For a string with a format, the format check replaces the type check.
-  const numeric = wanted.includes('number') || wanted.includes('integer');
-  if (schema.format !== undefined && schema.format !== '' && typeof value === 'string' && !numeric) return [];
   const fits = wanted.includes(actual) || (actual === 'integer' && wanted.includes('number'));
   return wanted.length === 0 || fits ? [] : [wrongType(place, wanted.join(','), actual)];
 }
@@ -51,7 +48,8 @@ export function checkString(schema: StructuralSchema, value: string, { field, pa
   const { format } = schema;
   const problem = lengthError(schema, value, { field, path }) ?? patternError(schema, value, { field, path });
   const errors = problem === undefined ? [] : [problem];
-  if (format !== undefined && format !== '' && !hasFormat(value, format)) {
+  const isFormatted = format !== undefined && format !== '' && (schema.type ?? 'string') === 'string';
+  if (isFormatted && !hasFormat(value, format)) {
     errors.push(typeInvalid(field, value, `${path} in body must be of type ${format}: ${goQuoted(value)}`));
   }
   return errors;

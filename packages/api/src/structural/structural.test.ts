@@ -5,6 +5,7 @@ import { applySchemaDefaults, dropForbiddenNulls } from './apply-schema-defaults
 import { checkStructural } from './check-structural.js';
 import { hasFormat } from './formats.js';
 import { pruneObject } from './prune.js';
+import { isValidRulePath } from './rule-path.js';
 import type { StructuralSchema } from './structural-schema.js';
 import { validateValue } from './validate-value.js';
 
@@ -106,6 +107,12 @@ for (const [format, good, bad] of [
   ['date', '2024-12-31', '2024-13-01'],
   ['duration', '1h30m', 'soon'],
   ['ipv4', '10.0.0.1', '10.0.0.256'],
+  ['duration', '1d12h', '12'],
+  ['duration', '2 Hours', '2 horses'],
+  ['ipv4', '010.0.0.1', '::1'],
+  ['cidr', '010.0.0.0/08', '10.0.0.0'],
+  ['email', 'Ann <ann@example.com>', 'Ann <ann>'],
+  ['uri', 'https://example.com/a b?100%', 'https://example com/'],
   ['ipv6', '::1', '1::2::3'],
   ['cidr', '10.0.0.0/8', '10.0.0.0/33'],
   ['mac', '00:11:22:33:44:55', '00:11:22:33:44'],
@@ -120,3 +127,16 @@ for (const [format, good, bad] of [
   test(`format ${format} accepts ${good} and rejects ${bad}`, () =>
     assert.deepEqual([hasFormat(good, format), hasFormat(bad, format)], [true, false]));
 }
+
+test('a format does not make a string valid for another type', () => {
+  assert.equal(validateValue({ type: 'boolean', format: 'flag' }, 'yes').length, 1);
+});
+
+test('the int-or-string anyOf is structural without x-kubernetes-int-or-string', () => {
+  const port = { 'x-kubernetes-preserve-unknown-fields': true, anyOf: [{ type: 'integer' }, { type: 'string' }] };
+  assert.deepEqual(checkStructural('', object({ port })), []);
+});
+
+test('a fieldPath may name a property that is not an identifier', () => {
+  assert.ok(isValidRulePath('.802/1q', object({ '802/1q': text })));
+});

@@ -153,7 +153,8 @@ function checkSelectable(
     const found = rulePathNames(jsonPath) === undefined ? undefined : schemaAtPath(jsonPath, schema);
     if (found === undefined) return [invalid(field, jsonPath, 'is an invalid path: does not refer to a valid field')];
     const problems: FieldError[] = [];
-    if (jsonPath.startsWith('.metadata')) problems.push(invalid(field, jsonPath, 'must not point to fields in metadata'));
+    if (rulePathNames(jsonPath)?.[0] === 'metadata')
+      problems.push(invalid(field, jsonPath, 'must not point to fields in metadata'));
     if (!['string', 'boolean', 'integer'].includes(found.type ?? '')) {
       const why =
         'must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.';

@@ -1,25 +1,24 @@
 import { isRecord } from '../../json.js';
+import { isKnownFormat } from '../../structural/formats.js';
 
-/** The supported string formats, with dashes removed. Other formats are not validated. */
-const known: ReadonlySet<string> = new Set(
-  'bsonobjectid uri email hostname ipv4 ipv6 cidr mac uuid uuid3 uuid4 uuid5 isbn isbn10 isbn13 creditcard ssn hexcolor rgbcolor byte password date duration datetime'.split(
-    ' ',
-  ),
-);
-
-/** Returns the distinct string formats in a CRD's schemas that Kubernetes does not support. */
+/** Returns the distinct formats in a CRD's schemas that Kubernetes does not support for their type. */
 export function unknownFormats(versions: readonly { readonly schema?: unknown }[]): readonly string[] {
-  return [...new Set(versions.flatMap(({ schema }) => formatsIn(schema)))];
+  return [...new Set(versions.flatMap(({ schema }) => (isRecord(schema) ? formatsIn(schema['openAPIV3Schema']) : [])))];
 }
 
-const values: ReadonlySet<string> = new Set(['default', 'example', 'enum']);
+const subschemas = ['items', 'allOf', 'anyOf', 'oneOf', 'not', 'additionalProperties'];
 
 function formatsIn(schema: unknown): string[] {
   if (Array.isArray(schema)) return schema.flatMap(formatsIn);
   if (!isRecord(schema)) return [];
-  const { type, format } = schema;
-  const own =
-    type === 'string' && typeof format === 'string' && format !== '' && !known.has(format.replaceAll('-', '')) ? [format] : [];
-  const below = Object.entries(schema).flatMap(([name, member]) => (values.has(name) ? [] : formatsIn(member)));
-  return [...own, ...below];
+  const { type = '', format, properties } = schema;
+  const own = typeof format === 'string' && format !== '' && !isSupported(type, format) ? [format] : [];
+  const below = [...subschemas.map((name) => schema[name]), ...(isRecord(properties) ? Object.values(properties) : [])];
+  return [...own, ...below.flatMap(formatsIn)];
+}
+
+function isSupported(type: unknown, format: string): boolean {
+  if (type === 'integer') return format === 'int32' || format === 'int64';
+  if (type === 'number') return format === 'float' || format === 'double';
+  return (type === '' || type === 'string') && isKnownFormat(format);
 }

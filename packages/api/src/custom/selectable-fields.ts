@@ -1,0 +1,24 @@
+import type { CustomResourceDefinitionVersion } from '../generated/types.js';
+import { isRecord } from '../json.js';
+import type { KubernetesObject } from '../objects.js';
+import { rulePathNames } from '../structural/rule-path.js';
+
+/** Returns the getters of a CRD version's `selectableFields`, by their names in a field selector. */
+export function selectableFields({
+  selectableFields: given = [],
+}: CustomResourceDefinitionVersion): Record<string, (object: KubernetesObject) => string> {
+  return Object.fromEntries(
+    given.map(({ jsonPath }) => {
+      const names = rulePathNames(jsonPath) ?? [];
+      const read = (object: KubernetesObject) => {
+        const value = names.reduce<unknown>(
+          (at, name) => (isRecord(at) && Object.hasOwn(at, name) ? at[name] : undefined),
+          object,
+        );
+        // An object stored under an older schema may have another type here.
+        return typeof value === 'object' || value === undefined ? '' : String(value);
+      };
+      return [jsonPath.replace(/^\./, ''), read];
+    }),
+  );
+}
