@@ -135,7 +135,7 @@ export const cacheRetryMaxMs = 1_000;
 /** How long an object count is cached for metrics and seat estimates, as in Kubernetes. */
 export const objectCountFreshMs = 60_000;
 
-/** Attempts of a write to a contended object before the client gets a conflict. */
+/** Attempts of a write that keeps losing an allocation or a create race, before the client gets ServerTimeout. */
 export const updateAttemptsMax = 16;
 /** Attempts and delays while waiting for the controller to create a new namespace's `default` ServiceAccount; as in Kubernetes. */
 export const defaultAccountAttempts = 10;

@@ -35,21 +35,22 @@ const patchTypes: readonly string[] = [
  * @throws StatusError 400, 413 or 415
  */
 export async function decodeBody(exchange: Exchange, wanted: string, model: string = wanted): Promise<Body> {
-  const { type, bytes } = await typedBody(exchange);
+  const type = bodyTypeOf(exchange);
+  const bytes = await readBody(exchange);
   if (bytes.length === 0 && type === jsonType) throw unrecognized(bytes, wanted, notParsed('unexpected end of JSON input'));
   return decodeBytes(exchange, type, bytes, wanted, model);
 }
 
 /** Decodes the optional DeleteOptions body. */
 export async function decodeDeleteOptions(exchange: Exchange): Promise<Body> {
-  const { type, bytes } = await typedBody(exchange);
-  return bytes.length === 0 ? noBody : decodeBytes(exchange, type, bytes, 'DeleteOptions', 'DeleteOptions');
+  const bytes = await readBody(exchange);
+  return bytes.length === 0 ? noBody : decodeBytes(exchange, bodyTypeOf(exchange), bytes, 'DeleteOptions', 'DeleteOptions');
 }
 
-async function typedBody(exchange: Exchange): Promise<{ readonly type: string; readonly bytes: Buffer }> {
+function bodyTypeOf(exchange: Exchange): string {
   const type = mediaTypeOf(exchange) || jsonType;
   if (!bodyTypes.includes(type)) throw statusErrors.unsupportedMediaType(bodyTypes);
-  return { type, bytes: await readBody(exchange) };
+  return type;
 }
 
 function decodeBytes(exchange: Exchange, type: string, bytes: Buffer, wanted: string, model: string): Body {

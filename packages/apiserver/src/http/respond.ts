@@ -240,6 +240,7 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
   if (exchange.audit?.wantsResponse === true)
     return sendBytes(exchange, code, contentType, Buffer.concat([...inOrder([first.value, second.value], pieces)]));
   const { response } = exchange;
+  setWarnings(exchange);
   response.setHeader('content-type', contentType);
   response.setHeader('cache-control', 'no-cache, private');
   if (exchange.method === 'HEAD') {

@@ -10,6 +10,7 @@ import type { Response } from './message.js';
 import type { RequestMetrics } from './metrics.js';
 import { jsonType, negotiateResource, protobufType } from './negotiation.js';
 import { numberParameter } from './query-parameters.js';
+import { setWarnings } from './warning-header.js';
 import { type Frame, watchEncoder } from './watch-encoding.js';
 
 const protobufStreamType = `${protobufType};stream=watch`;
@@ -60,6 +61,7 @@ export class WatchStreams {
     if (this.#closing) answer.close();
     let sink: Sink | undefined;
     try {
+      setWarnings(exchange);
       sink =
         exchange.upgrade === undefined
           ? responseSink(exchange.response, this.#clock, isBinary)

@@ -19,13 +19,16 @@ import { decodeBody, fitToTarget } from '../requests/decode-body.js';
 import type { CreateRequest, ObjectAnswer } from '../requests/registry.js';
 import { generateName, newUid } from '../storage/identity.js';
 import { alone, type Companion } from '../storage/object-store.js';
-import { StoredObject, storable } from '../storage/stored-object.js';
+import { type Storable, StoredObject, storable } from '../storage/stored-object.js';
 import { admissionRequest } from './admission-request.js';
 import { plainAnswer, shownAnswer } from './answers.js';
+import { checkDateTimes } from './date-times.js';
 import { mutateObject } from './mutate.js';
 import { writeOptionsObject } from './options-object.js';
+import { dropDuplicateOwners } from './owner-references.js';
 import { ownCreated, setOwners } from './ownership.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
+import { writeWithinLimit } from './size-limit.js';
 import { warnOfObject } from './warn.js';
 
 /** @param owned the object's field managers, if known; by default the creator owns the fields in the request */
@@ -39,9 +42,13 @@ export async function createObject(
   const draft = decodeBody(definition, request.body, request);
   fitToTarget(draft, definition, { namespace, name: request.name });
   dropSystemMeta(draft);
-  if (Number(draft.metadata?.resourceVersion ?? 0) > 0) {
-    throw statusErrors.badRequest('resourceVersion should not be set on objects to be created');
+  // An update or apply that creates may carry the resourceVersion of a deleted predecessor.
+  if (request.name !== undefined) delete draft.metadata?.resourceVersion;
+  if (definition.terminating === true) {
+    const why = 'create not allowed while custom resource definition is terminating';
+    throw statusErrors.forbidden(resourceOf(definition), draft.metadata?.name ?? '', why);
   }
+  dropDuplicateOwners(draft, request.notes, 'request');
   applyDefaults(definition, draft);
   if (owned !== undefined) setOwners(draft, owned.managedFields);
   else await ownCreated(context, definition, draft, options.fieldManager);
@@ -62,14 +69,18 @@ export async function createObject(
   applyDefaults(definition, draft);
   const uid = request.notes?.uidFor?.(draft) ?? newUid(context.random);
   draft.metadata = { ...draft.metadata, uid, creationTimestamp: timeText(context.clock.wallMs()) };
-  return insert(context, definition, request, draft, admitted);
+  return insert(context, definition, { ...request, isApply: owned !== undefined }, draft, admitted);
+}
+
+interface Insertion extends CreateRequest {
+  readonly isApply: boolean;
 }
 
 /** Retries on a conflict of a generated name, or of a companion key such as an allocated cluster IP. */
 async function insert(
   context: RegistryContext,
   definition: Definition,
-  request: CreateRequest,
+  request: Insertion,
   prepared: Draft<KubernetesObject>,
   admitted: AdmissionRequest,
 ): Promise<ObjectAnswer> {
@@ -87,6 +98,7 @@ async function insert(
     // Allocated addresses are validated too, so they are chosen first; nothing is reserved until the write.
     const companion = (await hook?.create(draft)) ?? alone;
     checkCreate(definition, draft);
+    if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft);
     warnOfObject(definition, request, draft);
     await context.admission.validate({ ...admitted, name, object: draft });
     const object = draft as KubernetesObject; // validated by checkCreate
@@ -101,14 +113,19 @@ async function insert(
 async function put(
   { keys, objects, caches }: RegistryContext,
   definition: Definition,
-  request: CreateRequest,
+  request: Insertion,
   object: KubernetesObject,
   companion: Companion,
 ): Promise<ObjectAnswer | StoredObject | 'companion'> {
   const key = keys.object(definition, request.namespace, object.metadata.name ?? '');
   if (request.options.dryRun) return (await objects.get(key)) ?? plainAnswer(201, object);
-  const stored = await toStorage(definition, object);
-  const result = await objects.create(key, storable(stored), companion);
+  // As in Kubernetes, this comes after admission and validation, and a dry run skips it.
+  if (Number(object.metadata.resourceVersion ?? 0) > 0) {
+    throw statusErrors.badRequest('resourceVersion should not be set on objects to be created');
+  }
+  const content = storable(await toStorage(definition, object));
+  const write = (value: Storable) => objects.create(key, value, companion);
+  const result = await (request.isApply ? write(content) : writeWithinLimit(content, write));
   if ('written' in result) return shownAnswer(201, caches.view(definition), result.written);
   return result.conflict.current ?? 'companion';
 }

@@ -2,7 +2,7 @@ import { type Definition, hasReason, type KubernetesObject } from '@flotilla/api
 import type { DeleteCollectionRequest, DeleteRequest, ListAnswer, ObjectAnswer } from '../requests/registry.js';
 import { admissionRequest } from './admission-request.js';
 import { answer, successStatus } from './answers.js';
-import { checkPreconditions, planDeletion, warnOfOrphans } from './deletion.js';
+import { checkPreconditions, isAlreadyTerminating, planDeletion, warnOfOrphans } from './deletion.js';
 import { listObjects } from './list.js';
 import { deleteOptionsObject } from './options-object.js';
 import type { RegistryContext } from './registry-context.js';
@@ -32,6 +32,7 @@ async function remove(
   const { options } = request;
   return writeLoop(context, definition, request, options.dryRun, async (old): Promise<Step> => {
     checkPreconditions(definition, old, options);
+    if (isAlreadyTerminating(old, options)) return { keep: true };
     if (request.admitted !== true) {
       const { dryRun } = options;
       const asked = { operation: 'DELETE', object: undefined, old, dryRun, options: deleteOptionsObject(options) } as const;
@@ -48,7 +49,8 @@ async function remove(
 const parallelDeletes = 8;
 
 /**
- * Deletes the objects one by one, not atomically. Ignores those that are already gone.
+ * Deletes the objects one by one, not atomically. Ignores those that are already gone, and stops
+ * at the first other error.
  * @returns the objects as listed before the deletion
  */
 export async function deleteCollection(
@@ -58,26 +60,30 @@ export async function deleteCollection(
 ): Promise<ListAnswer> {
   warnOfOrphans(definition, request);
   const list = await listObjects(context, definition, request);
-  const left = [...list.items];
+  const left = list.items.values();
+  const failures: unknown[] = [];
   const work = async () => {
-    for (let item = left.shift(); item !== undefined; item = left.shift()) {
+    for (const item of left) {
+      if (failures.length > 0) return;
       request.signal.throwIfAborted();
       await removeListed(context, definition, request, item.object);
     }
   };
-  await Promise.all(Array.from({ length: parallelDeletes }, work));
+  // Every worker is awaited, so that nothing is deleted after the response.
+  await Promise.all(Array.from({ length: parallelDeletes }, () => work().catch((error: unknown) => failures.push(error))));
+  if (failures.length > 0) throw failures[0];
   return list;
 }
 
 async function removeListed(
   context: RegistryContext,
   definition: Definition,
-  { user, signal, notes, options }: DeleteCollectionRequest,
+  { user, signal, notes, options, admitted = false }: DeleteCollectionRequest,
   { metadata }: KubernetesObject,
 ): Promise<void> {
   try {
     const { namespace, name = '' } = metadata;
-    await remove(context, definition, { user, signal, notes, options, namespace, name }, '');
+    await remove(context, definition, { user, signal, notes, options, admitted, namespace, name }, '');
   } catch (error) {
     if (!hasReason(error, 'NotFound')) throw error;
   }

@@ -39,6 +39,16 @@ export function checkPreconditions(definition: Definition, object: KubernetesObj
   }
 }
 
+/**
+ * Whether a grace period is running that this delete would not shorten. Such a delete has no
+ * effect, not even on the garbage collector's finalizers, and is not admitted.
+ */
+export function isAlreadyTerminating({ metadata }: KubernetesObject, { gracePeriodSeconds: wanted }: DeleteOptions): boolean {
+  const { deletionTimestamp, deletionGracePeriodSeconds: running = 0 } = metadata;
+  if (deletionTimestamp === undefined || running <= 0) return false;
+  return wanted === undefined || (wanted < 0 ? 1 : wanted) >= running;
+}
+
 /** Computes the effect of a delete on the object, without side effects. */
 export function planDeletion(definition: Definition, object: KubernetesObject, options: DeleteOptions, nowMs: number): Deletion {
   // Shallow copies are enough: fields are replaced, never mutated in place.
@@ -103,8 +113,10 @@ const childless: ReadonlySet<string> = new Set(['events']);
 function finalizersAfter(definition: Definition, finalizers: readonly string[], { propagationPolicy }: DeleteOptions): string[] {
   const others = finalizers.filter((finalizer) => finalizer !== orphan && finalizer !== foreground);
   if (childless.has(definition.storagePath)) return others;
-  if (propagationPolicy === 'Orphan') return [...others, orphan];
-  if (propagationPolicy === 'Foreground') return [...others, foreground];
+  // A finalizer that is already set keeps its position, so that a repeated delete writes nothing.
+  const withOnly = (wanted: string) => (finalizers.includes(wanted) ? [...finalizers] : [...others, wanted]);
+  if (propagationPolicy === 'Orphan') return withOnly(orphan);
+  if (propagationPolicy === 'Foreground') return withOnly(foreground);
   if (propagationPolicy === 'Background') return others;
   if (others.length < finalizers.length) return [...finalizers];
   return orphaning.has(definition.storagePath) ? [...others, orphan] : others;

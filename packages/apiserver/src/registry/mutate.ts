@@ -1,6 +1,7 @@
 import { type Definition, type Draft, type KubernetesObject, managedFieldsOf, parseManagers } from '@flotilla/api';
 import type { AdmissionRequest } from '../admission/admission.js';
 import { fitToTarget } from '../requests/decode-body.js';
+import { dropDuplicateOwners } from './owner-references.js';
 import { setOwners } from './ownership.js';
 import type { RegistryContext } from './registry-context.js';
 
@@ -18,6 +19,7 @@ export async function mutateObject(
   const owners = draft.metadata?.managedFields as KubernetesObject['metadata']['managedFields']; // just set
   await context.admission.mutate(admitted);
   if (admitted.namespace !== '') fitToTarget(draft, definition, { namespace: admitted.namespace });
+  dropDuplicateOwners(draft, admitted.notes, 'admission');
   const sent = draft.metadata?.managedFields;
   if (sent === undefined || sent === owners) return;
   const managers = parseManagers(sent);

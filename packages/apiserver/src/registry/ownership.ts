@@ -11,6 +11,7 @@ import {
   type Ownership,
   ownersAfterUpdate,
   resetFieldsOf,
+  StatusError,
   sameOwners,
   timeText,
 } from '@flotilla/api';
@@ -39,6 +40,7 @@ export async function owning<Result>(
 ): Promise<Result> {
   const known = new Map<string, KubernetesObject>();
   const convert: Convert = (object, from, to) => {
+    if (!isRemote(from) && !isRemote(to)) return convertLocally(object, from, to);
     const wanted = new ConversionWanted(object, from, to);
     const found = known.get(wanted.key);
     if (found === undefined) throw wanted;
@@ -46,7 +48,7 @@ export async function owning<Result>(
   };
   for (;;) {
     try {
-      return work(ownershipOf(context, definition, subresource, isRemote(definition) ? convert : convertLocally));
+      return work(ownershipOf(context, definition, subresource, convert));
     } catch (error) {
       if (!(error instanceof ConversionWanted)) throw error;
       known.set(error.key, await convertObject(error.object, error.from, error.to));
@@ -83,14 +85,16 @@ function ownershipOf(
   return {
     apiVersion: apiVersionOf(definition),
     schema: applySchemaOf(definition),
+    schemaMayChange: definition.schema !== undefined,
     nothing: emptyObjectOf(definition),
     subresource,
     reset: resetFieldsOf(definition, subresource),
     now: timeText(clock.wallMs()),
     version(apiVersion) {
-      const other = catalogue.definitions.find(
+      const served = catalogue.definitions.find(
         (candidate) => candidate.storagePath === definition.storagePath && apiVersionOf(candidate) === apiVersion,
       );
+      const other = served ?? definition.unservedVersion?.(apiVersion);
       return other === undefined ? undefined : otherVersion(definition, other, convert);
     },
   };
@@ -116,7 +120,10 @@ export async function ownCreated(
   setOwners(draft, await owning(context, definition, '', (ownership) => ownersAfterUpdate(ownership, nothing, draft, manager)));
 }
 
-/** Updates managedFields so that `manager` owns the fields it changed through `subresource`. */
+/**
+ * Updates managedFields so that `manager` owns the fields it changed through `subresource`. If the
+ * conversion to another manager's version fails, the write proceeds with the stored managedFields.
+ */
 export async function ownChanged(
   context: RegistryContext,
   definition: Definition,
@@ -124,10 +131,16 @@ export async function ownChanged(
   change: { readonly draft: Draft<KubernetesObject>; readonly old: KubernetesObject; readonly manager: string },
 ): Promise<void> {
   const { draft, old, manager } = change;
-  setOwners(
-    draft,
-    await owning(context, definition, subresource, (ownership) => ownersAfterUpdate(ownership, old, draft, manager)),
-  );
+  try {
+    setOwners(
+      draft,
+      await owning(context, definition, subresource, (ownership) => ownersAfterUpdate(ownership, old, draft, manager)),
+    );
+  } catch (error) {
+    if (!(error instanceof StatusError)) throw error;
+    context.log.warn({ err: error, resource: definition.plural, name: old.metadata.name }, 'failed to update managedFields');
+    setOwners(draft, old.metadata.managedFields);
+  }
 }
 
 export function setOwners(draft: Draft<KubernetesObject>, managedFields: ReturnType<typeof ownersAfterUpdate>): void {

@@ -14,9 +14,11 @@ import type { NamedTarget, ObjectAnswer, UpdateRequest, WriteOptions } from '../
 import { admissionRequest } from './admission-request.js';
 import { answer } from './answers.js';
 import { createObject } from './create.js';
+import { checkDateTimes } from './date-times.js';
 import { readyToVanish } from './deletion.js';
 import { mutateObject } from './mutate.js';
 import { writeOptionsObject } from './options-object.js';
+import { dropDuplicateOwners } from './owner-references.js';
 import { changesNothing, type Owners, ownChanged } from './ownership.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { updateStrategy } from './update-strategy.js';
@@ -31,18 +33,28 @@ export async function updateObject(
   const { options, subresource } = request;
   const sent = decodeBody(definition, request.body, request);
   fitToTarget(sent, definition, request);
-  try {
+  dropDuplicateOwners(sent, request.notes, 'request');
+  const update = async () => {
     const written = await writeLoop(context, definition, request, options.dryRun, (old) => {
       const draft = cloneJson(sent) as Draft<KubernetesObject>; // a copy has the type of its original
       return updateStep(context, definition, request, draft, old, { subresource: subresource ?? '' });
     });
     return answer(200, written);
+  };
+  try {
+    return await update();
   } catch (error) {
     const creates = definition.allowCreateOnUpdate && subresource === undefined && hasReason(error, 'NotFound');
     if (!creates) throw error;
-    await request.mayCreate?.();
-    const { resourceVersion: _, ...metadata } = sent.metadata ?? {}; // the object no longer exists
-    return createObject(context, definition, { ...request, body: { ...sent, metadata } });
+  }
+  // A client that sends a UID means the deleted object, which must not come back.
+  checkUid(context, definition, request, sent, '');
+  await request.mayCreate?.();
+  try {
+    return await createObject(context, definition, { ...request, body: sent });
+  } catch (error) {
+    if (!hasReason(error, 'AlreadyExists')) throw error;
+    return update(); // lost a race with another create
   }
 }
 
@@ -63,7 +75,9 @@ export async function updateStep(
   owners: Owners,
 ): Promise<Step> {
   const strategy = updateStrategy(definition, request.subresource);
-  checkVersion(context, definition, request, draft, old);
+  checkUid(context, definition, request, draft, old.metadata.uid ?? '');
+  // The watch cache is behind the client. Fail before webhooks are called with the stale object.
+  if (Number(draft.metadata?.resourceVersion) > Number(old.metadata.resourceVersion)) checkVersion(definition, draft, old);
   applyDefaults(definition, draft);
   if (owners !== 'decided') {
     const manager = request.options.fieldManager;
@@ -77,42 +91,51 @@ export async function updateStep(
     options: writeOptionsObject('UpdateOptions', request.options),
   });
   if (request.admitted !== true) await mutateObject(context, definition, draft, admitted);
+  checkVersion(definition, draft, old);
   applyDefaults(definition, draft);
   strategy.prepare(definition, draft, old, timeText(context.clock.wallMs()));
   const companion =
     request.subresource === undefined ? await context.hooks.get(definition.storagePath)?.update(draft, old) : undefined;
   strategy.check(definition, draft, old);
+  if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft, old);
   if (request.subresource === undefined) warnOfObject(definition, request, draft, old);
   if (request.admitted !== true) await context.admission.validate(admitted);
   const object = draft as KubernetesObject; // validated above
   if (readyToVanish(object)) return { remove: object, companion: removal(context, definition, object) };
-  if (companion !== undefined && companion.operations.length > 0) return { write: object, companion };
-  return changesNothing(draft, old) ? { keep: true } : { write: object };
+  const needsOwners = owners === 'decided';
+  if (companion !== undefined && companion.operations.length > 0) return { write: object, companion, needsOwners };
+  return changesNothing(draft, old) ? { keep: true } : { write: object, needsOwners };
 }
 
 export function removal(context: RegistryContext, definition: Definition, object: KubernetesObject) {
   return context.hooks.get(definition.storagePath)?.delete(object) ?? { compare: [], operations: [] };
 }
 
-function checkVersion(
+/** @param storedUid empty if the object does not exist */
+function checkUid(
   { keys }: RegistryContext,
   definition: Definition,
-  target: NamedTarget,
+  { namespace, name }: NamedTarget,
   draft: Draft<KubernetesObject>,
-  old: KubernetesObject,
+  storedUid: string,
 ): void {
-  const { resourceVersion = '', uid = '' } = draft.metadata ?? {};
+  const { uid = '' } = draft.metadata ?? {};
+  if (uid === '' || uid === storedUid) return;
+  const key = keys.object(definition, namespace, name);
+  const why = `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${storedUid}`;
+  const error = `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: ${why}`;
+  throw statusErrors.conflict(resourceOf(definition), name, error);
+}
+
+/** An unconditional update gets the stored resourceVersion, which validating admission then sees. */
+function checkVersion(definition: Definition, draft: Draft<KubernetesObject>, old: KubernetesObject): void {
+  const { resourceVersion = '' } = draft.metadata ?? {};
   const name = old.metadata.name ?? '';
-  if (uid !== '' && uid !== old.metadata.uid) {
-    const key = keys.object(definition, target.namespace, name);
-    const why = `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${old.metadata.uid ?? ''}`;
-    const error = `StorageError: invalid object, Code: 4, Key: ${key}, ResourceVersion: 0, AdditionalErrorMsg: ${why}`;
-    throw statusErrors.conflict(resourceOf(definition), name, error);
-  }
-  if (resourceVersion === '' || resourceVersion === '0') {
-    if (definition.allowUnconditionalUpdate) return;
+  if (resourceVersion === old.metadata.resourceVersion) return;
+  if (resourceVersion !== '' && resourceVersion !== '0') throw statusErrors.conflict(resourceOf(definition), name);
+  if (!definition.allowUnconditionalUpdate) {
     const error = invalid('metadata.resourceVersion', 0, 'must be specified for an update');
     throw statusErrors.invalid({ group: definition.group, kind: definition.plural }, name, [error]);
   }
-  if (resourceVersion !== old.metadata.resourceVersion) throw statusErrors.conflict(resourceOf(definition), name);
+  draft.metadata = { ...draft.metadata, resourceVersion: old.metadata.resourceVersion };
 }

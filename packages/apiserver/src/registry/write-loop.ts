@@ -3,13 +3,15 @@ import { toStorage } from '../catalogue/convert.js';
 import { updateAttemptsMax } from '../limits.js';
 import { encodedOnce } from '../storage/encoded-once.js';
 import { alone, type Companion } from '../storage/object-store.js';
-import { type StoredObject, storable } from '../storage/stored-object.js';
+import { type Storable, type StoredObject, storable } from '../storage/stored-object.js';
 import type { EncodedObject } from '../storage/watch-event.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
+import { writeWithinLimit } from './size-limit.js';
 
 /** The outcome that one attempt requests for the current object. */
 export type Step =
-  | { readonly write: KubernetesObject; readonly companion?: Companion }
+  /** `needsOwners`: fail rather than drop managedFields from an object that is too large. */
+  | { readonly write: KubernetesObject; readonly companion?: Companion; readonly needsOwners?: boolean }
   /** `remove` is the object's final state, as returned to the client. */
   | { readonly remove: KubernetesObject; readonly companion?: Companion }
   | { readonly keep: true };
@@ -17,6 +19,8 @@ export type Step =
 export interface WriteTarget {
   readonly namespace?: string | undefined;
   readonly name: string;
+  /** Ends the retries. */
+  readonly signal?: AbortSignal;
 }
 
 export interface WriteOutcome extends EncodedObject {
@@ -24,7 +28,8 @@ export interface WriteOutcome extends EncodedObject {
 }
 
 /**
- * Updates an object by compare-and-swap, calling `attempt` again after each conflict.
+ * Updates an object by compare-and-swap, calling `attempt` again after each conflict. Losing to
+ * another writer is retried until the request's deadline.
  *
  * The first attempt may get the cached object, which saves a read. That object may be stale, so an
  * error or a no-op is returned only after the store confirms its revision.
@@ -42,7 +47,7 @@ export async function writeLoop(
   let current = dryRun ? undefined : await fromCache(context, definition, key);
   let certain = current === undefined;
   current ??= await objects.get(key);
-  for (let attempts = 1; attempts <= updateAttemptsMax; attempts++) {
+  for (let stalls = 0; stalls < updateAttemptsMax; ) {
     if (current === undefined) {
       if (certain) throw statusErrors.notFound(resourceOf(definition), target.name);
       [current, certain] = [await objects.get(key), true];
@@ -54,8 +59,13 @@ export async function writeLoop(
       const isSame = found?.modRevision === current.modRevision && !objects.isStale(current);
       if (isSame) return result.decided();
       [current, certain] = [found, true];
-    } else if ('conflict' in result) [current, certain] = [result.conflict, true];
-    else return result;
+    } else if ('conflict' in result) {
+      target.signal?.throwIfAborted();
+      // If the object is unchanged, a companion key had the conflict.
+      if (result.conflict?.modRevision === current.modRevision) stalls++;
+      current = result.conflict;
+      certain = true;
+    } else return result;
   }
   throw statusErrors.serverTimeout(resourceOf(definition), 'update', 1);
 }
@@ -89,6 +99,7 @@ async function tryOnce(
   }
   // Rewrite an unchanged object if it is encrypted with an old key.
   if ('keep' in step && certain && !dryRun && objects.isStale(current)) step = { write: shown.object };
+  if ('keep' in step && !dryRun && isOutdated(definition, current, shown)) step = { write: shown.object };
   const kept = () => outcome(shown, false);
   if ('keep' in step) return certain ? kept() : { decided: kept };
   if ('remove' in step) {
@@ -104,10 +115,21 @@ async function tryOnce(
   const content = storable(await toStorage(definition, step.write));
   const unchanged = step.companion === undefined && current.holds(content.bytes) && !objects.isStale(current);
   if (unchanged) return certain ? kept() : { decided: kept };
-  const result = await objects.replace(current.key, content, current.modRevision, step.companion ?? alone);
+  const { companion = alone, needsOwners = false } = step;
+  const write = (value: Storable) => objects.replace(current.key, value, current.modRevision, companion);
+  const result = await (needsOwners ? write(content) : writeWithinLimit(content, write));
   if ('conflict' in result) return { conflict: result.conflict.current };
   if (view.prepare !== undefined) await view.prepare([result.written]);
   return outcome(view.of(result.written), false);
+}
+
+/**
+ * Whether a custom resource is stored in another version than the storage version, or without the
+ * current defaults. Storage version migration relies on a no-op update rewriting such an object.
+ */
+function isOutdated({ group, version, storageVersion }: Definition, current: StoredObject, shown: EncodedObject): boolean {
+  if (storageVersion === undefined) return false;
+  return current.object.apiVersion !== `${group}/${storageVersion}` || (version === storageVersion && shown !== current);
 }
 
 async function fromCache({ caches }: RegistryContext, definition: Definition, key: string): Promise<StoredObject | undefined> {

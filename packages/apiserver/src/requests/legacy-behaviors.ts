@@ -17,8 +17,13 @@ export const execWithGet: LegacyBehavior = {
   effect: 'the verb "get" on pods/exec, pods/attach or pods/portforward opens a session, which otherwise needs "create"',
 };
 
+export const looseDateTimes: LegacyBehavior = {
+  name: 'loose-date-times',
+  effect: 'a date-time field of a custom resource accepts times that are not RFC 3339, which Go clients cannot read',
+};
+
 /** To make a behavior stricter, list it here and in "Stricter defaults" of docs/backup.md. */
-export const legacyBehaviors: readonly LegacyBehavior[] = [execWithGet];
+export const legacyBehaviors: readonly LegacyBehavior[] = [execWithGet, looseDateTimes];
 
 /** The Namespace whose annotations list the behaviors that a cluster keeps. It cannot be deleted. */
 export const legacyNamespace = 'kube-system';

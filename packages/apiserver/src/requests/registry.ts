@@ -155,6 +155,8 @@ export interface ConnectRequest extends NamedTarget {
 
 export interface DeleteCollectionRequest extends ListRequest {
   readonly options: DeleteOptions;
+  /** Skips admission. Only for the API server's own requests. */
+  readonly admitted?: boolean;
 }
 
 /**

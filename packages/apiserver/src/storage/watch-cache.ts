@@ -174,6 +174,11 @@ export class WatchCache {
     });
     for (const event of backlog) watcher.offer(event);
     if (options.signal.aborted) return watcher;
+    // The cache was closed while the watch started, as when its CRD changes. The client resumes.
+    if (this.#stop.signal.aborted) {
+      watcher.close();
+      return watcher;
+    }
     this.#watchers.add(watcher);
     this.#cancelBookmarks ??= this.#scheduleBookmarks();
     return watcher;
