@@ -59,7 +59,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     );
     assert.match(
       await fails('apply', '-f', write('bad.json', boat('v1', 'bad', { crew: 1, sails: 9 }))),
-      /spec: Invalid value: "object": too few hands for so many sails/,
+      /spec: Invalid value: too few hands for so many sails/,
     );
     assert.match(
       await fails('create', '-f', write('bad.json', boat('v1', 'bad', { crew: 1, motor: 1 }))),

@@ -31,7 +31,7 @@ for (const [name, schema, object, old, expected] of [
     spec([order]),
     { spec: { min: 3, max: 2 } },
     undefined,
-    ['FieldValueInvalid spec: Invalid value: "object": failed rule: self.min <= self.max'],
+    ['FieldValueInvalid spec: Invalid value: failed rule: self.min <= self.max'],
   ],
   [
     'a message of its own, a reason and a field',
@@ -45,7 +45,7 @@ for (const [name, schema, object, old, expected] of [
     spec([{ ...order, messageExpression: '"min " + string(self.min) + " is above " + string(self.max)' }]),
     { spec: { min: 3, max: 2 } },
     undefined,
-    ['FieldValueInvalid spec: Invalid value: "object": min 3 is above 2'],
+    ['FieldValueInvalid spec: Invalid value: min 3 is above 2'],
   ],
   [
     'what has no value is told',
@@ -60,14 +60,14 @@ for (const [name, schema, object, old, expected] of [
     spec([keep]),
     { spec: { name: 'a' } },
     { spec: { name: 'b' } },
-    ['FieldValueInvalid spec: Invalid value: "object": name is immutable'],
+    ['FieldValueInvalid spec: Invalid value: name is immutable'],
   ],
   [
     'an optional oldSelf is asked about on create too',
     spec([{ rule: 'oldSelf.hasValue() || self.name == "first"', optionalOldSelf: true, message: 'begin with first' }]),
     { spec: { name: 'second' } },
     undefined,
-    ['FieldValueInvalid spec: Invalid value: "object": begin with first'],
+    ['FieldValueInvalid spec: Invalid value: begin with first'],
   ],
   ['what is broken as before is left alone', spec([order]), { spec: { min: 3, max: 2 } }, { spec: { min: 3, max: 2 } }, []],
   [
@@ -100,7 +100,7 @@ for (const [name, schema, object, old, expected] of [
         ],
       },
     },
-    ['FieldValueInvalid spec.ports[1]: Invalid value: "object": ports only grow'],
+    ['FieldValueInvalid spec.ports[1]: Invalid value: ports only grow'],
   ],
   [
     'values of a map have their key in the path',
@@ -109,7 +109,7 @@ for (const [name, schema, object, old, expected] of [
     }),
     { spec: { limits: { cpu: 0 } } },
     undefined,
-    ['FieldValueInvalid spec.limits[cpu]: Invalid value: "integer": failed rule: self > 0'],
+    ['FieldValueInvalid spec.limits[cpu]: Invalid value: 0: failed rule: self > 0'],
   ],
 ] as const) {
   test(name, () => assert.deepEqual(judged(schema, object, old), expected));
@@ -145,10 +145,22 @@ test('reports the path and reason of each rule that fails to compile', () => {
   assert.deepEqual(
     [said[0], ...said.slice(3)],
     [
-      'schema.properties[spec].properties[list].items.x-kubernetes-validations[0].rule: oldSelf cannot be used on the uncorrelatable portion of the schema within schema.properties[spec].properties[list].items',
+      'schema.properties[spec].properties[list].items.x-kubernetes-validations[0].rule: oldSelf cannot be used on the uncorrelatable portion of the schema within schema.properties[spec].properties[list]',
       `${rules}[2].rule: cel expression must evaluate to a bool`,
       `${rules}[3].messageExpression: messageExpression must evaluate to a string`,
       `${rules}[4].optionalOldSelf: may not be set if oldSelf is not used in rule`,
     ],
   );
+});
+
+test('a transition rule works inside an atomic map, and a messageExpression may use oldSelf alone', () => {
+  const name = { type: 'string', 'x-kubernetes-validations': [{ rule: 'self == oldSelf', message: 'immutable' }] };
+  const ref = { type: 'object', 'x-kubernetes-map-type': 'atomic', properties: { name } };
+  const schema = spec([{ ...order, messageExpression: '"min was " + string(oldSelf.min)' }], { ref });
+  const changed = { spec: { min: 3, max: 2, ref: { name: 'b' } } };
+  assert.deepEqual(judged(schema, changed, { spec: { min: 1, max: 2, ref: { name: 'a' } } }), [
+    'FieldValueInvalid spec: Invalid value: min was 1',
+    'FieldValueInvalid spec.ref.name: Invalid value: "b": immutable',
+  ]);
+  assert.deepEqual(judged(schema, changed), ['FieldValueInvalid spec: Invalid value: failed rule: self.min <= self.max']);
 });

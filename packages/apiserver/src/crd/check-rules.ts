@@ -5,7 +5,9 @@ import {
   forbidden,
   goQuoted,
   invalid,
+  invalidWithoutValue,
   isRecord,
+  jsonText,
   type RuleCheck,
   required,
   type StructuralSchema,
@@ -60,8 +62,9 @@ class Run {
     { value, old, path, unchanged }: Visit & { readonly value: readonly unknown[] },
   ): void {
     const keys = node.schema['x-kubernetes-list-type'] === 'map' ? (node.schema['x-kubernetes-list-map-keys'] ?? []) : undefined;
+    const oldItem = keys === undefined || !Array.isArray(old) ? undefined : itemFinder(old, keys);
     value.forEach((item, index) => {
-      const before = keys === undefined ? undefined : sameItem(old, item, keys);
+      const before = oldItem?.(item);
       this.visit(items, { value: item, old: before, path: `${path}[${index}]`, unchanged });
     });
   }
@@ -95,7 +98,7 @@ class Run {
     const detail = this.#message(compiled, node.type, value, old) ?? messageOf(rule);
     // Ratcheting: tolerate a failing non-transition rule if the value is unchanged.
     const found = !usesOldSelf && unchanged() ? this.forgiven : this.errors;
-    found.push(errorOf(rule, fieldOf(path, rule), type, detail));
+    found.push(errorOf(rule, fieldOf(path, rule), type === 'object' || type === 'array' ? undefined : value, detail));
   }
 
   #message({ message, rule }: CompiledRule, type: CelType, value: unknown, old: unknown): string | undefined {
@@ -139,9 +142,16 @@ function variablesOf(rule: Rule, type: CelType, value: unknown, old: unknown): R
   ]);
 }
 
-function sameItem(old: unknown, item: unknown, keys: readonly string[]): unknown {
-  if (!Array.isArray(old) || !isRecord(item)) return undefined;
-  return old.find((before) => isRecord(before) && keys.every((key) => equalJson(before[key], item[key])));
+/** Indexes a map list, and returns the function that finds the first item with another's keys. */
+function itemFinder(items: readonly unknown[], keys: readonly string[]): (item: unknown) => unknown {
+  const keyOf = (item: Record<string, unknown>) => jsonText(keys.map((key) => (Object.hasOwn(item, key) ? item[key] : null)));
+  const byKey = new Map(
+    items
+      .filter(isRecord)
+      .reverse()
+      .map((item) => [keyOf(item), item]),
+  );
+  return (item) => (isRecord(item) ? byKey.get(keyOf(item)) : undefined);
 }
 
 function failureText(error: unknown, rule: Rule): string {
@@ -169,16 +179,16 @@ function fieldOf(path: string, { fieldPath = '' }: Rule): string {
   return below === '' ? path : below.startsWith('[') ? `${path}${below}` : `${path}.${below}`;
 }
 
-/** The error reports the schema type instead of the value. */
-function errorOf(rule: Rule, field: string, type: string, detail: string): FieldError {
+/** @param value undefined to omit it, as for objects and lists */
+function errorOf(rule: Rule, field: string, value: unknown, detail: string): FieldError {
   switch (rule.reason) {
     case 'FieldValueForbidden':
       return forbidden(field, detail);
     case 'FieldValueRequired':
       return required(field, detail);
     case 'FieldValueDuplicate':
-      return duplicate(field, type);
+      return value === undefined ? { reason: rule.reason, field, message: 'Duplicate value' } : duplicate(field, value);
     default:
-      return invalid(field, type, detail);
+      return value === undefined ? invalidWithoutValue(field, detail) : invalid(field, value, detail);
   }
 }

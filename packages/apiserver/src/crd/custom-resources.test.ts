@@ -86,10 +86,7 @@ test("rejects custom resources that violate the schema with Kubernetes' error me
       'spec.replicas: Invalid value: 0: spec.replicas in body should be greater than or equal to 1',
     ],
     [{ replicas: 2 }, `[spec.cronSpec: Required value, ${unchecked}]`],
-    [
-      { cronSpec: '* * * * *', replicas: 7, suspend: true },
-      'spec: Invalid value: "object": a suspended tab has at most five replicas',
-    ],
+    [{ cronSpec: '* * * * *', replicas: 7, suspend: true }, 'spec: Invalid value: a suspended tab has at most five replicas'],
     [
       { cronSpec: 'x' },
       `spec.cronSpec: Invalid value: "x": spec.cronSpec in body should match '^(\\d+|\\*)(/\\d+)?(\\s+(\\d+|\\*)(/\\d+)?){4}$'`,

@@ -1,9 +1,11 @@
 import {
+  apiVersionOf,
   type Conversion,
   type CustomResourceDefinition,
   type CustomResourceDefinitionVersion,
   customDefinition,
   type Definition,
+  equalJson,
   hasReason,
   type KubernetesObject,
   kinds,
@@ -47,6 +49,9 @@ export class CustomResources {
   readonly #options: CustomResourcesOptions;
   readonly #known = new Map<string, CustomResourceDefinition>();
   readonly #busy = new Set<string>();
+  /** The latest status update of each group. */
+  readonly #statusUpdates = new Map<string, Promise<void>>();
+  #loaded: Promise<void> = Promise.resolve();
   readonly #retries = new Map<string, { readonly failures: number; readonly cancel: Cancel }>();
 
   constructor(options: CustomResourcesOptions) {
@@ -63,7 +68,8 @@ export class CustomResources {
       set: (object: KubernetesObject) => this.#learn(object as unknown as CustomResourceDefinition), // the type of this resource
       delete: (gone: GoneObject) => this.#forget(gone),
     };
-    return follow({ registry, definition, follower, signal, clock, random, log });
+    this.#loaded = follow({ registry, definition, follower, signal, clock, random, log });
+    return this.#loaded;
   }
 
   /** Loads every CRD written so far through any API server, without waiting for the watch. */
@@ -79,7 +85,10 @@ export class CustomResources {
     if (before !== undefined && revisionOf(before) >= revisionOf(crd)) return;
     this.#known.set(name, crd);
     if (before === undefined || before.metadata.uid !== crd.metadata.uid || isServedOtherwise(before, crd)) this.#serve(crd);
-    this.#reconcile(name);
+    // A failed finalization reports itself in the status, and that write must not cut its backoff short.
+    if (before === undefined || !awaitsDeletion(before) || !this.#retries.has(name)) this.#reconcile(name);
+    if (before !== undefined && !equalJson(before.status?.acceptedNames, crd.status?.acceptedNames))
+      this.#offerNames(crd.spec.group);
   }
 
   #forget(gone: GoneObject): void {
@@ -90,9 +99,14 @@ export class CustomResources {
     this.#retries.get(name)?.cancel();
     this.#retries.delete(name);
     this.#options.catalogue.set(name, []);
-    // Other CRDs of the group may now claim the freed names.
-    for (const other of this.#known.values())
-      if (other.spec.group === before.spec.group) this.#reconcile(other.metadata.name ?? '');
+    this.#offerNames(before.spec.group);
+  }
+
+  /** Lets the CRDs of a group that have a name conflict claim names that may have been freed. */
+  #offerNames(group: string): void {
+    for (const [name, crd] of this.#known) {
+      if (crd.spec.group === group && !isConditionTrue(crd, 'NamesAccepted')) this.#reconcile(name);
+    }
   }
 
   #serve(crd: CustomResourceDefinition): void {
@@ -107,22 +121,36 @@ export class CustomResources {
   }
 
   #definitionsOf(crd: CustomResourceDefinition): readonly Definition[] {
-    const storage = crd.spec.versions.find((version) => version.storage);
+    const storage = storageOf(crd);
     const served = crd.spec.versions.filter((version) => version.served);
     const storedFirst = [...served].sort((a, b) => Number(b === storage) - Number(a === storage));
     const conversionOf = this.#conversionsOf(crd, storage);
-    const definitions = storedFirst.map((version) => customDefinition(crd, version, { conversionOf, rulesOf: ruleCheck }));
-    if (crd.metadata.deletionTimestamp === undefined) return definitions;
-    return definitions.map((one) => ({ ...one, verbs: one.verbs.filter((verb) => verb !== 'create') }));
+    const terminating = crd.metadata.deletionTimestamp !== undefined;
+    let unserved: readonly Definition[] | undefined;
+    const unservedVersion = (apiVersion: string) => {
+      unserved ??= crd.spec.versions.filter((version) => !version.served).map((version) => this.#internal(crd, version));
+      return unserved.find((one) => apiVersionOf(one) === apiVersion);
+    };
+    return storedFirst.map((version) => ({
+      ...customDefinition(crd, version, { conversionOf, rulesOf: ruleCheck }),
+      terminating,
+      unservedVersion,
+    }));
+  }
+
+  /** A definition that only converts and deletes objects, so its CEL rules are not compiled. */
+  #internal(crd: CustomResourceDefinition, version: CustomResourceDefinitionVersion): Definition {
+    const conversionOf = this.#conversionsOf(crd, storageOf(crd));
+    return customDefinition(crd, version, { conversionOf, rulesOf: () => ruleCheck({}) });
   }
 
   #conversionsOf(
     crd: CustomResourceDefinition,
-    storage: CustomResourceDefinitionVersion | undefined,
+    storage: CustomResourceDefinitionVersion,
   ): (version: CustomResourceDefinitionVersion) => Conversion {
     const { webhooks, registry, catalogue, clock, random, countConversion, signal } = this.#options;
     const { group, versions, conversion } = crd.spec;
-    const byName = new Map(versions.map((version) => [version.name, noneConversion(group, version, storage ?? version)]));
+    const byName = new Map(versions.map((version) => [version.name, noneConversion(group, version, storage, versions)]));
     const shape = (name: string) => defined(byName.get(name), 'objects are converted to versions that the definition has');
     const reads: ServiceReads = {
       cached: ({ group, plural }) =>
@@ -131,9 +159,9 @@ export class CustomResources {
     const tools = { webhooks, reads, clock, random, count: countConversion, signal };
     return ({ name }) => {
       // No webhook is needed to serve the only version that was ever stored.
-      const asStored = name === storage?.name && crd.status?.storedVersions?.every((stored) => stored === name) === true;
+      const asStored = name === storage.name && crd.status?.storedVersions?.every((stored) => stored === name) === true;
       if (conversion?.strategy !== 'Webhook' || asStored) return shape(name);
-      return webhookConversion(crd, name, storage?.name ?? name, shape, tools);
+      return webhookConversion(crd, name, storage.name, shape, tools);
     };
   }
 
@@ -143,37 +171,60 @@ export class CustomResources {
     const crd = this.#known.get(name);
     if (crd === undefined) return;
     this.#busy.add(name);
-    this.#reconcileOnce(crd)
-      .then(
-        () => this.#settled(name, crd),
-        (error: unknown) => this.#failed(name, error),
-      )
-      .finally(() => this.#busy.delete(name));
+    const work = awaitsDeletion(crd) ? this.#finalize(crd) : this.#enqueueStatusUpdate(crd.spec.group, name);
+    work.then(
+      () => this.#settled(name, crd),
+      (error: unknown) => this.#failed(name, error),
+    );
   }
 
-  async #reconcileOnce(crd: CustomResourceDefinition): Promise<void> {
+  async #finalize(crd: CustomResourceDefinition): Promise<void> {
     const { registry, clock, signal, catalogue } = this.#options;
-    if (awaitsDeletion(crd)) return finishDeletion(crd, { registry, clock, signal, catalogue });
+    await finishDeletion(crd, { registry, clock, signal, catalogue, instances: this.#internal(crd, storageOf(crd)) });
+  }
+
+  /**
+   * Names are assigned within a group one CRD at a time, and only once all CRDs are known.
+   * Otherwise two of them could get the same name.
+   */
+  async #enqueueStatusUpdate(group: string, name: string): Promise<void> {
+    const run = () => this.#updateStatus(name);
+    const update = (this.#statusUpdates.get(group) ?? this.#loaded).then(run, run);
+    this.#statusUpdates.set(group, update);
+    try {
+      await update;
+    } finally {
+      if (this.#statusUpdates.get(group) === update) this.#statusUpdates.delete(group);
+    }
+  }
+
+  async #updateStatus(name: string): Promise<void> {
+    const { registry, clock, signal } = this.#options;
+    const crd = this.#known.get(name);
+    if (crd === undefined) return;
     const status = planStatus(crd, [...this.#known.values()], timeText(clock.wallMs()));
     if (status === undefined) return;
     const options = { dryRun: false, fieldValidation: 'Ignore', fieldManager: 'apiextensions-apiserver' } as const;
-    const target = { user: apiServerUser, signal, name: crd.metadata.name ?? '', subresource: 'status' };
+    const target = { user: apiServerUser, signal, name, subresource: 'status' };
     try {
-      await registry.update(definition, { ...target, body: { ...crd, status }, options });
+      const { object } = await registry.update(definition, { ...target, body: { ...crd, status }, options });
+      // The next CRD of the group must see these names, without waiting for the watch.
+      if (this.#known.get(name) === crd) this.#learn(object as unknown as CustomResourceDefinition); // the type of this resource
     } catch (error) {
       if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
     }
   }
 
   #settled(name: string, done: CustomResourceDefinition): void {
+    this.#busy.delete(name);
     this.#retries.get(name)?.cancel();
     this.#retries.delete(name);
-    const now = this.#known.get(name);
-    if (now !== undefined && now !== done) queueMicrotask(() => this.#reconcile(name));
+    if (this.#known.get(name) !== done) this.#reconcile(name);
   }
 
   #failed(name: string, error: unknown): void {
     const { clock, random, log, signal } = this.#options;
+    this.#busy.delete(name);
     if (signal.aborted) return;
     const failures = (this.#retries.get(name)?.failures ?? 0) + 1;
     log.warn({ err: error, crd: name, failures }, 'failed to sync a CustomResourceDefinition');
@@ -186,8 +237,15 @@ export class CustomResources {
 /** Whether the update affects serving: the spec, accepted names or Established changed. */
 function isServedOtherwise(before: CustomResourceDefinition, after: CustomResourceDefinition): boolean {
   if (before.metadata.generation !== after.metadata.generation) return true;
-  if (JSON.stringify(before.status?.acceptedNames) !== JSON.stringify(after.status?.acceptedNames)) return true;
+  if (!equalJson(before.status?.acceptedNames, after.status?.acceptedNames)) return true;
   return isConditionTrue(before, 'Established') !== isConditionTrue(after, 'Established');
+}
+
+function storageOf({ spec }: CustomResourceDefinition): CustomResourceDefinitionVersion {
+  return defined(
+    spec.versions.find((version) => version.storage),
+    'a valid CRD has a storage version',
+  );
 }
 
 function revisionOf({ metadata }: CustomResourceDefinition): number {

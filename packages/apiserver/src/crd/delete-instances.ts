@@ -16,6 +16,8 @@ import { type Condition, isConditionTrue, withCondition } from './conditions.js'
 export interface DeletionDeps {
   readonly registry: Registry;
   readonly catalogue: Catalogue;
+  /** The custom resources in their storage version, even if that is not served. */
+  readonly instances: Definition;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -34,7 +36,7 @@ export function awaitsDeletion({ metadata }: CustomResourceDefinition): boolean 
 export async function finishDeletion(crd: CustomResourceDefinition, deps: DeletionDeps): Promise<void> {
   const begun = await writeStatus(crd, deps, inProgress);
   if (begun === undefined) return;
-  const failure = isConditionTrue(begun, 'Established') ? await deleteInstances(crd, deps) : undefined;
+  const failure = isConditionTrue(begun, 'Established') ? await deleteInstances(deps) : undefined;
   if (failure === undefined) return release(begun, deps);
   await writeStatus(begun, deps, failure);
   throw new Error(failure.message);
@@ -67,20 +69,20 @@ const ended: Condition = {
 };
 
 /** @returns the Terminating condition that describes a failure, or undefined on success */
-async function deleteInstances(crd: CustomResourceDefinition, deps: DeletionDeps): Promise<Condition | undefined> {
-  const { registry, catalogue, clock, signal } = deps;
-  const served = catalogue.ofResource({ group: crd.spec.group, resource: crd.spec.names.plural });
-  // With no served version the objects are unreachable. They stay in the store, as in Kubernetes.
-  if (served === undefined) return undefined;
+async function deleteInstances({ registry, catalogue, instances, clock, signal }: DeletionDeps): Promise<Condition | undefined> {
+  // A CRD may be named like a built-in resource, and then share its storage. Those objects stay.
+  const isBuiltIn = ({ schema, storagePath }: Definition) => schema === undefined && storagePath === instances.storagePath;
+  if (catalogue.definitions.some(isBuiltIn)) return undefined;
   const request = { ...wholeResource, user: apiServerUser, signal };
   try {
-    await registry.deleteCollection(served, { ...request, options: { dryRun: false } });
+    // No admission, as in Kubernetes: the operator's webhook is often uninstalled before its CRD.
+    await registry.deleteCollection(instances, { ...request, options: { dryRun: false }, admitted: true });
   } catch (error) {
     return { ...inProgress, reason: 'InstanceDeletionFailed', message: `could not issue all deletes: ${errorMessage(error)}` };
   }
   const untilMs = clock.monotonicMs() + instancesGoneWaitMs;
   for (;;) {
-    const { items } = await registry.list(served, { ...request, limit: 1 });
+    const { items } = await registry.list(instances, { ...request, limit: 1 });
     if (items.length === 0) return undefined;
     if (clock.monotonicMs() >= untilMs) break;
     await sleep(clock, instancesGonePollMs, signal); // blocked by other finalizers; no single event marks the end

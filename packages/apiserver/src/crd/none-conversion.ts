@@ -12,19 +12,23 @@ import {
 
 /**
  * Conversion strategy None: only apiVersion changes. Objects are pruned and defaulted on read with
- * the version's current schema, which may have changed since they were written.
+ * the version's current schema, which may have changed since they were written. The defaults of the
+ * version that an object is stored in come first.
  */
 export function noneConversion(
   group: string,
   version: CustomResourceDefinitionVersion,
   storage: CustomResourceDefinitionVersion,
+  versions: readonly CustomResourceDefinitionVersion[],
 ): LocalConversion {
   const schema = schemaOf(version);
+  const others = new Map(versions.filter((one) => one !== version).map((one) => [`${group}/${one.name}`, schemaOf(one)]));
   return {
     toStorage: (object) => ({ ...object, apiVersion: `${group}/${storage.name}` }),
     fromStorage(object) {
       const converted = { ...cloneJson(object), apiVersion: `${group}/${version.name}` };
       const members: Record<string, unknown> = converted;
+      applySchemaDefaults(members, others.get(object.apiVersion ?? ''));
       pruneObject(members, schema);
       dropForbiddenNulls(members, schema);
       applySchemaDefaults(members, schema);

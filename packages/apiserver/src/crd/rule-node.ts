@@ -25,17 +25,17 @@ export interface BrokenRule {
  * @returns undefined if the schema contains no rules
  */
 export function ruleTree(schema: StructuralSchema, path: string, broken: BrokenRule[]): RuleNode | undefined {
-  return nodeOf(schema, { path, root: true, transitions: true }, broken);
+  return nodeOf(schema, { path, root: true, uncorrelatable: undefined }, broken);
 }
 
 interface Spot {
   readonly path: string;
   readonly root: boolean;
   /**
-   * Whether old and new values can be correlated, as transition rules require. False within atomic
-   * maps and within lists that are not of type `map`.
+   * The outermost enclosing list that is not of type `map`. Old and new values cannot be correlated
+   * within it, as transition rules require.
    */
-  readonly transitions: boolean;
+  readonly uncorrelatable: string | undefined;
 }
 
 function nodeOf(schema: StructuralSchema | undefined, spot: Spot, broken: BrokenRule[]): RuleNode | undefined {
@@ -43,14 +43,13 @@ function nodeOf(schema: StructuralSchema | undefined, spot: Spot, broken: Broken
   const { path } = spot;
   const properties = new Map<string, RuleNode>();
   const below = { ...spot, root: false };
-  const inMap = { ...below, transitions: spot.transitions && schema['x-kubernetes-map-type'] !== 'atomic' };
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
-    const node = nodeOf(property, { ...inMap, path: `${path}.properties[${name}]` }, broken);
+    const node = nodeOf(property, { ...below, path: `${path}.properties[${name}]` }, broken);
     if (node !== undefined) properties.set(name, node);
   }
-  const additional = nodeOf(additionalSchema(schema), { ...inMap, path: `${path}.additionalProperties` }, broken);
-  const keyed = spot.transitions && schema['x-kubernetes-list-type'] === 'map';
-  const items = nodeOf(schema.items, { ...below, path: `${path}.items`, transitions: keyed }, broken);
+  const additional = nodeOf(additionalSchema(schema), { ...below, path: `${path}.additionalProperties` }, broken);
+  const uncorrelatable = spot.uncorrelatable ?? (schema['x-kubernetes-list-type'] === 'map' ? undefined : path);
+  const items = nodeOf(schema.items, { ...below, path: `${path}.items`, uncorrelatable }, broken);
   const given = schema['x-kubernetes-validations'] ?? [];
   const type = given.length > 0 || properties.size > 0 || additional !== undefined || items !== undefined;
   if (!type) return undefined;
@@ -66,11 +65,11 @@ function nodeOf(schema: StructuralSchema | undefined, spot: Spot, broken: Broken
 
 const dynamic: CelType = { kind: 'primitive', name: 'dyn' };
 
-function compileAt(rule: Rule, type: CelType, { path, transitions }: Spot): CompiledRule | BrokenRule {
+function compileAt(rule: Rule, type: CelType, { uncorrelatable }: Spot): CompiledRule | BrokenRule {
   const compiled = compileRule(rule, type);
   if ('detail' in compiled) return { path: compiled.member, rule, detail: compiled.detail };
-  if (compiled.usesOldSelf && !transitions) {
-    const detail = `oldSelf cannot be used on the uncorrelatable portion of the schema within ${path}`;
+  if (compiled.usesOldSelf && uncorrelatable !== undefined) {
+    const detail = `oldSelf cannot be used on the uncorrelatable portion of the schema within ${uncorrelatable}`;
     return { path: 'rule', rule, detail };
   }
   if (!compiled.usesOldSelf && rule.optionalOldSelf !== undefined) {

@@ -36,7 +36,7 @@ export function compileRule(rule: Rule, type: CelType): CompiledRule | RuleProbl
   if (rule.messageExpression === undefined || rule.messageExpression === '') {
     return { rule, program, usesOldSelf, message: undefined };
   }
-  const message = attempt(rule.messageExpression, usesOldSelf ? both : plain);
+  const message = attempt(rule.messageExpression, both);
   if ('failure' in message) {
     return { member: 'messageExpression', detail: `messageExpression ${message.failure.replace(/^program /, '')}` };
   }

@@ -48,10 +48,15 @@ export function webhookConversion(
     const byOriginal = new Map(others.map((object, i) => [object, converted[i]]));
     return objects.map((object) => shape(to).fromStorage(byOriginal.get(object) ?? object));
   };
+  // The webhook sees the defaults of the version that an object is stored in.
+  const defaulted = (object: KubernetesObject) => {
+    const stored = crd.spec.versions.find(({ name }) => name !== version && object.apiVersion === `${group}/${name}`);
+    return stored === undefined ? object : shape(stored.name).fromStorage(object);
+  };
   return {
     remote: true,
     toStorage: (objects) => convert(objects, storage),
-    fromStorage: (objects) => convert(objects, version),
+    fromStorage: (objects) => convert(objects.map(defaulted), version),
   };
 }
 

@@ -1,0 +1,206 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { until } from '@flotilla/testing';
+import { TestServer } from '../testing/api-servers.js';
+import { establish } from '../testing/custom-resources.js';
+import type { Loose } from '../testing/registries.js';
+import { WebhookServer } from '../testing/webhook-server.js';
+
+// What happens to custom resources when their CRD changes or is deleted.
+
+const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+const group = 'lifecycle.example.com';
+const text = { type: 'string' };
+
+let server: TestServer;
+before(async () => {
+  server = await TestServer.start();
+});
+after(() => server.close());
+
+/** A cluster-scoped CRD with the versions v1, which is stored, and v2. */
+function crdOf(plural: string, properties: Loose = { a: text, b: text }, spec: Loose = {}): Loose {
+  const schema = { openAPIV3Schema: { type: 'object', properties } };
+  const versions = ['v1', 'v2'].map((name) => ({ name, served: true, storage: name === 'v1', schema }));
+  return {
+    metadata: { name: `${plural}.${spec.group ?? group}`, annotations: { 'api-approved.kubernetes.io': 'unapproved' } },
+    spec: { group, scope: 'Cluster', names: { plural, kind: plural.toUpperCase() }, versions, ...spec },
+  };
+}
+
+function patch(path: string, type: 'json' | 'merge', body: unknown) {
+  return server.call(path, {
+    method: 'PATCH',
+    headers: { 'content-type': `application/${type}-patch+json` },
+    body: JSON.stringify(body),
+  });
+}
+
+/** Sets fields below `spec.versions` of a CRD, and waits until the result is served. */
+async function change(plural: string, values: Loose): Promise<void> {
+  const [catalogue] = server.registries.catalogues;
+  const served = () => catalogue?.ofResource({ group, resource: plural });
+  const previous = served();
+  const operations = Object.entries(values).map(([path, value]) => ({ op: 'add', path: `/spec/versions/${path}`, value }));
+  const reply = await patch(`${crds}/${plural}.${group}`, 'json', operations);
+  assert.equal(reply.code, 200, reply.text);
+  await until(async () => served() !== previous);
+}
+
+function apply(plural: string, version: string, manager: string, fields: Loose, name = 'x') {
+  const body = JSON.stringify({ apiVersion: `${group}/${version}`, kind: plural.toUpperCase(), metadata: { name }, ...fields });
+  const headers = { 'content-type': 'application/apply-patch+yaml' };
+  return server.call(`/apis/${group}/${version}/${plural}/${name}?fieldManager=${manager}`, { method: 'PATCH', headers, body });
+}
+
+async function stored(plural: string): Promise<Loose> {
+  const { kvs } = await server.registries.store.range({ key: Buffer.from(`/registry/${group}/${plural}/x`) });
+  return kvs[0] === undefined ? undefined : JSON.parse(Buffer.from(kvs[0].value).toString());
+}
+
+async function deleteCrd(name: string): Promise<void> {
+  assert.equal((await server.call(`${crds}/${name}`, { method: 'DELETE' })).code, 200);
+  await until(async () => (await server.call(`${crds}/${name}`)).code === 404);
+}
+
+test('a no-op update migrates an object to the storage version, once', async () => {
+  await establish(server, crdOf('migrants'));
+  await apply('migrants', 'v1', 'one', { a: '1' });
+  await change('migrants', { '0/storage': false, '1/storage': true });
+  const touch = async () => (await patch(`/apis/${group}/v1/migrants/x`, 'merge', {})).json.metadata;
+  const first = await touch();
+  assert.equal((await stored('migrants')).apiVersion, `${group}/v2`);
+  assert.equal(first.generation, 1);
+  assert.equal((await touch()).resourceVersion, first.resourceVersion);
+});
+
+test('a new default of the stored version appears in every version, and a no-op update stores it', async () => {
+  await establish(server, crdOf('defaults'));
+  await apply('defaults', 'v1', 'one', { a: '1' });
+  await change('defaults', { '0/schema/openAPIV3Schema/properties/b/default': 'new' });
+  assert.equal((await server.call(`/apis/${group}/v2/defaults/x`)).json.b, 'new');
+  await patch(`/apis/${group}/v1/defaults/x`, 'merge', {});
+  assert.equal((await stored('defaults')).b, 'new');
+});
+
+test('field managers keep their fields when their version is no longer served', async () => {
+  await establish(server, crdOf('retirees'));
+  await apply('retirees', 'v2', 'one', { a: '1', b: '2' });
+  await change('retirees', { '1/served': false });
+  assert.equal((await apply('retirees', 'v1', 'two', { a: '3' })).code, 409);
+  assert.equal((await apply('retirees', 'v1', 'one', { a: '1' })).json.b, undefined);
+});
+
+test('the owner of an entry owns the whole map once the map becomes atomic', async () => {
+  await establish(server, crdOf('atoms', { map: { type: 'object', additionalProperties: text } }));
+  await apply('atoms', 'v1', 'one', { map: { a: '1' } });
+  await change('atoms', { '0/schema/openAPIV3Schema/properties/map/x-kubernetes-map-type': 'atomic' });
+  const { json } = await apply('atoms', 'v1', 'two', { map: { b: '2' } });
+  assert.equal(json.message, 'Apply failed with 1 conflict: conflict with "one": .map');
+});
+
+test('a write in the storage version works if another manager used a version that a webhook converts', async (t) => {
+  const hook = await WebhookServer.start();
+  t.after(() => hook.close());
+  hook.reset(({ request }: Loose) => ({
+    result: { status: 'Success' },
+    convertedObjects: request.objects.map((object: Loose) => ({ ...object, apiVersion: request.desiredAPIVersion })),
+  }));
+  const webhook = { conversionReviewVersions: ['v1'], clientConfig: hook.client('/convert') };
+  await establish(server, crdOf('converts', undefined, { conversion: { strategy: 'Webhook', webhook } }));
+  assert.equal((await apply('converts', 'v2', 'one', { a: '1' })).code, 201);
+  assert.equal((await apply('converts', 'v1', 'two', { a: '2' })).code, 409);
+  hook.reset(() => ({ result: { status: 'Failure' } }));
+  const { code, json } = await patch(`/apis/${group}/v1/converts/x`, 'merge', { b: '2' });
+  assert.deepEqual([code, json.b, json.metadata.managedFields[0].manager], [200, '2', 'one']);
+});
+
+test('a watch gets the warning of a deprecated version', async () => {
+  await establish(server, crdOf('elders'));
+  await change('elders', { '0/deprecated': true });
+  const watching = server.call(`/apis/${group}/v1/elders?watch=true`);
+  let hasEnded = false;
+  void watching.then(() => (hasEnded = true));
+  // Each change of the CRD ends its watches.
+  for (let i = 0; !hasEnded; i++) await change('elders', { '0/schema/openAPIV3Schema/description': `edition ${i}` });
+  const { headers } = await watching;
+  assert.match(String(headers['warning']), /is deprecated/);
+});
+
+test('an empty list increments the generation, and a finalizer without a domain gets a warning', async () => {
+  await establish(server, crdOf('lists', { list: { type: 'array', items: text } }));
+  await apply('lists', 'v1', 'one', {});
+  const { json, headers } = await patch(`/apis/${group}/v1/lists/x`, 'merge', { list: [], metadata: { finalizers: ['plain'] } });
+  assert.equal(json.metadata.generation, 2);
+  assert.match(String(headers['warning']), /plain.*prefer a domain-qualified finalizer name to avoid/);
+});
+
+test('an apply to the status subresource owns no metadata', async () => {
+  await establish(server, crdOf('reporters', { status: { type: 'object', properties: { a: text } } }));
+  await change('reporters', { '0/subresources': { status: {} } });
+  await apply('reporters', 'v1', 'one', {});
+  const fields = { metadata: { name: 'x', labels: { a: 'b' } }, status: { a: '1' } };
+  const { json } = await apply('reporters', 'v1', 'two', fields, 'x/status');
+  assert.deepEqual(json.metadata.managedFields[0].fieldsV1, { 'f:status': { 'f:a': {} } });
+});
+
+test('a date-time must be RFC 3339, unless the cluster keeps loose-date-times or already stores it', async () => {
+  await establish(server, crdOf('times', { at: { type: 'string', format: 'date-time' }, a: text }));
+  const keep = (value: string | null) =>
+    patch('/api/v1/namespaces/kube-system', 'merge', {
+      metadata: { annotations: { 'legacy.flotilla.local/loose-date-times': value } },
+    }).then(() => server.call('/api/v1/namespaces'));
+  const at = '2024-01-01T10:00:00';
+  assert.match((await apply('times', 'v1', 'one', { at })).json.message, /at in body must be of type date-time/);
+  await keep('true');
+  const kept = await apply('times', 'v1', 'one', { at });
+  assert.deepEqual([kept.code, /loose-date-times/.test(String(kept.headers['warning']))], [201, true]);
+  await keep(null);
+  assert.equal((await apply('times', 'v1', 'one', { at, a: 'other' })).code, 200);
+  assert.equal((await apply('times', 'v1', 'one', { at: '2024-01-01 10:00:00Z' })).code, 422);
+});
+
+test('deleting a CRD deletes its objects even if no version is served and a webhook is down', async () => {
+  await establish(server, crdOf('leavers'));
+  await apply('leavers', 'v1', 'one', {});
+  const webhooks = [
+    {
+      name: 'down.example.com',
+      sideEffects: 'None',
+      admissionReviewVersions: ['v1'],
+      clientConfig: { service: { namespace: 'default', name: 'uninstalled' } },
+      rules: [{ operations: ['DELETE'], apiGroups: [group], apiVersions: ['*'], resources: ['leavers'] }],
+    },
+  ];
+  const configurations = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
+  await server.call(configurations, { method: 'POST', body: { metadata: { name: 'down' }, webhooks } });
+  await server.call(configurations); // waits for the watch cache
+  assert.equal((await server.call(`/apis/${group}/v1/leavers/x`, { method: 'DELETE' })).code, 500);
+  await change('leavers', { '0/served': false, '1/served': false });
+  await deleteCrd(`leavers.${group}`);
+  assert.equal(await stored('leavers'), undefined);
+});
+
+test('deleting a CRD that is named like a built-in resource keeps the built-in objects', async () => {
+  for (const [plural, builtInGroup, name] of [
+    ['clusterroles', 'rbac.authorization.k8s.io', 'cluster-admin'],
+    ['apiservices', 'apiregistration.k8s.io', 'v1.apps'],
+  ] as const) {
+    const uid = async () => (await server.call(`/apis/${builtInGroup}/v1/${plural}/${name}`)).json.metadata.uid;
+    const original = await uid();
+    await establish(server, crdOf(plural, undefined, { group: builtInGroup }));
+    await deleteCrd(`${plural}.${builtInGroup}`);
+    assert.equal(await uid(), original);
+  }
+});
+
+test('neither a create nor an apply adds an object to a terminating CRD', async () => {
+  await establish(server, crdOf('stragglers'));
+  await apply('stragglers', 'v1', 'one', { metadata: { name: 'x', finalizers: ['example.com/hold'] } });
+  await server.call(`${crds}/stragglers.${group}`, { method: 'DELETE' });
+  await until(async () => (await stored('stragglers')).metadata.deletionTimestamp !== undefined);
+  const created = await server.call(`/apis/${group}/v1/stragglers`, { method: 'POST', body: { metadata: { name: 'y' } } });
+  const applied = await apply('stragglers', 'v1', 'one', {}, 'y');
+  assert.deepEqual([created.code, applied.code], [403, 403]);
+  assert.match(applied.json.message, /create not allowed while custom resource definition is terminating/);
+});

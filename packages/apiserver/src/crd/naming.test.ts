@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { kinds } from '@flotilla/api';
+import { seededRandom, silentLogger } from '@flotilla/base';
+import { systemClock } from '@flotilla/process';
+import { until } from '@flotilla/testing';
+import type { Registry } from '../requests/registry.js';
+import { cronTabs } from '../testing/custom-resources.js';
+import { type Loose, Registries } from '../testing/registries.js';
+import { WebhookClient } from '../webhooks/webhook-client.js';
+import { isConditionTrue } from './conditions.js';
+import { CustomResources } from './custom-resources.js';
+
+const crds = kinds.customResourceDefinitions;
+
+/** A registry whose CRD controller starts only when the test says so. */
+function open(t: TestContext) {
+  const registries = new Registries();
+  const stop = new AbortController();
+  t.after(() => {
+    stop.abort();
+    return registries.close();
+  });
+  const client = registries.at();
+  const random = seededRandom(1);
+  const options = {
+    catalogue: registries.catalogues[0] as Loose,
+    clock: systemClock,
+    random,
+    log: silentLogger,
+    signal: stop.signal,
+    webhooks: new WebhookClient(systemClock, random),
+  };
+  return {
+    client,
+    start: (registry: Registry = client.registry) => new CustomResources({ registry, ...options }).load(),
+    create: (plural: string) => client.create(crds, cronTabs({ plural, kind: plural.toUpperCase(), shortNames: ['shared'] })),
+    /** The plurals of the CRDs with accepted names, once every CRD has been decided. */
+    async accepted(): Promise<string[]> {
+      const list = async () => (await client.list(crds)).items;
+      await until(async () => (await list()).every(({ status }: Loose) => status.conditions !== undefined));
+      return (await list())
+        .filter((crd: Loose) => isConditionTrue(crd, 'NamesAccepted'))
+        .map(({ spec }: Loose) => spec.names.plural);
+    },
+  };
+}
+
+test('only one of several new CRDs gets a name, and the next gets it once it is freed', async (t) => {
+  const { client, start, create, accepted } = open(t);
+  await create('as');
+  await create('bs');
+  await start();
+  assert.deepEqual(await accepted(), ['as']);
+  await client.patch(crds, 'as.stable.example.com', { spec: { names: { shortNames: null } } });
+  await until(async () => (await accepted()).length === 2);
+});
+
+test('a starting server does not give away the name of a CRD that it loads later', async (t) => {
+  const { client, start, create, accepted } = open(t);
+  await create('as');
+  const owner = await create('bs');
+  await client.update(
+    crds,
+    { ...owner, status: { ...owner.status, acceptedNames: owner.spec.names } },
+    { subresource: 'status' },
+  );
+  await start();
+  assert.deepEqual(await accepted(), ['bs']);
+});
+
+test('a CRD that changes during its first status update is still established', async (t) => {
+  const { client, start, create, accepted } = open(t);
+  await create('as');
+  let isFirst = true;
+  await start({
+    ...client.registry,
+    async update(definition, request) {
+      if (isFirst) {
+        isFirst = false;
+        await client.patch(crds, 'as.stable.example.com', { metadata: { labels: { changed: 'yes' } } });
+        await client.list(crds); // lets the watch event arrive
+        await new Promise(setImmediate);
+      }
+      return client.registry.update(definition, request);
+    },
+  });
+  assert.deepEqual(await accepted(), ['as']);
+});
