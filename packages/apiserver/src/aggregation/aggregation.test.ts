@@ -17,6 +17,8 @@ const flunderRef = { $ref: '#/definitions/Flunder' };
 
 /** The requests that the extension API server received, oldest first. */
 const asked: { url: string; headers: IncomingMessage['headers']; client: string; body: string }[] = [];
+/** Discovery responses wait for this. */
+let discoveryGate: Promise<void> = Promise.resolve();
 let extension: Server;
 let server: TestServer;
 
@@ -48,7 +50,7 @@ async function startExtension(): Promise<Server> {
   const started = createServer(options, (request, response) => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
-    request.on('end', () => {
+    request.on('end', async () => {
       const { url = '', headers } = request;
       const client = (request.socket as TLSSocket).getPeerCertificate().subject?.CN;
       asked.push({ url, headers, client: String(client), body: Buffer.concat(chunks).toString() });
@@ -60,6 +62,7 @@ async function startExtension(): Promise<Server> {
       const path = url.split('?')[0] ?? '';
       if (path.endsWith('/stale') && usedSockets.has(request.socket)) return void request.socket.destroy();
       usedSockets.add(request.socket);
+      if (path === flunders) await discoveryGate;
       if (path.endsWith('/moved')) return void response.writeHead(307, { location: '/elsewhere' }).end();
       response.setHeader('etag', '"1"');
       response.writeHead(headers['if-none-match'] === '"1"' ? 304 : 200, { 'content-type': 'application/json', 'x-own': 'yes' });
@@ -199,6 +202,35 @@ test("forwards requests with identity headers and without the client's credentia
   assert.equal(last?.headers.authorization, undefined);
   assert.equal((await server.call(path, { headers, as: null })).code, 401);
   assert.equal((await server.call(path, { as: alicePair })).code, 403);
+});
+
+test('forwards the audit ID, and the identity as UTF-8', async () => {
+  const headers = {
+    'audit-id': 'traced',
+    'impersonate-user': Buffer.from('zoë').toString('latin1'),
+    'impersonate-group': 'system:masters',
+  };
+  assert.equal((await server.call(`${flunders}/namespaces/default/flunders/a`, { headers })).code, 200);
+  const received = asked.at(-1)?.headers ?? {};
+  assert.equal(received['audit-id'], 'traced');
+  assert.equal(Buffer.from(String(received['x-remote-user']), 'latin1').toString('utf8'), 'zoë');
+});
+
+test('keeps forwarding while a changed APIService is checked again', async () => {
+  const checks = () => asked.filter(({ url }) => url === flunders).length;
+  const checksBefore = checks();
+  let release = () => {};
+  discoveryGate = new Promise((resolve) => (release = resolve));
+  const headers = { 'content-type': 'application/merge-patch+json' };
+  await server.call(`${services}/v1alpha1.wardle.example.com`, {
+    method: 'PATCH',
+    headers,
+    body: '{"spec":{"versionPriority":202}}',
+  });
+  await until(async () => checks() > checksBefore);
+  const { code } = await server.call(`${flunders}/namespaces/default/flunders/a`);
+  release();
+  assert.equal(code, 200);
 });
 
 test('does not forward a path that the extension could resolve to another target', async () => {

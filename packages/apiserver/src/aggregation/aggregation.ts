@@ -6,7 +6,7 @@ import type { Exchange } from '../http/exchange.js';
 import { respondText } from '../http/respond.js';
 import { extensionCheckPeriodMs, extensionRetryMaxMs, extensionRetryMinMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
-import { apiServiceDefinition, writeAvailability } from './api-service-status.js';
+import { apiServiceDefinition, isReportedAvailable, writeAvailability } from './api-service-status.js';
 import { checkAvailability } from './check-availability.js';
 import { ExtensionClient, type ProxyClient } from './extension-client.js';
 import { type ExtensionDocuments, sameDocuments } from './extension-documents.js';
@@ -55,11 +55,13 @@ export class Aggregation {
   readonly #extensions = new Map<string, Extension>();
   #versions: readonly ExtensionVersion[] = [];
   #locals: Promise<void> = Promise.resolve();
+  #cancelRetry: Cancel | undefined;
 
   constructor(options: AggregationOptions) {
     this.#options = options;
     options.signal.addEventListener('abort', () => {
       for (const extension of this.#extensions.values()) this.#end(extension);
+      this.#cancelRetry?.();
     });
   }
 
@@ -113,10 +115,11 @@ export class Aggregation {
       this.#drop(name);
       this.#report(service, alwaysAvailable);
     } else if (before === undefined || JSON.stringify(before.spec) !== JSON.stringify(service.spec)) {
-      const documents = this.#extensions.get(name)?.documents; // kept until the next availability check
+      // Requests keep flowing until the first check ends, as after a restart or a new caBundle.
+      const { documents, available = isReportedAvailable(service) } = this.#extensions.get(name) ?? {};
       this.#drop(name);
       const client = new ExtensionClient(service, this.#options.proxyClient);
-      const extension = { service, client, available: false, documents, failures: 0, cancel: undefined };
+      const extension = { service, client, available, documents, failures: 0, cancel: undefined };
       this.#extensions.set(name, extension);
       this.#changed();
       this.#check(name, extension);
@@ -189,11 +192,14 @@ export class Aggregation {
 
   /** Runs are serialized, so each sees the APIServices that the previous one created. */
   #registerLocals(): Promise<void> {
-    const { signal, log } = this.#options;
+    const { clock, signal, log } = this.#options;
     this.#locals = this.#locals.then(async () => {
       if (signal.aborted) return;
       await reconcileLocalServices(this.#known, this.#options).catch((error: unknown) => {
-        if (!signal.aborted) log.warn({ err: error }, 'failed to sync local APIServices');
+        if (signal.aborted) return;
+        log.warn({ err: error }, 'failed to sync local APIServices');
+        this.#cancelRetry?.();
+        this.#cancelRetry = clock.after(extensionRetryMaxMs, () => void this.#registerLocals());
       });
     });
     return this.#locals;

@@ -32,3 +32,8 @@ export async function writeAvailability(
     if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
   }
 }
+
+/** Whether the last check of any API server succeeded. */
+export function isReportedAvailable({ status }: APIService): boolean {
+  return status?.conditions?.some(({ type, status }) => type === 'Available' && status === 'True') === true;
+}

@@ -22,6 +22,8 @@ export interface ExtensionRequest {
   readonly headers: Headers;
   readonly body?: Readable | undefined;
   readonly signal: AbortSignal;
+  /** How long the connection may be silent. By default there is no limit. */
+  readonly timeoutMs?: number | undefined;
 }
 
 export interface ExtensionDocument {
@@ -51,11 +53,12 @@ export class ExtensionClient {
 
   /** Resolves when the response headers arrive. */
   send({ address, port }: Endpoint, wanted: ExtensionRequest): Promise<IncomingMessage | Upgraded> {
-    const { method, path, headers, body, signal } = wanted;
+    const { method, path, headers, body, signal, timeoutMs: timeout } = wanted;
     return new Promise((resolve, reject) => {
       // The agent pools connections by client certificate, so a rotation opens new ones.
       const identity = this.#proxyClient?.current();
-      const outgoing = request({ ...this.#options, ...identity, host: address, port, method, path, headers, signal });
+      const outgoing = request({ ...this.#options, ...identity, host: address, port, method, path, headers, signal, timeout });
+      outgoing.on('timeout', () => outgoing.destroy(new Error(`no response within ${timeout} ms`)));
       outgoing.on('error', (error: NodeJS.ErrnoException) => {
         // The server may close an idle connection while a request is on its way. Each retry uses up one pooled connection.
         const isStale = outgoing.reusedSocket && !hasResponded && (error.code === 'ECONNRESET' || error.code === 'EPIPE');

@@ -1,10 +1,12 @@
 import { errorMessage } from '@flotilla/base';
 import type { Exchange } from '../http/exchange.js';
+import { toHeader } from '../http/header-text.js';
 import { hasBody } from '../http/message.js';
 import { respondText } from '../http/respond.js';
 import { passBack } from '../http/streams/forward-response.js';
 import { forwardedHeaders } from '../http/streams/forwarded-headers.js';
 import { isUpgraded, join } from '../http/streams/join.js';
+import { extensionTimeoutMs } from '../limits.js';
 import type { UserInfo } from '../requests/user-info.js';
 import type { Endpoint } from '../services/ready-endpoints.js';
 import type { ExtensionClient, Headers } from './extension-client.js';
@@ -18,9 +20,18 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
     headers['upgrade'] = request.headers.upgrade ?? 'websocket';
   }
   const path = request.url ?? '/';
+  // Clients wait for the discovery of every group, so one that hangs must fail early.
+  const timeoutMs = /^\/apis\/[^/]+\/[^/]+\/?$/.test(exchange.info.path) ? extensionTimeoutMs : undefined;
   let answer: Awaited<ReturnType<ExtensionClient['send']>>;
   try {
-    answer = await client.send(endpoint, { method, path, headers, body: hasBody(request) ? request : undefined, signal });
+    answer = await client.send(endpoint, {
+      method,
+      path,
+      headers,
+      body: hasBody(request) ? request : undefined,
+      signal,
+      timeoutMs,
+    });
   } catch (error) {
     if (signal.aborted) throw signal.reason;
     return respondText(exchange, 503, `error trying to reach service: ${errorMessage(error)}\n`);
@@ -46,14 +57,15 @@ function withoutIdentity<T extends object>(headers: T): T {
  * Builds the proxied request's headers, including the front proxy identity headers (see "Configure
  * the Aggregation Layer" in the Kubernetes docs).
  */
-function extensionHeaders({ request, trace }: Pick<Exchange, 'request' | 'trace'>, user: UserInfo): Headers {
+function extensionHeaders({ request, trace, auditId }: Pick<Exchange, 'request' | 'trace' | 'auditId'>, user: UserInfo): Headers {
   const headers: Headers = withoutIdentity(forwardedHeaders(request));
   if (hasBody(request) && request.headers['content-length'] === undefined) headers['transfer-encoding'] = 'chunked';
   Object.assign(headers, trace?.headers());
-  headers['x-remote-user'] = user.username;
-  if (user.uid !== '') headers['x-remote-uid'] = user.uid;
-  headers['x-remote-group'] = [...user.groups];
-  for (const [key, values] of Object.entries(user.extra)) headers[`x-remote-extra-${escapedKey(key)}`] = [...values];
+  headers['audit-id'] = auditId;
+  headers['x-remote-user'] = toHeader(user.username);
+  if (user.uid !== '') headers['x-remote-uid'] = toHeader(user.uid);
+  headers['x-remote-group'] = user.groups.map(toHeader);
+  for (const [key, values] of Object.entries(user.extra)) headers[`x-remote-extra-${escapedKey(key)}`] = values.map(toHeader);
   return headers;
 }
 

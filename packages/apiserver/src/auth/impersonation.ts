@@ -1,5 +1,6 @@
 import { dns1123LabelProblems, dns1123SubdomainProblems, statusErrors } from '@flotilla/api';
 import type { Exchange } from '../http/exchange.js';
+import { fromHeader } from '../http/header-text.js';
 import {
   serviceAccountsGroup,
   serviceAccountUserPrefix,
@@ -23,8 +24,8 @@ export async function impersonate(exchange: Exchange, authorizer: Authorizer): P
   const { headers } = exchange.request;
   // A repeated header uses its first value. An empty value counts as absent.
   const first = (name: string) => (headers[name] === undefined ? '' : (exchange.request.headersDistinct[name]?.[0] ?? ''));
-  const username = first('impersonate-user');
-  const uid = first('impersonate-uid');
+  const username = fromHeader(first('impersonate-user'));
+  const uid = fromHeader(first('impersonate-uid'));
   if (username === '') {
     for (const name in headers) {
       const needsUser =
@@ -34,10 +35,10 @@ export async function impersonate(exchange: Exchange, authorizer: Authorizer): P
     return undefined;
   }
   const { headersDistinct } = exchange.request;
-  const groups = headersDistinct['impersonate-group'] ?? [];
+  const groups = headersDistinct['impersonate-group']?.map(fromHeader) ?? [];
   const extra: Record<string, readonly string[]> = Object.create(null);
   for (const [name, values] of Object.entries(headersDistinct)) {
-    if (name.startsWith(extraPrefix)) extra[unescapeKey(name.slice(extraPrefix.length))] = values ?? [];
+    if (name.startsWith(extraPrefix)) extra[unescapeKey(name.slice(extraPrefix.length))] = values?.map(fromHeader) ?? [];
   }
   for (const target of targets(username, groups, uid, extra)) await check(exchange.user, target, authorizer);
   return { username, uid, groups: withImpliedGroups(username, groups), extra };

@@ -34,7 +34,7 @@ export function servedVersions(
       version,
       priority,
       resources: documents?.resources ?? [],
-      stale: !available,
+      stale: !available || documents === undefined,
     }));
     served = inOrder([...local.filter(({ group, version }) => !taken.has(`${group}/${version}`)), ...remote]);
     return served;

@@ -1,5 +1,6 @@
 import { statusErrors } from '@flotilla/api';
 import type { ReloadingFile } from '@flotilla/process';
+import { fromHeader } from '../../../http/header-text.js';
 import type { Request } from '../../../http/message.js';
 import { type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 import { unescapeKey } from '../../unescape-key.js';
@@ -56,7 +57,10 @@ export function frontProxyAuthenticator(options: FrontProxyOptions): Authenticat
 }
 
 function valuesOf({ headersDistinct }: Request, names: readonly string[]): readonly string[] {
-  return names.flatMap((name) => headersDistinct[name] ?? []).filter((value) => value !== '');
+  return names
+    .flatMap((name) => headersDistinct[name] ?? [])
+    .filter((value) => value !== '')
+    .map(fromHeader);
 }
 
 function extraOf({ headersDistinct }: Request, prefixes: readonly string[]): UserInfo['extra'] {
@@ -65,7 +69,7 @@ function extraOf({ headersDistinct }: Request, prefixes: readonly string[]): Use
     for (const prefix of prefixes) {
       if (!name.startsWith(prefix)) continue;
       const key = unescapeKey(name.slice(prefix.length));
-      extra[key] = [...(extra[key] ?? []), ...values];
+      extra[key] = [...(extra[key] ?? []), ...values.map(fromHeader)];
     }
   }
   return extra;
