@@ -53,6 +53,20 @@ const allowed = {
     'store',
   ],
   bench: ['base', 'api', 'apiserver', 'cel', 'client', 'e2e', 'images', 'kubelet', 'process', 'scheduler', 'store-client'],
+  'cluster-sim': [
+    'api',
+    'apiserver',
+    'base',
+    'client',
+    'controller-kit',
+    'controller-manager',
+    'kubelet',
+    'process',
+    'runtimes',
+    'scheduler',
+    'sim',
+    'store-client',
+  ],
   cluster: ['base', 'api', 'client', 'process', 'pki'],
   supervisor: ['base', 'cluster', 'http', 'images', 'process', 'runtimes'],
   machine: ['base', 'api', 'client', 'cluster', 'pki', 'process', 'runtimes', 'supervisor'],
@@ -112,6 +126,8 @@ const directoryLayers = {
   cli: [['verbs']],
 
   cluster: [['topology'], ['addons', 'pki']],
+
+  'cluster-sim': [['assembly', 'faults'], ['checks'], ['workload']],
 
   machine: [['joining', 'preflight'], ['bootstrap'], ['remote']],
 
@@ -237,7 +253,7 @@ module.exports = {
       comment: 'production code imports no test utilities',
       from: {
         path: '^packages/',
-        pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/(e2e|sim|bench)/',
+        pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/(e2e|sim|cluster-sim|bench)/',
       },
       to: { path: '^packages/[^/]+/src/.*testing/|^packages/testing/' },
     },

@@ -419,6 +419,55 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
 
+  packages/cluster-sim:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/apiserver':
+        specifier: workspace:*
+        version: link:../apiserver
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@flotilla/controller-kit':
+        specifier: workspace:*
+        version: link:../controller-kit
+      '@flotilla/controller-manager':
+        specifier: workspace:*
+        version: link:../controller-manager
+      '@flotilla/kubelet':
+        specifier: workspace:*
+        version: link:../kubelet
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+      '@flotilla/runtimes':
+        specifier: workspace:*
+        version: link:../runtimes
+      '@flotilla/scheduler':
+        specifier: workspace:*
+        version: link:../scheduler
+      '@flotilla/sim':
+        specifier: workspace:*
+        version: link:../sim
+      '@flotilla/store-client':
+        specifier: workspace:*
+        version: link:../store-client
+      commander:
+        specifier: 14.0.3
+        version: 14.0.3
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
   packages/controller-kit:
     dependencies:
       '@flotilla/api':

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { createSecureContext } from 'node:tls';
 import { errorMessage, type Logger } from '@flotilla/base';
-import { ConfigError, type DaemonContext, reloadingTls, tlsPolicy, warnIgnored } from '@flotilla/process';
+import { ConfigError, type DaemonContext, type ReloadingTls, reloadingTls, tlsPolicy, warnIgnored } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import type { AdmissionPlugin } from './admission/admission.js';
 import { readAdmissionConfig, unusedAdmissionConfig } from './admission/admission-config.js';
@@ -11,6 +11,7 @@ import { keepPolicyStatuses } from './admission/policies/policy-status.js';
 import { Aggregation } from './aggregation/aggregation.js';
 import { openAudit } from './audit/audit.js';
 import { readAuthentication, tokenIssuer } from './auth/authentication.js';
+import type { TokenAuthenticator } from './auth/authenticators/authenticator.js';
 import { authorization } from './auth/authorization.js';
 import { readAuthorizationModes } from './auth/authorization-flags.js';
 import { reviews } from './auth/reviews/reviews.js';
@@ -40,7 +41,7 @@ import { proxyHandlers } from './http/nodes/proxy.js';
 import { podStreamHandlers } from './http/streams/pod-streams.js';
 import { leaveTimeoutMs } from './limits.js';
 import type { Registry } from './requests/registry.js';
-import { startApiServer } from './server.js';
+import { type ApiServerOptions, startApiServer } from './server.js';
 import { RuntimeConfig } from './serving/runtime-config.js';
 import { encryptAtRest } from './storage/encryption/encrypt-at-rest.js';
 import type { StaleValues } from './storage/encryption/encrypted-store.js';
@@ -51,14 +52,24 @@ import { tracedStore } from './tracing/traced-store.js';
 import { tracerOf } from './tracing/tracer-of.js';
 import { WebhookClient } from './webhooks/webhook-client.js';
 
+/** What a program that embeds the API server supplies in place of files and sockets. */
+interface Embedding {
+  readonly store?: KeyValueStore;
+  readonly tls?: ReloadingTls;
+  readonly listen?: ApiServerOptions['listen'];
+  /** Tried before the authenticators of the flags. */
+  readonly tokens?: readonly TokenAuthenticator[];
+  onReady?(port: number): void;
+}
+
 /** Runs the API server until the signal aborts. The port is bound first to fail fast; `/readyz` fails until bootstrap is complete. */
-export async function runApiServer(flags: ApiServerFlags, context: DaemonContext): Promise<void> {
+export async function runApiServer(flags: ApiServerFlags, context: DaemonContext, embedding: Embedding = {}): Promise<void> {
   checkFlags(flags);
   const { clock, random, log, signal, metrics } = context;
   const runtimeConfig = new RuntimeConfig(flags.runtimeConfig, context.featureGates);
   warnIgnored(log, runtimeConfig.unmatched([...servedDefinitions, ...reviews]));
   const admissionConfig = readAdmissionConfig(flags.admissionControlConfigFile);
-  const tls = servingTls(flags, context);
+  const tls = embedding.tls ?? servingTls(flags, context);
   const authentication = readAuthentication(flags, context);
   const kubeletTls = {
     cert: flags.kubeletClientCertificate,
@@ -68,7 +79,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const kubelets = new KubeletClient(kubeletTls, log, flags.kubeletPreferredAddressTypes);
   const tracer = await tracerOf(flags, context);
   if (tracer !== undefined) kubelets.moreHeaders = () => tracer.headers();
-  const connection = openStore(flags, context, tracer);
+  const connection = embedding.store ? { store: embedding.store, close: async () => {} } : openStore(flags, context, tracer);
   const measured = measuredStore(connection.store, metrics, clock);
   const { store, staleValues } = encryptAtRest(tracer === undefined ? measured : tracedStore(measured, tracer), flags, clock);
   const catalogue = new LiveCatalogue(servedDefinitions);
@@ -103,6 +114,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       address: flags.bindAddress,
       port: flags.securePort,
       tls,
+      listen: embedding.listen,
       store,
       registry,
       catalogue: served,
@@ -111,7 +123,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       catchUp: (until) => customResources.catchUp(until),
       aggregation,
       authorizer,
-      tokens: authentication.tokens(registry),
+      tokens: [...(embedding.tokens ?? []), ...authentication.tokens(registry)],
       anonymous: authentication.anonymous,
       frontProxy: authentication.frontProxy,
       issuerDocuments: authentication.issuerDocuments,
@@ -151,6 +163,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       complete();
       server.markReady();
       log.info({}, 'ready');
+      embedding.onReady?.(server.port);
       const service = {
         ...background,
         leases: new MasterLeases(store, flags.etcdPrefix, advertisedAddress(flags.advertiseAddress, server.address)),

@@ -73,6 +73,8 @@ export interface ApiServerOptions {
   readonly runtimeConfig: RuntimeConfig;
   readonly requestTimeoutMs: number;
   readonly http2: HttpServerOptions['http2'];
+  /** Replaces the HTTPS listener. */
+  readonly listen?: typeof startHttpServer | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -142,8 +144,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     aggregation,
     serveResource: (exchange: Exchange) => router.route(exchange),
   };
-  const { address, port, tls, frontProxy } = options;
-  const http: HttpServer = await startHttpServer({
+  const { address, port, tls, frontProxy, listen = startHttpServer } = options;
+  const http: HttpServer = await listen({
     address,
     port,
     tls,

@@ -1,5 +1,6 @@
 import { type KubernetesObject, parseJson, type ResourceType } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
+import type { Wire } from '@flotilla/http';
 import { ConnectionError } from './connection-error.js';
 import type { ConnectionConfig } from './kubeconfig.js';
 import { ResourceClient } from './resource-client.js';
@@ -17,6 +18,8 @@ export interface ApiClientOptions {
   readonly onAttempt?: (attempt: Attempt) => void;
   /** Returns additional headers, such as the trace context, when a request is sent. */
   readonly moreHeaders?: ((method: string) => Readonly<Record<string, string>>) | undefined;
+  /** Replaces the network, for a server in the same process. */
+  readonly wire?: Wire | undefined;
 }
 
 /** The connection broke while the response body was being read. */

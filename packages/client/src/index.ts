@@ -1,4 +1,5 @@
 export type { ResourceNames, ResourceType } from '@flotilla/api';
+export type { Wire, WireListener, WireRequest } from '@flotilla/http';
 export { type AccessTtls, DelegatedAccess } from './access/delegated-access.js';
 export { openPageAccess, pageAccess } from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';

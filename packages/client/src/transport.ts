@@ -3,7 +3,7 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import { jsonText } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import { randomInt, sleep } from '@flotilla/base';
-import { Agent, requestWith } from '@flotilla/http';
+import { Agent, requestWith, type Wire } from '@flotilla/http';
 import type { Dispatcher } from 'undici';
 import { ConnectionError, mayHaveBeenSent } from './connection-error.js';
 import { type ConnectionConfig, loadKubeconfig, sameConnection } from './kubeconfig.js';
@@ -18,6 +18,7 @@ import {
 } from './limits.js';
 import { Reachability } from './reachability.js';
 import { SharedConnections } from './shared-connections.js';
+import { WireClient } from './wire-client.js';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -62,6 +63,7 @@ export interface TransportOptions {
   readonly onAttempt?: ((attempt: Attempt) => void) | undefined;
   /** Returns additional headers when a request is sent. */
   readonly moreHeaders?: ((method: string) => Readonly<Record<string, string>>) | undefined;
+  readonly wire?: Wire | undefined;
 }
 
 const contexts = new WeakMap<ConnectionConfig, SecureContext>();
@@ -87,6 +89,8 @@ function contextOf(connection: ConnectionConfig): SecureContext {
  */
 export class Transport {
   readonly reachability: Reachability;
+  /** Set if an in-process wire replaces the network. */
+  readonly wire: WireClient | undefined;
   readonly #options: TransportOptions;
   #connection: ConnectionConfig;
   #readAtMs: number;
@@ -99,6 +103,7 @@ export class Transport {
   constructor(options: TransportOptions) {
     if (options.connection.servers.length === 0) throw new RangeError('Transport: at least one server is needed');
     this.#options = options;
+    this.wire = options.wire && new WireClient(options.wire);
     this.reachability = new Reachability(options.clock, options.log);
     this.#connection = options.connection;
     this.#readAtMs = options.clock.monotonicMs();
@@ -225,6 +230,7 @@ export class Transport {
   }
 
   async close(): Promise<void> {
+    this.wire?.close();
     this.#watches.destroy();
     await Promise.all([this.#agent.destroy(), this.#streams.destroy()]);
   }
@@ -276,19 +282,23 @@ export class Transport {
   async #send(server: string, request: RawRequest): Promise<RawResponse> {
     const { method, body, signal } = request;
     const hasBody = body !== undefined;
+    const url = `${request.path}${queryText(request.query)}`;
+    const headers = {
+      accept: 'application/json',
+      ...this.identity(),
+      ...this.#options.moreHeaders?.(method),
+      ...(hasBody && { 'content-type': request.contentType ?? 'application/json' }),
+      ...request.headers,
+    };
+    const text = !hasBody || typeof body === 'string' ? body : jsonText(body);
+    if (this.wire !== undefined) return this.wire.request({ server, method, url, headers, body: text }, request);
     const agent = request.streaming === true ? this.#streams : this.#agent;
     const response = await requestWith(agent, {
       origin: server,
-      path: `${request.path}${queryText(request.query)}`,
+      path: url,
       method,
-      headers: {
-        accept: 'application/json',
-        ...this.identity(),
-        ...this.#options.moreHeaders?.(method),
-        ...(hasBody && { 'content-type': request.contentType ?? 'application/json' }),
-        ...request.headers,
-      },
-      body: hasBody ? (typeof body === 'string' ? body : jsonText(body)) : null,
+      headers,
+      body: text ?? null,
       ...(signal !== undefined && { signal }),
       ...(request.streaming === true && { bodyTimeout: 0 }),
     });

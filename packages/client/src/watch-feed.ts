@@ -34,6 +34,10 @@ export function feedWatch({ transport, clock }: ApiClient, pathAndQuery: string,
   stream.onPause = () => feed?.pause();
   stream.onResume = () => feed?.resume();
   const open = async () => {
+    if (transport.wire !== undefined) {
+      const headers = { accept: 'application/json', ...transport.identity() };
+      return transport.wire.watch({ server, method: 'GET', url: pathAndQuery, headers, body: undefined }, stream, fail);
+    }
     const request = await transport.openStream(server, pathAndQuery);
     transport.reachability.succeeded(server);
     if (request !== undefined) return feedFromRequest(request, stream, fail);

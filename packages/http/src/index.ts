@@ -3,3 +3,4 @@ export { connectToOrigin, LazyAgent } from './lazy-agent.js';
 export { keepConnection, requestWith } from './request.js';
 export { Agent, Client } from './undici.js';
 export { upgradeResponse } from './upgrade-response.js';
+export type { Wire, WireListener, WireRequest } from './wire.js';

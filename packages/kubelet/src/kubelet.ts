@@ -12,7 +12,7 @@ import { pressureRefusal } from './eviction/admit.js';
 import type { EvictionManager } from './eviction/eviction-manager.js';
 import { makeEviction } from './eviction/make-eviction.js';
 import { lastStatusTimeoutMs, statusRetry } from './limits.js';
-import { EndedLogs } from './logs/ended-logs.js';
+import type { EndedLogs } from './logs/ended-logs.js';
 import { measuredRuntime } from './metrics/measured-runtime.js';
 import { podTimes } from './metrics/pod-times.js';
 import { ProbeResults } from './metrics/probe-results.js';
@@ -24,6 +24,7 @@ import { nodeFacts } from './node/node-info.js';
 import type { Readiness } from './node/node-object.js';
 import { PodCidr } from './node/pod-cidr.js';
 import { RuntimeMonitor } from './node/runtime-monitor.js';
+import { type NodeHost, realHost } from './node-host.js';
 import { withApiSource } from './pod-model/critical.js';
 import { podUid } from './pod-model/pod-state.js';
 import { podEvents } from './pods/api-events.js';
@@ -43,13 +44,15 @@ import { StatusWriter } from './status/status-writer.js';
 import { PodTraces } from './tracing/pod-traces.js';
 import { tracedRuntime } from './tracing/traced-runtime.js';
 import { ClaimedVolumes } from './volumes/claims.js';
-import { type Csi, openCsi } from './volumes/csi/open-csi.js';
+import type { Csi } from './volumes/csi/open-csi.js';
 import type { VolumeStats } from './volumes/csi/volume-stats.js';
 import { localStats } from './volumes/local-stats.js';
 
 export interface KubeletDeps {
   readonly client: ApiClient;
   readonly runtime: ContainerRuntime;
+  /** Default: the real machine. */
+  readonly host?: NodeHost;
   readonly credentials?: NodeCredentials;
   readonly clock: Clock;
   readonly random: Random;
@@ -66,6 +69,7 @@ export interface KubeletDeps {
 export class Kubelet {
   readonly #config: KubeletConfig;
   readonly #deps: KubeletDeps;
+  readonly #host: NodeHost;
   readonly #runtime: ContainerRuntime;
   readonly #factory: InformerFactory;
   readonly #nodes: Informer<Node>;
@@ -87,6 +91,7 @@ export class Kubelet {
     const { client, clock, random, log, tracer } = deps;
     this.#config = config;
     this.#deps = deps;
+    this.#host = deps.host ?? realHost;
     const measured = measuredRuntime(deps.runtime, deps.metrics, clock);
     this.#runtime = tracer === undefined ? measured : tracedRuntime(measured, tracer);
     this.#traces = tracer && new PodTraces(tracer);
@@ -99,7 +104,7 @@ export class Kubelet {
       isLocal: config.hostRoutes && this.#runtime.name === 'process',
       isKept: config.settings.staticPodPath !== '',
     });
-    this.#endedLogs = new EndedLogs({ dir: join(config.rootDir, 'ended-logs'), ...config.endedLogs, clock, log });
+    this.#endedLogs = this.#host.openEndedLogs({ dir: join(config.rootDir, 'ended-logs'), ...config.endedLogs, clock, log });
     this.#agent = this.#makeAgent();
     this.#csi = this.#openCsi();
     this.#claims = new ClaimedVolumes({
@@ -137,6 +142,7 @@ export class Kubelet {
     });
     this.#eviction = makeEviction({
       config,
+      readMachine: this.#host.readMachine,
       runtime: this.#runtime,
       clock,
       log,
@@ -299,8 +305,9 @@ export class Kubelet {
     const { client, clock, random, log } = this.#deps;
     const images = new NodeImages(this.#runtime, this.#config.settings.nodeStatusMaxImages, clock);
     return new NodeAgent({
-      facts: nodeFacts(this.#config, this.#runtime),
+      facts: nodeFacts(this.#config, this.#runtime, this.#host.readMachineInfo()),
       rootDir: this.#config.rootDir,
+      readMachine: this.#host.readMachine,
       statusIntervalMs: this.#config.nodeStatusUpdateMs,
       statusReportMs: this.#config.settings.nodeStatusReportFrequency,
       leaseDurationSeconds: this.#config.settings.nodeLeaseDurationSeconds,
@@ -321,7 +328,7 @@ export class Kubelet {
   #openCsi(): Csi {
     const { client, clock, log } = this.#deps;
     const { nodeName, rootDir } = this.#config;
-    return openCsi({
+    return this.#host.openCsi({
       ...{ client, nodeName, rootDir, clock, log, canOwn: this.#runtime.ownRoot },
       report: () => this.#agent.report(),
       rejectPod: (pod) => {
@@ -337,6 +344,7 @@ export class Kubelet {
     const runtime = this.#runtime;
     const { volumes, backoff, starter } = makePodStarter({
       ...{ config: this.#config, client, runtime, clock, log, events },
+      host: this.#host,
       credentials: this.#deps.credentials,
       claims: this.#claims,
       csi: this.#csi.volumes,

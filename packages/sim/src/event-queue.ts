@@ -14,7 +14,7 @@ export class EventQueue {
     const event = { atMs: this.#nowMs + Math.max(0, delayMs), order: this.#order++, run };
     this.#push(event);
     return () => {
-      event.run = () => {};
+      event.run = cancelled;
     };
   }
 
@@ -27,12 +27,14 @@ export class EventQueue {
   /**
    * Like `runUntil`, for async code: after each event, all promise chains run until they wait for
    * virtual time again. That code must not await anything other than this queue.
+   * @param settle resolves when that has happened
    */
-  async runSettled(untilMs: number): Promise<void> {
-    await settled(); // lets work that the caller just started run first
+  async runSettled(untilMs: number, settle = settled): Promise<void> {
+    await settle(); // lets work that the caller just started run first
     for (let next = this.#take(untilMs); next !== undefined; next = this.#take(untilMs)) {
+      if (next.run === cancelled) continue;
       next.run();
-      await settled();
+      await settle();
     }
     this.#nowMs = untilMs;
   }
@@ -77,6 +79,8 @@ export class EventQueue {
   }
 }
 
+function cancelled(): void {}
+
 interface Event {
   readonly atMs: number;
   readonly order: number;
@@ -91,4 +95,10 @@ function before(a: Event | undefined, b: Event | undefined): boolean {
 /** Waits for one turn of the real event loop, so that all pending microtasks have run. */
 function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
+}
+
+/** Also waits for real file operations, during which virtual time stands still. */
+export async function settledWithFiles(): Promise<void> {
+  do await settled();
+  while (process.getActiveResourcesInfo().some((resource) => resource.startsWith('FSReq') || resource.endsWith('CloseReq')));
 }

@@ -8,7 +8,7 @@ import { StatusError, statusErrors } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import { upgradeResponse } from '@flotilla/http';
 import { listenBacklog, listenError, type ReloadingFile, type ReloadingTls, type TlsPolicy } from '@flotilla/process';
-import { type FastifyInstance, fastify } from 'fastify';
+import { type FastifyInstance, type FastifyServerOptions, fastify } from 'fastify';
 import {
   auditIdCharactersMax,
   headerBytesMax,
@@ -81,13 +81,30 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     keepAliveTimeout: keepAliveTimeoutMs,
     forceCloseConnections: 'idle',
     clientErrorHandler: (error, socket) => rejectMalformed(error, socket),
-    frameworkErrors: (_error, request, reply) => sendStatus(reply.hijack().raw, invalidUrl(request.url)),
-    // A stopping server fails /readyz and finishes what it still receives.
-    return503OnClosing: false,
-    pluginTimeout: 0, // the default of 10 s would fail a start on an overloaded machine
-    // The Exchange parses the query as Go does.
-    routerOptions: { ignoreTrailingSlash: true, maxParamLength: headerBytesMax, querystringParser: () => ({}) },
+    ...commonAppOptions,
   });
+  configureApp(app, options);
+  const answer = (request: Request, response: Response) => {
+    // HTTP/2 allows any token as a method, and fastify runs no hooks for one that Node.js does not know.
+    if (!METHODS.includes(request.method ?? '')) sendStatus(response, statusErrors.methodNotAllowed());
+    else app.routing(request as IncomingMessage, response as ServerResponse); // Node.js's HTTP/2 compatibility API
+  };
+  const http2 = createHttp2Server({ ...options.http2, idleMs: idleSessionMs, bodyStallMs, random: options.random, answer });
+  return listen(app, options, http2);
+}
+
+/** The options of fastify that do not concern sockets. */
+export const commonAppOptions = {
+  frameworkErrors: (_error, request, reply) => sendStatus(reply.hijack().raw, invalidUrl(request.url)),
+  // A stopping server fails /readyz and finishes what it still receives.
+  return503OnClosing: false,
+  pluginTimeout: 0, // the default of 10 s would fail a start on an overloaded machine
+  // The Exchange parses the query as Go does.
+  routerOptions: { ignoreTrailingSlash: true, maxParamLength: headerBytesMax, querystringParser: () => ({}) },
+} satisfies FastifyServerOptions;
+
+/** Adds the hooks and routes. */
+export function configureApp(app: FastifyInstance, options: HttpServerOptions): void {
   // Handlers read bodies themselves: the accepted media types depend on the verb and the kind, and proxied bodies are streamed.
   for (const method of ['POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'QUERY'])
     app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
@@ -99,13 +116,6 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     done();
   });
   options.configure(app);
-  const answer = (request: Request, response: Response) => {
-    // HTTP/2 allows any token as a method, and fastify runs no hooks for one that Node.js does not know.
-    if (!METHODS.includes(request.method ?? '')) sendStatus(response, statusErrors.methodNotAllowed());
-    else app.routing(request as IncomingMessage, response as ServerResponse); // Node.js's HTTP/2 compatibility API
-  };
-  const http2 = createHttp2Server({ ...options.http2, idleMs: idleSessionMs, bodyStallMs, random: options.random, answer });
-  return listen(app, options, http2);
 }
 
 async function listen(app: FastifyInstance, options: HttpServerOptions, http2: Http2Server): Promise<HttpServer> {

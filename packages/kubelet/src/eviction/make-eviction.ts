@@ -6,7 +6,7 @@ import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
 import type { EndedLogs } from '../logs/ended-logs.js';
 import { PodLogs } from '../logs/pod-logs.js';
-import { readMachine } from '../node/machine.js';
+import type { Machine } from '../node/machine.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { PodWorkers } from '../pods/pod-workers.js';
 import { EvictionManager } from './eviction-manager.js';
@@ -22,6 +22,7 @@ export interface EvictionDeps {
   readonly recorder: EventRecorder;
   readonly events: EventSink;
   readonly endedLogs: EndedLogs;
+  readMachine(dir: string): Promise<Machine>;
   workers(): PodWorkers;
   node(): Persisted<Node> | undefined;
   onChange(): void;
@@ -53,7 +54,7 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
         log.debug({ error: errorMessage(error) }, 'failed to locate the image file system');
         return undefined;
       });
-      return readSignals({ machine: await readMachine(rootDir), rootDir, imageDir });
+      return readSignals({ machine: await deps.readMachine(rootDir), rootDir, imageDir });
     },
     pods: () => deps.workers().active(),
     uses: (pods, resource) => podUses({ runtime, foldersOf }, pods, resource),

@@ -11,6 +11,7 @@ import type { RuntimeCapabilities } from './runtime-capabilities.js';
 export interface NodeAgentOptions {
   readonly facts: NodeFacts;
   readonly rootDir: string;
+  readonly readMachine?: typeof readMachine;
   readonly statusIntervalMs: number;
   /** The status is sent at least this often, and sooner when it changed. */
   readonly statusReportMs: number;
@@ -167,7 +168,8 @@ export class NodeAgent {
   async #currentStatus(old: NodeStatus | undefined): Promise<NodeStatus> {
     const { facts, rootDir, clock, readiness, pressures, images, volumesInUse } = this.#options;
     const state = { ...readiness(), pressures: pressures(), images: images(), capabilities: this.#options.capabilities() };
-    const status = nodeStatus(facts, await readMachine(rootDir), state, old, clock.wallMs());
+    const machine = await (this.#options.readMachine ?? readMachine)(rootDir);
+    const status = nodeStatus(facts, machine, state, old, clock.wallMs());
     this.#allocatable = status.allocatable ?? {};
     return { ...status, volumesInUse: volumesInUse() };
   }

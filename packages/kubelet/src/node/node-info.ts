@@ -1,11 +1,11 @@
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
-import { readMachineInfo } from './machine.js';
+import { type MachineInfo, readMachineInfo } from './machine.js';
 import type { NodeFacts } from './node-object.js';
 import { reservedOf } from './reserved.js';
 
 /** Node properties that are constant while the kubelet runs. */
-export function nodeFacts(config: KubeletConfig, runtime: ContainerRuntime): NodeFacts {
+export function nodeFacts(config: KubeletConfig, runtime: ContainerRuntime, info: MachineInfo = readMachineInfo()): NodeFacts {
   const { settings, thresholds } = config;
   return {
     name: config.nodeName,
@@ -15,7 +15,7 @@ export function nodeFacts(config: KubeletConfig, runtime: ContainerRuntime): Nod
     labels: config.nodeLabels,
     taints: config.taints,
     runtimeVersion: `${runtime.name}://${runtime.version.replace(/^v/, '')}`,
-    info: readMachineInfo(),
+    info,
     providerId: settings.providerID,
     cloud: config.cloud,
     reserved: (resource, capacity) => reservedOf(settings, thresholds, resource, capacity),

@@ -7,12 +7,11 @@ import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
 import type { NodeCredentials } from '../credentials/node-credentials.js';
 import { crashLoopBackoff } from '../limits.js';
-import { PodLogs } from '../logs/pod-logs.js';
+import type { NodeHost } from '../node-host.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
 import type { Csi } from '../volumes/csi/open-csi.js';
 import { TokenCache } from '../volumes/service-account-token.js';
-import { VolumeManager } from '../volumes/volume-manager.js';
 import { apiConfigSource } from './api-config-source.js';
 import { ContainerStarter } from './container-starter.js';
 import { ImagePuller } from './image-puller.js';
@@ -25,6 +24,7 @@ import { serviceEnv } from './service-environment.js';
 
 export interface PodStarterParts {
   readonly config: KubeletConfig;
+  readonly host: NodeHost;
   readonly client: ApiClient;
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
@@ -40,6 +40,7 @@ export interface PodStarterParts {
 /** Creates the pod starter with its volume manager and restart backoff. */
 export function makePodStarter({
   config,
+  host,
   client,
   runtime,
   clock,
@@ -54,8 +55,8 @@ export function makePodStarter({
   const { rootDir, nodeIp: hostIp, nodeName, dns, resolvConf, settings } = config;
   const source = apiConfigSource(client.resource(resourceTypes.configMaps), client.resource(resourceTypes.secrets));
   const tokens = new TokenCache(client, clock);
-  const logs = new PodLogs(rootDir, settings.podLogsDir);
-  const volumes = new VolumeManager({
+  const logs = host.openPodLogs(rootDir, settings.podLogsDir);
+  const volumes = host.openVolumes({
     podsDir: join(rootDir, 'pods'),
     logs,
     events,

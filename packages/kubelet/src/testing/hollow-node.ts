@@ -1,7 +1,7 @@
 import { silentLogger } from '@flotilla/base';
 import { ApiClient, type ConnectionConfig } from '@flotilla/client';
 import { createMetrics, systemClock, systemRandom } from '@flotilla/process';
-import { readConfig } from '../config.js';
+import { type KubeletConfig, readConfig } from '../config.js';
 import { Kubelet } from '../kubelet.js';
 import { HollowRuntime } from './hollow-runtime.js';
 
@@ -19,16 +19,10 @@ export interface HollowNodeOptions {
 
 /** Runs a real kubelet with its own API client on a fake runtime, until the signal aborts. */
 export async function runHollowNode(options: HollowNodeOptions, signal: AbortSignal): Promise<void> {
-  const { name, connection, address, tls, folder } = options;
+  const { connection } = options;
   const [clock, random, log] = [systemClock, systemRandom, silentLogger];
   const client = new ApiClient({ connection, clock, random, log, userAgent: 'hollow-kubelet' });
-  const config = readConfig({
-    ...{ kubeconfig: '-', hostnameOverride: name, nodeIp: address, address, port: 0, rootDir: folder },
-    ...{ tlsCertFile: tls.cert, tlsPrivateKeyFile: tls.key, containerRuntimeEndpoint: 'process://', cgroupRoot: '/' },
-    ...{ podInfraContainerImage: '', nodeLabels: [], registerWithTaints: [], maxPods: 110, nodeStatusUpdateFrequency: 10_000 },
-    ...{ podNetwork: 'loopback', clusterDns: [], clusterDomain: 'cluster.local', resolvConf: '/etc/resolv.conf' },
-    evictionHard: ['memory.available<1'], // fake pods must not be evicted for the host's pressure
-  });
+  const config = hollowConfig(options);
   const runtime = new HollowRuntime(options.onStarted);
   try {
     await new Kubelet(config, {
@@ -44,4 +38,34 @@ export async function runHollowNode(options: HollowNodeOptions, signal: AbortSig
   } finally {
     await client.close();
   }
+}
+
+/** @param members `KubeletConfiguration` fields */
+export function hollowConfig(
+  { name, address, tls, folder }: Pick<HollowNodeOptions, 'name' | 'address' | 'tls' | 'folder'>,
+  members: Readonly<Record<string, unknown>> = {},
+): KubeletConfig {
+  const flags = {
+    kubeconfig: '-',
+    hostnameOverride: name,
+    nodeIp: address,
+    address,
+    port: 0,
+    rootDir: folder,
+    tlsCertFile: tls.cert,
+    tlsPrivateKeyFile: tls.key,
+    containerRuntimeEndpoint: 'process://',
+    cgroupRoot: '/',
+    podInfraContainerImage: '',
+    nodeLabels: [],
+    registerWithTaints: [],
+    maxPods: 110,
+    nodeStatusUpdateFrequency: 10_000,
+    podNetwork: 'loopback',
+    clusterDns: [],
+    clusterDomain: 'cluster.local',
+    resolvConf: '/etc/resolv.conf',
+    evictionHard: ['memory.available<1'], // fake pods must not be evicted for the host's pressure
+  };
+  return readConfig(flags, { members });
 }

@@ -1,4 +1,5 @@
-import { randomUUID } from 'node:crypto';
+import { type Clock, type Random, randomSuffix } from '@flotilla/base';
+import { systemClock, systemRandom } from '@flotilla/process';
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -7,6 +8,7 @@ import {
   type PodSandbox,
   type PodSandboxConfig,
   RuntimeError,
+  type StopDeadline,
 } from '@flotilla/runtimes';
 
 /** A placeholder IP (TEST-NET-1). Nothing connects to hollow pods. */
@@ -24,12 +26,16 @@ export class HollowRuntime implements ContainerRuntime {
   readonly #containers = new Map<string, ContainerStatus>();
   readonly #listeners = new Set<(podUid: string) => void>();
   readonly #onStarted: () => void;
+  protected readonly clock: Clock;
+  protected readonly random: Random;
 
   /**
    * @param onStarted called when sandboxes are listed, which the kubelet first does in the orphan
    * cleanup at the end of its startup
    */
-  constructor(onStarted: () => void) {
+  constructor(onStarted: () => void, clock = systemClock, random = systemRandom) {
+    this.clock = clock;
+    this.random = random;
     this.#onStarted = onStarted;
   }
 
@@ -42,12 +48,12 @@ export class HollowRuntime implements ContainerRuntime {
     return { ...security, recursiveReadOnlyMounts: true, resourceLimits: true, imageVolumes: true, imageVolumeSubPaths: true };
   }
 
-  async updateRuntimeConfig(): Promise<void> {}
+  async updateRuntimeConfig(_podCidr: string): Promise<void> {}
 
   async runPodSandbox({ podUid, namespace, name, hostAddress }: PodSandboxConfig): Promise<PodSandbox> {
-    const ip = hostAddress ?? podAddress;
+    const ip = hostAddress ?? this.nextAddress();
     const sandbox: PodSandbox = {
-      ...{ id: randomUUID(), podUid, namespace, name, ip, ips: [ip], createdAtMs: Date.now() },
+      ...{ id: randomSuffix(this.random, 16), podUid, namespace, name, ip, ips: [ip], createdAtMs: this.clock.wallMs() },
       state: 'SANDBOX_READY',
     };
     this.#sandboxes.set(sandbox.id, sandbox);
@@ -57,7 +63,7 @@ export class HollowRuntime implements ContainerRuntime {
   async stopPodSandbox(sandboxId: string): Promise<void> {
     const sandbox = this.#sandboxes.get(sandboxId);
     if (sandbox !== undefined) this.#sandboxes.set(sandboxId, { ...sandbox, state: 'SANDBOX_NOTREADY' });
-    for (const { id, podSandboxId } of this.#containers.values()) if (podSandboxId === sandboxId) await this.stopContainer(id);
+    for (const { id, podSandboxId } of this.#containers.values()) if (podSandboxId === sandboxId) this.exit(id, 137);
   }
 
   async removePodSandbox(sandboxId: string): Promise<void> {
@@ -72,17 +78,20 @@ export class HollowRuntime implements ContainerRuntime {
 
   async podStatus(podUid: string) {
     const ofPod = (one: { readonly podUid: string }) => one.podUid === podUid;
-    return { sandboxes: [...this.#sandboxes.values()].filter(ofPod), containers: [...this.#containers.values()].filter(ofPod) };
+    return {
+      sandboxes: [...this.#sandboxes.values()].filter(ofPod).reverse(),
+      containers: [...this.#containers.values()].filter(ofPod),
+    };
   }
 
   async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
     const sandbox = this.#sandboxes.get(sandboxId);
     if (sandbox === undefined) throw new RuntimeError(`no sandbox ${sandboxId}`);
     const { name, attempt, image, logPath, specHash } = config;
-    const id = randomUUID();
+    const id = randomSuffix(this.random, 16);
     this.#containers.set(id, {
       ...{ id, podSandboxId: sandboxId, podUid: sandbox.podUid, name, attempt, logPath, specHash },
-      ...{ state: 'CONTAINER_CREATED', createdAtMs: Date.now(), startedAtMs: undefined, finishedAtMs: undefined },
+      ...{ state: 'CONTAINER_CREATED', createdAtMs: this.clock.wallMs(), startedAtMs: undefined, finishedAtMs: undefined },
       ...{ exitCode: undefined, signal: undefined, reason: undefined, message: undefined },
       ...{ image: image.image, imageRef: image.image },
     });
@@ -90,12 +99,11 @@ export class HollowRuntime implements ContainerRuntime {
   }
 
   async startContainer(containerId: string): Promise<void> {
-    this.#change(containerId, { state: 'CONTAINER_RUNNING', startedAtMs: Date.now() });
+    this.#change(containerId, { state: 'CONTAINER_RUNNING', startedAtMs: this.clock.wallMs() });
   }
 
-  async stopContainer(containerId: string): Promise<void> {
-    if (this.#containers.get(containerId)?.state === 'CONTAINER_EXITED') return;
-    this.#change(containerId, { state: 'CONTAINER_EXITED', finishedAtMs: Date.now(), exitCode: 0, reason: 'Completed' });
+  async stopContainer(containerId: string, _deadline?: StopDeadline): Promise<void> {
+    this.exit(containerId, 0);
   }
 
   async removeContainer(containerId: string): Promise<void> {
@@ -134,7 +142,7 @@ export class HollowRuntime implements ContainerRuntime {
 
   async updateContainerResources(): Promise<void> {}
 
-  execSync = refuse;
+  execSync: ContainerRuntime['execSync'] = refuse;
   exec = refuse;
   attach = refuse;
   portForward = refuse;
@@ -145,6 +153,25 @@ export class HollowRuntime implements ContainerRuntime {
   }
 
   async close(): Promise<void> {}
+
+  /** The current state, for checks that must not wait. */
+  get state(): {
+    readonly sandboxes: ReadonlyMap<string, PodSandbox>;
+    readonly containers: ReadonlyMap<string, ContainerStatus>;
+  } {
+    return { sandboxes: this.#sandboxes, containers: this.#containers };
+  }
+
+  /** Ends the container's process, unless it has exited. */
+  exit(containerId: string, exitCode: number): void {
+    if (this.#containers.get(containerId)?.state === 'CONTAINER_EXITED') return;
+    const reason = exitCode === 0 ? 'Completed' : 'Error';
+    this.#change(containerId, { state: 'CONTAINER_EXITED', finishedAtMs: this.clock.wallMs(), exitCode, reason });
+  }
+
+  protected nextAddress(): string {
+    return podAddress;
+  }
 
   #change(containerId: string, change: Partial<ContainerStatus>): void {
     const status = this.#containers.get(containerId);

@@ -26,6 +26,8 @@ export interface LocalOptions {
   readonly clock: Clock;
   /** Generates lease IDs. */
   readonly random: Random;
+  /** Schedules background work, such as a watcher's catch-up. Default: `setImmediate`. */
+  readonly defer?: (work: () => void) => void;
 }
 
 /** Opens an in-process, in-memory, single-member store for tests. */
@@ -34,14 +36,15 @@ export function openLocal(options: LocalOptions): KeyValueStore {
 }
 
 class LocalStore implements KeyValueStore {
-  readonly #store = MvccStore.empty(new MemoryBackend(), { defer: (work) => setImmediate(work) });
+  readonly #store: MvccStore;
   readonly #random: Random;
   readonly #lessor: Lessor;
   readonly #watches = new Set<LocalWatch>();
   #index = 0;
   #closed = false;
 
-  constructor({ clock, random }: LocalOptions) {
+  constructor({ clock, random, defer = setImmediate }: LocalOptions) {
+    this.#store = MvccStore.empty(new MemoryBackend(), { defer: (work) => defer(work) });
     this.#random = random;
     const propose = (command: Command) => this.#store.apply(++this.#index, encodeCommand(command));
     this.#lessor = new Lessor(clock, propose, { promotionMarginMs: 0 });

@@ -1,0 +1,50 @@
+// `@flotilla/apiserver/embedded`: the API server as a part of another program.
+import type { Wire } from '@flotilla/http';
+import type { DaemonContext, ReloadingTls } from '@flotilla/process';
+import type { KeyValueStore } from '@flotilla/store-client';
+import { Command } from 'commander';
+import { staticTokenAuthenticator } from './auth/authenticators/static-token/index.js';
+import { type ApiServerFlags, addFlags } from './config.js';
+import type { HttpServerOptions } from './http/server.js';
+import { startWireServer } from './http/wire-server.js';
+import { runApiServer } from './run.js';
+
+export interface EmbeddedApiServerOptions {
+  /** Command-line flags, except `--etcd-servers`. */
+  readonly args: readonly string[];
+  /** The caller closes it. */
+  readonly store: KeyValueStore;
+  /** Static tokens, in the format of `--token-auth-file`. */
+  readonly tokens: string;
+  /** If given, the server opens no port and needs no certificate, and passes its wire here. */
+  readonly onWire?: ((wire: Wire) => void) | undefined;
+  /** Called once `/readyz` succeeds. */
+  onReady(port: number): void;
+}
+
+const noTls: ReloadingTls = {
+  current: () => ({ cert: Buffer.alloc(0), key: Buffer.alloc(0) }),
+  onChange() {},
+  close() {},
+};
+
+/** Runs an API server on the caller's store until the context's signal aborts. */
+export function runEmbeddedApiServer(options: EmbeddedApiServerOptions, context: DaemonContext): Promise<void> {
+  const { args, store, tokens, onWire, onReady } = options;
+  const command = new Command().exitOverride();
+  addFlags(command);
+  // Placeholders for required flags whose values are not used.
+  const unused = ['--etcd-servers=http://embedded', ...(onWire ? ['--tls-cert-file=-', '--tls-private-key-file=-'] : [])];
+  const flags = command.parse([...unused, ...args], { from: 'user' }).opts<ApiServerFlags>();
+  const listen = async (http: HttpServerOptions) => {
+    const server = await startWireServer(http);
+    onWire?.(server);
+    return server;
+  };
+  return runApiServer(flags, context, {
+    store,
+    tokens: [staticTokenAuthenticator(tokens, 'tokens')],
+    onReady,
+    ...(onWire && { listen, tls: noTls }),
+  });
+}

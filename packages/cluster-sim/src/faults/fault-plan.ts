@@ -1,0 +1,99 @@
+import { pick, type Random } from '@flotilla/base';
+import type { EventQueue } from '@flotilla/sim';
+import type { Trace } from './trace.js';
+
+/** What the parts of one simulation share. */
+export interface World {
+  readonly queue: EventQueue;
+  readonly random: Random;
+  readonly trace: Trace;
+  readonly plan: FaultPlan;
+}
+
+type Channel = 'api' | 'store' | 'runtime' | 'disk';
+
+/** What happens to one call. */
+export interface Fate {
+  /** Whether the caller gets an error instead of the effect, or after it. */
+  readonly fails: 'before' | 'after' | undefined;
+  readonly requestMs: number;
+  readonly responseMs: number;
+}
+
+/** Shorter than the client's and the API server's request timeouts, which a wire does not have. */
+const hangMsMax = 45_000;
+
+/** Calls whose failure paths are rarely reached at the general rates. */
+const operations = [
+  ...['stopContainer', 'stopContainer', 'startContainer', 'createContainer', 'runPodSandbox', 'stopPodSandbox'],
+  ...['removePodSandbox', 'podStatus', 'execSync', 'mount', 'unmount', 'remove', 'POST', 'PUT', 'PATCH', 'DELETE'],
+];
+
+/**
+ * Decides the fate of each call. Every seed has its own rates, many of them zero, and one operation
+ * that fails often: a few faults at a time reach deeper states than all at once.
+ */
+export class FaultPlan {
+  readonly #queue: EventQueue;
+  readonly #random: Random;
+  readonly #failureRates: Readonly<Record<Channel, number>>;
+  readonly #hangRate: number;
+  readonly #lagRate: number;
+  readonly #flakyOperation: string;
+  /** Without it, calls only have latency. */
+  isActive = false;
+  /** When the last hang or lag ends. */
+  quietAtMs = 0;
+  /** The number of injected faults, by kind. */
+  readonly counts = new Map<string, number>();
+
+  constructor(queue: EventQueue, random: Random) {
+    this.#queue = queue;
+    this.#random = random;
+    const rate = () => pick(random, [0, 0, 0.02, 0.1]);
+    this.#failureRates = { api: rate(), store: rate(), runtime: rate(), disk: rate() };
+    this.#hangRate = pick(random, [0, 0, 0.005, 0.02]);
+    this.#lagRate = pick(random, [0, 0.02, 0.1]);
+    this.#flakyOperation = pick(random, operations);
+  }
+
+  fate(channel: Channel, operation: string): Fate {
+    const rate = operation === this.#flakyOperation ? 0.5 : this.#failureRates[channel];
+    const fails = this.#happens(rate) ? pick(this.#random, ['before', 'after'] as const) : undefined;
+    if (fails !== undefined) this.count(`${channel} failure ${fails} the effect`);
+    const requestMs = this.#delayMs(this.#hangRate / 2, `${channel} hang`, 0);
+    return { fails, requestMs, responseMs: this.#delayMs(this.#hangRate / 2, `${channel} hang`, requestMs) };
+  }
+
+  /** The delay of a watch's next message. */
+  lagMs(): number {
+    return this.#delayMs(this.#lagRate, 'watch lag', 0);
+  }
+
+  /** Whether a watch breaks instead of delivering its next message. */
+  breaksWatch(): boolean {
+    const breaks = this.#happens(this.#failureRates.api / 2);
+    if (breaks) this.count('broken watch');
+    return breaks;
+  }
+
+  latencyMs(): number {
+    return 0.2 + 3 * this.#random.next();
+  }
+
+  count(fault: string): void {
+    this.counts.set(fault, (this.counts.get(fault) ?? 0) + 1);
+  }
+
+  #happens(rate: number): boolean {
+    return this.isActive && rate > 0 && this.#random.next() < rate;
+  }
+
+  #delayMs(rate: number, fault: string, afterMs: number): number {
+    if (!this.#happens(rate)) return this.latencyMs();
+    this.count(fault);
+    const delayMs = hangMsMax * this.#random.next() ** 3; // mostly short
+    this.quietAtMs = Math.max(this.quietAtMs, this.#queue.nowMs + afterMs + delayMs);
+    return delayMs;
+  }
+}

@@ -1,0 +1,74 @@
+import { resourceTypes } from '@flotilla/api';
+import { pick, randomInt } from '@flotilla/base';
+import type { Fault } from '@flotilla/sim';
+import type { World } from './faults/fault-plan.js';
+import type { SimProcess } from './faults/sim-process.js';
+import type { SimCluster } from './sim-cluster.js';
+
+/** The longest outage outlasts the node monitor's grace period and the pods' tolerations. */
+const outageMs = [200, 2_000, 10_000, 60_000];
+
+/** The faults of whole processes, machines and containers. Each ends by itself. */
+export function outages({ queue, random, trace, plan }: World, cluster: SimCluster): Fault[] {
+  const note = (fault: string, subject: string) => {
+    plan.count(fault);
+    trace.add('fault', `${fault}: ${subject}`);
+  };
+  const endLater = (end: () => void) => {
+    const durationMs = pick(random, outageMs);
+    plan.quietAtMs = Math.max(plan.quietAtMs, queue.nowMs + durationMs);
+    queue.after(durationMs, end);
+  };
+  const crash = (victim: SimProcess) => {
+    note('crash', victim.name);
+    victim.kill();
+    endLater(() => victim.start());
+  };
+  const pause = () => {
+    const victim = pick(random, cluster.processes);
+    note('pause', victim.name);
+    victim.pause();
+    endLater(() => victim.start());
+  };
+  const partition = () => {
+    const { name } = pick(random, [...cluster.controlPlane, ...cluster.kubelets]);
+    note('partition', name);
+    cluster.network.partition(name);
+    endLater(() => cluster.network.heal(name));
+  };
+  const reboot = () => {
+    const index = randomInt(random, 0, cluster.machines.length);
+    const kubelet = cluster.kubelets[index];
+    if (kubelet === undefined) return;
+    note('reboot', kubelet.name);
+    crash(kubelet);
+    cluster.machines[index]?.runtime.reboot();
+  };
+  const compact = () => {
+    note('compaction', 'store');
+    // The API server may have compacted this revision already.
+    void cluster.store.status().then(({ revision }) => cluster.store.compact(revision).catch(() => {}));
+  };
+  const harmContainer = () => {
+    const { runtime } = pick(random, cluster.machines);
+    const running = [...runtime.state.containers.values()].filter(({ state }) => state === 'CONTAINER_RUNNING');
+    if (running.length === 0) return;
+    const { id, podUid, name } = pick(random, running);
+    const pod = cluster.objects.list(resourceTypes.pods).find(({ metadata }) => metadata.uid === podUid);
+    const isProbed = pod?.spec.containers.some((container) => container.name === name && container.livenessProbe !== undefined);
+    const turnsUnhealthy = isProbed === true && random.next() < 0.7;
+    note(turnsUnhealthy ? 'unhealthy container' : 'container crash', id);
+    if (turnsUnhealthy) runtime.unhealthy.add(id);
+    else runtime.exit(id, 1);
+  };
+  const optional = [
+    () => crash(pick(random, cluster.apiServers)),
+    () => crash(pick(random, cluster.controlPlane)),
+    () => crash(pick(random, cluster.kubelets)),
+    pause,
+    partition,
+    reboot,
+    compact,
+  ];
+  return [harmContainer, ...optional.filter(() => random.next() < 0.3)];
+}

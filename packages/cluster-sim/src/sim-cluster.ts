@@ -1,0 +1,158 @@
+import { join } from 'node:path';
+import { StatusError } from '@flotilla/api';
+import { type Clock, pick } from '@flotilla/base';
+import { ApiClient } from '@flotilla/client';
+import { LeadershipLostError } from '@flotilla/controller-kit';
+import { FakeDisk, ScriptedRuntime } from '@flotilla/kubelet/fake-node';
+import { Host } from '@flotilla/sim';
+import { type KeyValueStore, openLocal, StoreError } from '@flotilla/store-client';
+import {
+  type ApiAccess,
+  runApiServer,
+  runControllerManager,
+  runKubelet,
+  runScheduler,
+  type User,
+  users,
+} from './assembly/components.js';
+import { type Machine, PodChecker } from './checks/pod-checker.js';
+import { StoredObjects } from './checks/stored-objects.js';
+import { discardingEvents } from './faults/event-sink.js';
+import type { World } from './faults/fault-plan.js';
+import { FaultyNetwork } from './faults/faulty-network.js';
+import { faultyDisk, faultyRuntime } from './faults/faulty-node.js';
+import { faultyStore } from './faults/faulty-store.js';
+import { type Life, SimProcess } from './faults/sim-process.js';
+
+/** Shorter than the defaults, so that evictions from a lost node and restarts fit into a simulation. */
+const apiServerFlags = ['--default-not-ready-toleration-seconds=5', '--default-unreachable-toleration-seconds=5'];
+const kubeletConfiguration = { crashLoopBackOff: { maxContainerRestartPeriod: '15s' } };
+
+/**
+ * Most seeds leave out what the workloads do not use, and discard Events, because listing and
+ * watching every resource would take much of their time.
+ */
+const lean = {
+  chance: 0.9,
+  controllers: [
+    ...['deployment', 'replicaset', 'statefulset', 'daemonset', 'job', 'endpointslice', 'serviceaccount'],
+    ...['node-ipam', 'node-lifecycle', 'taint-eviction', 'pod-garbage-collector', 'garbage-collector'],
+  ].map((name) => `${name}-controller`),
+  disabledApis: [
+    ...['admissionregistration.k8s.io/v1', 'autoscaling/v1'],
+    ...['autoscaling/v2', 'certificates.k8s.io/v1', 'flowcontrol.apiserver.k8s.io/v1', 'networking.k8s.io/v1'],
+    ...['rbac.authorization.k8s.io/v1', 'resource.k8s.io/v1', 'scheduling.k8s.io/v1', 'authentication.k8s.io/v1'],
+  ].map((api) => `--runtime-config=${api}=false`),
+};
+
+/** Connects the components through the fault injectors, in a topology that the seed chooses. */
+export class SimCluster {
+  readonly store: KeyValueStore;
+  readonly network: FaultyNetwork;
+  readonly objects: StoredObjects;
+  readonly checker: PodChecker;
+  readonly machines: readonly Machine[];
+  readonly apiServers: readonly SimProcess[];
+  /** The scheduler and the controller manager. */
+  readonly controlPlane: readonly SimProcess[];
+  /** In the order of `machines`. */
+  readonly kubelets: readonly SimProcess[];
+  /** An administrator's client, whose process never crashes. */
+  readonly admin: ApiClient;
+  readonly #world: World;
+  readonly #isLean: boolean;
+  readonly #urls: readonly string[];
+  /** By token, which is the user's name. */
+  readonly #users: ReadonlyMap<string, User>;
+
+  /** @param rootDir holds the kubelets' root directories */
+  constructor(world: World, rootDir: string) {
+    const { queue, random, trace } = world;
+    this.#world = world;
+    this.#isLean = random.next() < lean.chance;
+    const { clock } = new Host(queue);
+    this.store = openLocal({ clock, random, defer: (work) => queue.after(0, work) });
+    this.network = new FaultyNetwork(world);
+    this.objects = new StoredObjects(this.store, trace);
+    this.machines = numbered('node', pick(random, [1, 2, 2])).map((name) => ({
+      name,
+      runtime: new ScriptedRuntime(clock, random),
+      disk: new FakeDisk(),
+    }));
+    this.checker = new PodChecker(world, this.objects, this.machines);
+    const all = [users.admin, users.scheduler, users.controllerManager, ...this.machines.map(({ name }) => users.node(name))];
+    this.#users = new Map(all.map((user) => [user.name, user]));
+    const serverNames = numbered('apiserver', random.next() < 0.15 ? 2 : 1);
+    this.#urls = serverNames.map((name) => `http://${name}`);
+    this.apiServers = serverNames.map((name, index) => this.#apiServer(name, `10.0.0.${index + 1}`));
+    this.controlPlane = this.#controlPlane(random.next() < 0.15);
+    this.kubelets = this.machines.map((machine, index) => this.#kubelet(machine, `10.0.1.${index + 1}`, rootDir));
+    this.admin = this.#adminClient(clock);
+  }
+
+  get processes(): readonly SimProcess[] {
+    return [...this.apiServers, ...this.controlPlane, ...this.kubelets];
+  }
+
+  #apiServer(name: string, address: string): SimProcess {
+    const run = (life: Life) => {
+      let listen = () => {};
+      return runApiServer(life, {
+        args: [...apiServerFlags, ...(this.#isLean ? lean.disabledApis : []), `--advertise-address=${address}`],
+        store: faultyStore(this.#world, life, this.store),
+        users: this.#users,
+        onWire: (wire) => {
+          listen = () => this.network.listen(`http://${name}`, this.#isLean ? discardingEvents(wire) : wire, life);
+        },
+        onReady: () => listen(), // as behind a load balancer that checks /readyz
+      });
+    };
+    // The server exits if the store fails while it creates the default objects.
+    const isStoreFailure = (error: unknown) => error instanceof StoreError || (error instanceof StatusError && error.code >= 503);
+    return new SimProcess(this.#world, name, run, isStoreFailure);
+  }
+
+  /** With leader election, each component has a standby. */
+  #controlPlane(leaderElect: boolean): SimProcess[] {
+    const replicas = (name: string, user: User, run: typeof runScheduler) =>
+      numbered(name, leaderElect ? 2 : 1).map((replica) => {
+        const start = (life: Life) => run(life, this.#access(life, user), leaderElect);
+        return new SimProcess(this.#world, replica, start, (error) => error instanceof LeadershipLostError);
+      });
+    return [
+      ...replicas('scheduler', users.scheduler, runScheduler),
+      ...replicas('controllers', users.controllerManager, (...args) =>
+        runControllerManager(...args, this.#isLean ? lean.controllers : ['*']),
+      ),
+    ];
+  }
+
+  #kubelet(machine: Machine, address: string, rootDir: string): SimProcess {
+    const { name } = machine;
+    const run = (life: Life) =>
+      runKubelet(life, this.#access(life, users.node(name)), {
+        name,
+        address,
+        rootDir: join(rootDir, name),
+        runtime: faultyRuntime(this.#world, life, machine.runtime, (method, args) => this.checker.called(machine, method, args)),
+        disk: faultyDisk(this.#world, life, machine.disk),
+        configuration: kubeletConfiguration,
+      });
+    return new SimProcess(this.#world, name, run, () => false);
+  }
+
+  #adminClient(clock: Clock): ApiClient {
+    const { random, trace } = this.#world;
+    const tools = { clock, random, log: trace.logger('user') };
+    const life: Life = { ...tools, name: 'user', signal: new AbortController().signal, cleanups: new Set(), enter: (fn) => fn() };
+    return new ApiClient({ ...this.#access(life, users.admin), ...tools });
+  }
+
+  #access(life: Life, user: User): ApiAccess {
+    return { connection: { servers: this.#urls, token: user.name }, wire: this.network.wireOf(life) };
+  }
+}
+
+function numbered(prefix: string, count: number): string[] {
+  return Array.from({ length: count }, (_, index) => `${prefix}-${index + 1}`);
+}

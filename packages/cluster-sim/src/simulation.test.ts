@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Machine } from './checks/pod-checker.js';
+import { simulate } from './simulation.js';
+
+for (const seed of [1, 3, 4]) {
+  test(`every invariant holds; replay with pnpm sim cluster --seed ${seed} --trace`, async () => {
+    const { violation, faults } = await simulate({ seed });
+    assert.equal(violation, undefined);
+    assert.ok(faults.size > 0, 'no fault was injected');
+  });
+}
+
+test('the same seed gives the same trace and stored values, and another seed does not', async () => {
+  const first = await simulate({ seed: 5 });
+  const other = await simulate({ seed: 6, durationMs: 1 });
+  const again = await simulate({ seed: 5 });
+  assert.deepEqual(again.trace.lines(), first.trace.lines());
+  assert.equal(again.trace.digest(), first.trace.digest());
+  assert.notEqual(other.trace.digest(), first.trace.digest());
+});
+
+/** Bugs at a node's interfaces, and the violation that each must cause. */
+const plantedBugs: readonly { readonly bug: string; readonly violation: RegExp; plant(machine: Machine): void }[] = [
+  {
+    bug: 'a stop that kills at once',
+    violation: /^every stop gets its grace period/,
+    plant({ runtime }) {
+      const stop = runtime.stopContainer.bind(runtime);
+      runtime.stopContainer = (id) => stop(id);
+    },
+  },
+  {
+    bug: 'a container that is missing from the status of its pod',
+    violation: /^no pod runs twice/,
+    plant({ runtime }) {
+      const podStatus = runtime.podStatus.bind(runtime);
+      runtime.podStatus = async (uid) => ({ ...(await podStatus(uid)), containers: [] });
+    },
+  },
+  {
+    bug: 'a stop that leaves the container running',
+    violation: /^a finished pod holds no resources/,
+    plant({ runtime }) {
+      const podStatus = runtime.podStatus.bind(runtime);
+      const stopped = new Set<string>();
+      runtime.stopContainer = async (id) => void stopped.add(id);
+      runtime.stopPodSandbox = async () => {};
+      runtime.podStatus = async (uid) => {
+        const { sandboxes, containers } = await podStatus(uid);
+        return { sandboxes, containers: containers.filter(({ id }) => !stopped.has(id)) };
+      };
+    },
+  },
+  {
+    bug: 'volumes that are never removed',
+    violation: /^everything converges: node .* keeps volumes/,
+    plant({ disk }) {
+      disk.remove = async () => {};
+    },
+  },
+];
+
+const seedsMax = 20;
+
+for (const { bug, violation, plant } of plantedBugs) {
+  test(`finds ${bug}`, async () => {
+    for (let seed = 1; seed <= seedsMax; seed++) {
+      const result = await simulate({ seed, convergenceMs: 60_000, prepare: ({ machines }) => machines.forEach(plant) });
+      if (violation.test(result.violation ?? '')) return;
+    }
+    assert.fail(`none of ${seedsMax} seeds violates ${violation}`);
+  });
+}

@@ -1,0 +1,101 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { resourceTypes } from '@flotilla/api';
+import { seededRandom } from '@flotilla/base';
+import { EventQueue, Nemesis, settledWithFiles } from '@flotilla/sim';
+import { divergences } from './checks/convergence.js';
+import { FaultPlan, type World } from './faults/fault-plan.js';
+import { Trace } from './faults/trace.js';
+import { outages } from './outages.js';
+import { SimCluster } from './sim-cluster.js';
+import { User } from './workload/user.js';
+
+export interface SimulationOptions {
+  readonly seed: number;
+  /** Virtual time under faults. */
+  readonly durationMs?: number;
+  /** Virtual time within which the cluster must converge after the last fault. */
+  readonly convergenceMs?: number;
+  /** Called before anything starts. Tests plant bugs here. */
+  prepare?(cluster: SimCluster): void;
+}
+
+export interface SimulationResult {
+  /** The first invariant that did not hold, and how. */
+  readonly violation: string | undefined;
+  readonly trace: Trace;
+  readonly virtualMs: number;
+  readonly requests: number;
+  /** The number of injected faults, by kind. */
+  readonly faults: ReadonlyMap<string, number>;
+}
+
+export const defaultDurationMs = 40_000;
+const startupMsMax = 30_000;
+/** Outlasts the controllers' expectations, which expire after five minutes, and a Job's backoff. */
+const defaultConvergenceMs = 600_000;
+const stepMs = 1_000;
+
+/**
+ * Starts a cluster, changes its workloads under faults, ends the faults, and waits for it to
+ * converge. The same options give the same trace. Simulations in one process must not overlap.
+ */
+export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
+  const queue = new EventQueue();
+  const random = seededRandom(options.seed);
+  const world: World = { queue, random, trace: new Trace(queue), plan: new FaultPlan(queue, random) };
+  const { trace, plan } = world;
+  const crashed = (error: unknown) =>
+    trace.violated('no component has a bug', error instanceof Error ? `${error.stack}` : String(error));
+  const rootDir = mkdtempSync(join(tmpdir(), 'flotilla-sim-'));
+  const cluster = new SimCluster(world, rootDir);
+  process.on('unhandledRejection', crashed);
+  try {
+    options.prepare?.(cluster);
+    await play(world, cluster, options).catch(crashed);
+  } finally {
+    process.off('unhandledRejection', crashed);
+    rmSync(rootDir, { recursive: true, force: true });
+  }
+  return { violation: trace.violation, trace, virtualMs: queue.nowMs, requests: cluster.network.requests, faults: plan.counts };
+}
+
+async function play(world: World, cluster: SimCluster, options: SimulationOptions): Promise<void> {
+  const { durationMs = defaultDurationMs, convergenceMs = defaultConvergenceMs } = options;
+  const { queue, random, trace, plan } = world;
+  const runFor = async (ms: number) => {
+    const untilMs = queue.nowMs + ms;
+    while (queue.nowMs < untilMs && trace.violation === undefined)
+      await queue.runSettled(Math.min(untilMs, queue.nowMs + stepMs), settledWithFiles);
+  };
+  const converge = async (withinMs: number) => {
+    const deadlineMs = queue.nowMs + withinMs;
+    const divergence = () => divergences(cluster.objects, cluster.machines).next().value;
+    while (trace.violation === undefined && divergence() !== undefined) {
+      if (queue.nowMs >= deadlineMs) trace.violated('everything converges', divergence());
+      await runFor(stepMs);
+    }
+  };
+
+  for (const server of cluster.apiServers) server.start();
+  await runFor(stepMs);
+  for (const component of cluster.processes) component.start();
+  await converge(startupMsMax);
+  if (cluster.objects.list(resourceTypes.serviceAccounts).length === 0) await runFor(stepMs);
+  const user = new User(world, cluster.admin, cluster.objects, cluster.checker.forceDeleted);
+  user.begin().catch((error: unknown) => trace.violated('the API accepts valid requests', String(error)));
+  await runFor(100);
+
+  plan.isActive = true;
+  const actors = [
+    new Nemesis(queue, random, [() => user.act()], { minMs: 0, maxMs: 10_000 }),
+    new Nemesis(queue, random, outages(world, cluster), { minMs: 0, maxMs: 20_000 }),
+  ];
+  await runFor(durationMs);
+  plan.isActive = false;
+  for (const actor of actors) actor.stop();
+  trace.add('fault', 'no more faults');
+  await runFor(Math.max(plan.quietAtMs - queue.nowMs, 0) + stepMs);
+  await converge(convergenceMs);
+}

@@ -1,0 +1,22 @@
+// `@flotilla/controller-manager/embedded`: the controllers as a part of another program.
+import type { ApiClient } from '@flotilla/client';
+import { managerContext } from '@flotilla/controller-kit';
+import { selectControllers } from './controllers.js';
+import { runControllers } from './manager.js';
+import type { ManagerSettings } from './settings.js';
+import { ServedResources } from './shared/served-resources.js';
+
+/**
+ * Runs controllers with the client's clock, randomness and log, until the signal aborts.
+ * @param names as `--controllers` takes them
+ */
+export function runEmbeddedControllers(
+  client: ApiClient,
+  names: readonly string[],
+  settings: ManagerSettings,
+  signal: AbortSignal,
+): Promise<void> {
+  const shared = managerContext(client);
+  const served = new ServedResources(client, shared.informers);
+  return runControllers(selectControllers(names), { ...shared, served, settings }, signal);
+}

@@ -1,0 +1,17 @@
+import { EndedLogs } from './logs/ended-logs.js';
+import { PodLogs } from './logs/pod-logs.js';
+import { readMachine, readMachineInfo } from './node/machine.js';
+import { openCsi } from './volumes/csi/open-csi.js';
+import { VolumeManager, type VolumeManagerOptions } from './volumes/volume-manager.js';
+
+/** The parts of the kubelet that use the machine's kernel and disks. A node with a fake runtime replaces them. */
+export const realHost = {
+  readMachine,
+  readMachineInfo,
+  openCsi,
+  openVolumes: (options: VolumeManagerOptions) => new VolumeManager(options),
+  openPodLogs: (...args: ConstructorParameters<typeof PodLogs>) => new PodLogs(...args),
+  openEndedLogs: (...args: ConstructorParameters<typeof EndedLogs>) => new EndedLogs(...args),
+};
+
+export type NodeHost = typeof realHost;

@@ -1,0 +1,145 @@
+import { type Clock, type Random, sleep } from '@flotilla/base';
+import { type ContainerConfig, type ContainerStatus, type ExecResult, RuntimeError, type StopDeadline } from '@flotilla/runtimes';
+import { HollowRuntime } from './hollow-runtime.js';
+
+/** What a fake container's process does. */
+export interface Script {
+  /** It exits by itself after this time. Default: never. */
+  readonly runMs?: number;
+  /** The code of that exit. Default: 0. */
+  readonly exitCode?: number;
+  /** It exits this long after SIGTERM; null ignores the signal. Default: 0. */
+  readonly termMs?: number | null;
+}
+
+/** The `command` of a container that follows the script. */
+export function scriptCommand(script: Script): string[] {
+  return ['script', JSON.stringify(script)];
+}
+
+const killedExitCode = 137;
+
+/**
+ * A fake runtime whose containers follow a `Script` on the given clock. `execSync` knows three
+ * commands: `true`, `sleep SECONDS`, and `healthy`, which fails in the containers in `unhealthy`.
+ */
+export class ScriptedRuntime extends HollowRuntime {
+  /** Container IDs. */
+  readonly unhealthy = new Set<string>();
+  /** Called before a container starts. */
+  onStart: (container: ContainerStatus) => void = () => {};
+  /** Called before a running container gets SIGKILL on the kubelet's behalf. */
+  onKill: (container: ContainerStatus) => void = () => {};
+  readonly #scripts = new Map<string, Script>();
+  #podCidr: string | undefined;
+  #addresses = 0;
+
+  constructor(clock: Clock, random: Random) {
+    super(() => {}, clock, random);
+  }
+
+  override async status() {
+    const networkReady = this.#podCidr !== undefined;
+    return { runtimeReady: true, networkReady, message: networkReady ? '' : 'the node has no pod CIDR' };
+  }
+
+  override async updateRuntimeConfig(podCidr: string): Promise<void> {
+    this.#podCidr = podCidr;
+  }
+
+  override async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
+    this.#checkReady(sandboxId);
+    const id = await super.createContainer(sandboxId, config);
+    const [program, script = '{}'] = config.command;
+    if (program === 'script') this.#scripts.set(id, JSON.parse(script));
+    return id;
+  }
+
+  override async startContainer(id: string): Promise<void> {
+    const container = this.state.containers.get(id);
+    if (container === undefined) throw new RuntimeError(`no container ${id}`);
+    if (container.state !== 'CONTAINER_CREATED') return;
+    this.#checkReady(container.podSandboxId);
+    this.onStart(container);
+    const { runMs, exitCode = 0 } = this.#scripts.get(id) ?? {};
+    if (runMs !== undefined) this.clock.after(runMs, () => this.exit(id, exitCode));
+    await super.startContainer(id);
+  }
+
+  override async stopContainer(id: string, deadline?: StopDeadline): Promise<void> {
+    if (!this.#isRunning(id) || deadline === undefined) return this.#kill(id);
+    const { clock } = this;
+    const { termMs = 0 } = this.#scripts.get(id) ?? {};
+    if (termMs !== null) clock.after(termMs, () => this.exit(id, 0));
+    const armKill = () => void clock.after(deadline.atMs - clock.monotonicMs(), () => this.#kill(id));
+    armKill();
+    deadline.onChange(armKill);
+    await this.#untilExited(id);
+  }
+
+  override async stopPodSandbox(sandboxId: string): Promise<void> {
+    this.#killAll(sandboxId);
+    await super.stopPodSandbox(sandboxId);
+  }
+
+  override async removePodSandbox(sandboxId: string): Promise<void> {
+    this.#killAll(sandboxId);
+    await super.removePodSandbox(sandboxId);
+  }
+
+  override async removeContainer(id: string): Promise<void> {
+    this.#kill(id);
+    await super.removeContainer(id);
+  }
+
+  override execSync = async (id: string, [program, seconds]: readonly string[], timeoutMs: number): Promise<ExecResult> => {
+    if (!this.#isRunning(id)) throw new RuntimeError(`container ${id} is not running`);
+    const output = { stdout: '', stderr: '' };
+    if (program === 'true') return { ...output, exitCode: 0 };
+    if (program === 'healthy') return { ...output, exitCode: this.unhealthy.has(id) ? 1 : 0 };
+    if (program !== 'sleep') return { ...output, stderr: `${program}: not found`, exitCode: 127 };
+    const sleepMs = Number(seconds) * 1_000;
+    await sleep(this.clock, Math.min(sleepMs, timeoutMs));
+    return { ...output, exitCode: sleepMs > timeoutMs ? undefined : 0 };
+  };
+
+  /** Ends every process and sandbox, as a power cut does. The runtime's records survive. */
+  reboot(): void {
+    for (const id of this.state.sandboxes.keys()) void super.stopPodSandbox(id);
+  }
+
+  /** Addresses are reused after 253 sandboxes. */
+  protected override nextAddress(): string {
+    if (this.#podCidr === undefined) throw new RuntimeError('the node has no pod CIDR');
+    return this.#podCidr.replace(/\d+\/\d+$/, String(2 + (this.#addresses++ % 253)));
+  }
+
+  #checkReady(sandboxId: string): void {
+    if (this.state.sandboxes.get(sandboxId)?.state !== 'SANDBOX_READY')
+      throw new RuntimeError(`sandbox ${sandboxId} is not running`);
+  }
+
+  #isRunning(id: string): boolean {
+    return this.state.containers.get(id)?.state === 'CONTAINER_RUNNING';
+  }
+
+  #killAll(sandboxId: string): void {
+    for (const { id, podSandboxId } of this.state.containers.values()) if (podSandboxId === sandboxId) this.#kill(id);
+  }
+
+  #kill(id: string): void {
+    const container = this.state.containers.get(id);
+    if (container?.state === 'CONTAINER_RUNNING') this.onKill(container);
+    this.exit(id, killedExitCode);
+  }
+
+  #untilExited(id: string): Promise<void> {
+    return new Promise((resolve) => {
+      const stopListening = this.onChange(() => {
+        if (this.#isRunning(id)) return;
+        stopListening();
+        resolve();
+      });
+    });
+  }
+}

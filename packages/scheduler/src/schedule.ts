@@ -1,0 +1,69 @@
+import { resourceTypes } from '@flotilla/api';
+import { type ApiClient, InformerFactory } from '@flotilla/client';
+import { runWhenSynced } from '@flotilla/controller-kit';
+import { apiStorage, defaultSelector, openInformers } from '@flotilla/scheduling';
+import { type BindingApi, bindingWriter } from './binding-writer.js';
+import { profilesOf } from './config/profiles.js';
+import type { SchedulerConfig } from './config/read-config.js';
+import { apiEvict } from './evict.js';
+import { feed } from './informers.js';
+import type { SchedulerMetrics } from './metrics.js';
+import { PodEvents } from './pod-events.js';
+import { apiReporter } from './reporter.js';
+import { Scheduler, type SchedulerDeps } from './scheduler.js';
+
+interface ScheduleTools extends Omit<SchedulerDeps, 'profiles' | 'reporter'> {
+  /** The reporting instance of events. */
+  readonly hostName: string;
+}
+
+/**
+ * Runs while this process is the leader; a standby holds no caches. The initial lists are
+ * consistent reads, so they include the previous leader's bindings.
+ */
+export async function schedule(
+  client: ApiClient,
+  config: SchedulerConfig,
+  metrics: SchedulerMetrics,
+  { clock, random, log, tracer, hostName, yieldTurn }: ScheduleTools,
+  signal: AbortSignal,
+): Promise<void> {
+  const factory = new InformerFactory(client, { initialResourceVersion: '' });
+  const informers = openInformers(factory);
+  const events = new PodEvents({ events: client.resource(resourceTypes.eventsV1), host: hostName, clock, random, log });
+  const storage = apiStorage(client, factory, () => scheduler.moved({ type: 'storageChanged' }));
+  const retry = (uid: string) => scheduler.queue.retry(uid);
+  const scheduler: Scheduler = new Scheduler({
+    profiles: profilesOf(config, {
+      writeBinding: bindingWriter(bindingApi(client), { clock, random }),
+      namespaceLabels: (name) => informers.namespaces.get(name)?.metadata.labels,
+      defaultSelector: defaultSelector(informers),
+      storage,
+      budgets: () => informers.budgets.list(),
+      evict: apiEvict({ pods: client.resource(resourceTypes.pods), events, clock, log, signal, retry }),
+    }),
+    reporter: apiReporter({ pods: client.resource(resourceTypes.pods), events, metrics, clock, log, signal }),
+    clock,
+    random,
+    log,
+    yieldTurn,
+    tracer,
+  });
+  metrics.watch(scheduler.queue);
+  feed(
+    informers,
+    scheduler,
+    config.profiles.map(({ schedulerName: name }) => name),
+  );
+  await runWhenSynced(factory, () => scheduler.run(signal), signal);
+}
+
+function bindingApi(client: ApiClient): BindingApi {
+  const pods = client.resource(resourceTypes.pods);
+  return {
+    async post(binding, namespace, signal) {
+      await pods.createSubresource(binding.metadata.name ?? '', 'binding', binding, { namespace, signal });
+    },
+    get: (name, namespace, signal) => pods.get(name, { namespace, signal }),
+  };
+}
