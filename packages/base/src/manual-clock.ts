@@ -46,6 +46,14 @@ export class ManualClock implements Clock {
     this.#nowMs = untilMs;
   }
 
+  /** Moves time to the earliest timer, if there is one, and runs all that are due then. */
+  advanceToNext(): void {
+    const next = this.#next(Number.POSITIVE_INFINITY);
+    if (next === undefined) return;
+    this.#nowMs = Math.max(this.#nowMs, next.dueMs);
+    this.advance(0);
+  }
+
   /** Moves the wall clock alone, as an operator or NTP would. */
   jumpWall(byMs: number): void {
     this.#wallOffsetMs += byMs;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { type KubernetesObject, kinds, type Persisted, type Pod } from '@flotilla/api';
 import { type Random, seededRandom } from '@flotilla/base';
 import { FakeCluster, type Fault } from '@flotilla/client/testing';
@@ -135,61 +135,70 @@ function job(): Story {
 
 const seeds = process.env['SEED'] === undefined ? [1, 2, 3] : [Number(process.env['SEED'])];
 
+/** @returns every request that the controllers sent */
+async function play(t: TestContext, begin: () => Story, seed: number): Promise<readonly string[]> {
+  const random = seededRandom(seed);
+  const cluster = FakeCluster.onVirtualTime(seed, Date.parse('2026-01-01T00:00:00Z'));
+  const client = cluster.client();
+  const { storage } = cluster;
+  const story = begin();
+  const endPods = runPods(cluster, ({ spec }) => (spec.restartPolicy === 'Never' ? ended(0) : ready));
+  storage.create(kinds.namespaces, '', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace }, spec: {} });
+  story.begin(cluster);
+  const wrongs: string[] = [];
+  storage.listen(() => {
+    const wrong = story.wrong();
+    if (wrong !== undefined) wrongs.push(wrong);
+  });
+
+  let stop = new AbortController();
+  const lead = async () => {
+    stop = new AbortController();
+    return { running: runControllers(controllers, testContext(client), stop.signal) };
+  };
+  let { running } = await lead();
+  t.after(async () => {
+    endPods();
+    stop.abort();
+    await running;
+    await cluster.stop();
+  });
+  cluster.fault = (request): Fault => {
+    if (random.next() > 0.15) return undefined;
+    if (request.startsWith('GET') || request.startsWith('WATCH')) return 'drop';
+    return (['drop', 'lose', { code: 500, reason: 'InternalError' }] as const)[Math.floor(random.next() * 3)];
+  };
+  for (let step = 0; step < 12; step++) {
+    const action = Math.floor(random.next() * 5);
+    if (action <= 1) {
+      story.change(random);
+    } else if (action === 2) {
+      const victim = story.losesPods === true ? storage.list(kinds.pods, namespace)[0] : undefined;
+      if (victim !== undefined) storage.delete(kinds.pods, namespace, victim.metadata.name, {});
+    } else if (action === 3) {
+      cluster.breakConnections();
+      if (random.next() < 0.5) storage.compact();
+    } else {
+      stop.abort();
+      await running;
+      ({ running } = await lead());
+    }
+    await cluster.sleep(random.next() * 60);
+  }
+  cluster.fault = () => undefined;
+  await eventually('everything is as it should be', story.settled, 20_000);
+  assert.deepEqual(wrongs, []);
+  return [...cluster.requests];
+}
+
 for (const begin of [deployment, statefulSet, daemonSet, job]) {
   for (const seed of seeds) {
-    test(`a ${begin.name} never has a surplus pod under injected faults; rerun with SEED=${seed}`, async (t) => {
-      const random = seededRandom(seed);
-      const cluster = await FakeCluster.start();
-      const client = cluster.client();
-      const { storage } = cluster;
-      const story = begin();
-      const endPods = runPods(cluster, ({ spec }) => (spec.restartPolicy === 'Never' ? ended(0) : ready));
-      storage.create(kinds.namespaces, '', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace }, spec: {} });
-      story.begin(cluster);
-      const wrongs: string[] = [];
-      storage.listen(() => {
-        const wrong = story.wrong();
-        if (wrong !== undefined) wrongs.push(wrong);
-      });
-
-      let stop = new AbortController();
-      const lead = async () => {
-        stop = new AbortController();
-        return { running: runControllers(controllers, testContext(client, {}, random), stop.signal) };
-      };
-      let { running } = await lead();
-      t.after(async () => {
-        endPods();
-        stop.abort();
-        await running;
-        await cluster.stop();
-      });
-      cluster.fault = (request): Fault => {
-        if (random.next() > 0.15) return undefined;
-        if (request.startsWith('GET') || request.startsWith('WATCH')) return 'drop';
-        return (['drop', 'lose', { code: 500, reason: 'InternalError' }] as const)[Math.floor(random.next() * 3)];
-      };
-      for (let step = 0; step < 12; step++) {
-        const action = Math.floor(random.next() * 5);
-        if (action <= 1) {
-          story.change(random);
-        } else if (action === 2) {
-          const victim = story.losesPods === true ? storage.list(kinds.pods, namespace)[0] : undefined;
-          if (victim !== undefined) storage.delete(kinds.pods, namespace, victim.metadata.name, {});
-        } else if (action === 3) {
-          cluster.breakConnections();
-          if (random.next() < 0.5) storage.compact();
-        } else {
-          stop.abort();
-          await running;
-          ({ running } = await lead());
-        }
-        const pauseMs = random.next() * 60;
-        await new Promise((resolve) => setTimeout(resolve, pauseMs));
-      }
-      cluster.fault = () => undefined;
-      await eventually('everything is as it should be', story.settled, 20_000);
-      assert.deepEqual(wrongs, []);
+    test(`a ${begin.name} never has a surplus pod under injected faults; replay with SEED=${seed}`, async (t) => {
+      await play(t, begin, seed);
     });
   }
 }
+
+test('the same seed sends the same requests', async (t) => {
+  assert.deepEqual(await play(t, job, 1), await play(t, job, 1));
+});

@@ -93,7 +93,7 @@ describe('all controllers together', () => {
     client.resource(kinds.deployments).patch('hello', { spec: { replicas } }, { namespace, type: 'merge' });
 
   beforeEach(async () => {
-    cluster = await FakeCluster.start();
+    cluster = FakeCluster.onVirtualTime();
     client = cluster.client();
     mostPods = 0;
     stopKubelet = startKubelet();
@@ -249,7 +249,7 @@ describe('all controllers together', () => {
     let beats = 0;
     const status = (n: number) => ({
       addresses: [{ type: 'InternalIP', address: `127.30.${n}.1` }],
-      conditions: [{ type: 'Ready', status: 'True', lastHeartbeatTime: timestamp(Date.now() + 1_000 * beats++) }],
+      conditions: [{ type: 'Ready', status: 'True', lastHeartbeatTime: timestamp(cluster.clock.wallMs() + 1_000 * beats++) }],
     });
     for (const n of [1, 2]) {
       await nodes.create(node(n));

@@ -10,6 +10,22 @@ const defaultDeadlineMs = 30_000;
 const defaultPollMs = 50;
 const restMsMax = 1_500;
 
+interface PollClock {
+  nowMs(): number;
+  pause(ms: number): Promise<unknown>;
+}
+
+const clocks = new Set<PollClock>([{ nowMs: () => performance.now(), pause: pauseInRealTime }]);
+
+/**
+ * Makes `eventually` and `until` pause and measure their deadlines on a virtual clock.
+ * @returns a function that undoes it
+ */
+export function pollOnClock(clock: PollClock): () => void {
+  clocks.add(clock);
+  return () => clocks.delete(clock);
+}
+
 /**
  * Calls `attempt` until it neither throws nor returns `false`; see `pauseMs` for the pauses. An attempt that never settles
  * fails the wait at twice the deadline.
@@ -31,7 +47,8 @@ function isDescribed<Args extends unknown[]>(args: Args): args is Extract<Args, 
 }
 
 async function poll<T>(what: string, attempt: Attempt<T>, withinMs = defaultDeadlineMs, pollMs = defaultPollMs): Promise<T> {
-  const startMs = performance.now();
+  const { nowMs, pause } = [...clocks].at(-1) as PollClock; // the real clock is never removed
+  const startMs = nowMs();
   let timer: NodeJS.Timeout | undefined;
   const hang = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error('the attempt did not finish')), 2 * withinMs);
@@ -39,7 +56,7 @@ async function poll<T>(what: string, attempt: Attempt<T>, withinMs = defaultDead
   hang.catch(() => {}); // it may reject between two attempts
   try {
     for (;;) {
-      const attemptStartMs = performance.now();
+      const attemptStartMs = nowMs();
       let cause: unknown;
       try {
         const result = await Promise.race([attempt(), hang]);
@@ -47,9 +64,9 @@ async function poll<T>(what: string, attempt: Attempt<T>, withinMs = defaultDead
       } catch (error) {
         cause = error;
       }
-      const elapsedMs = performance.now() - startMs;
+      const elapsedMs = nowMs() - startMs;
       if (elapsedMs > withinMs) throw new Error(`not within ${withinMs} ms: ${what}${reasonOf(cause)}`, { cause });
-      await pause(pauseMs(elapsedMs, performance.now() - attemptStartMs, pollMs));
+      await pause(pauseMs(elapsedMs, nowMs() - attemptStartMs, pollMs));
     }
   } finally {
     clearTimeout(timer);
@@ -80,7 +97,7 @@ export function pauseMs(elapsedMs: number, attemptMs: number, pollMs: number): n
   return Math.max(restMs, Math.min(elapsedMs / 10, pollMs));
 }
 
-function pause(ms: number): Promise<unknown> {
+function pauseInRealTime(ms: number): Promise<unknown> {
   return new Promise((resolve) => (ms < 1 ? setImmediate(resolve) : setTimeout(resolve, ms)));
 }
 

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import {
   apiVersionOf,
   applyDefaults,
@@ -16,6 +15,8 @@ import {
   statusErrors,
   timeText,
 } from '@flotilla/api';
+import { type Clock, type Random, randomInt, randomSuffix } from '@flotilla/base';
+import { testClock } from './test-clock.js';
 
 export interface FakeEvent {
   readonly revision: number;
@@ -39,6 +40,13 @@ export class FakeStorage {
   /** The last revision whose events have been compacted. */
   compacted = 0;
   revision = 1;
+  readonly #clock: Clock;
+  readonly #random: Random;
+
+  constructor(clock = testClock, random: Random = { next: Math.random }) {
+    this.#clock = clock;
+    this.#random = random;
+  }
 
   listen(listener: (event: FakeEvent) => void): () => void {
     this.#listeners.add(listener);
@@ -80,7 +88,7 @@ export class FakeStorage {
   put<T extends KubernetesObject>(definition: Definition<T>, object: T): Persisted<T> {
     const { namespace = '', name = '' } = object.metadata;
     const old = this.find(definition, namespace, name);
-    const { uid = randomUUID(), creationTimestamp = timeText(Date.now()) } = old?.metadata ?? {};
+    const { uid = this.#newUid(), creationTimestamp = timeText(this.#clock.wallMs()) } = old?.metadata ?? {};
     const metadata = { uid, creationTimestamp, ...object.metadata };
     const draft = { ...object, apiVersion: apiVersionOf(definition), kind: definition.kind, metadata };
     const type = old === undefined ? 'ADDED' : 'MODIFIED';
@@ -91,13 +99,13 @@ export class FakeStorage {
   create(definition: Definition, namespace: string, body: unknown): Persisted {
     const draft = decodeObject(definition, body, { fieldValidation: 'Strict' }).object as AnyDraft; // decoding completes the metadata
     const meta = draft.metadata;
-    const name = (meta.name ?? '') === '' ? `${meta.generateName}${randomUUID().slice(0, 5)}` : (meta.name ?? '');
+    const name = (meta.name ?? '') === '' ? `${meta.generateName}${randomSuffix(this.#random, 5)}` : (meta.name ?? '');
     meta.name = name;
     if (definition.namespaced) meta.namespace = namespace;
     applyDefaults(definition, draft);
-    meta.uid = randomUUID();
+    meta.uid = this.#newUid();
     prepareForCreate(definition, draft);
-    meta.creationTimestamp = timeText(Date.now());
+    meta.creationTimestamp = timeText(this.#clock.wallMs());
     checkCreate(definition, draft);
     const key = keyFor(definition, namespace, name);
     if (this.#objects.has(key)) throw statusErrors.alreadyExists(resourceOf(definition), name);
@@ -112,7 +120,7 @@ export class FakeStorage {
       throw statusErrors.conflict(resourceOf(definition), name);
     }
     applyDefaults(definition, draft);
-    if (status) prepareForStatusUpdate(definition, draft, old, timeText(Date.now()));
+    if (status) prepareForStatusUpdate(definition, draft, old, timeText(this.#clock.wallMs()));
     else prepareForUpdate(definition, draft, old);
     draft.metadata.resourceVersion = old.metadata.resourceVersion;
     if (equalJson(draft, old)) return old;
@@ -134,7 +142,7 @@ export class FakeStorage {
     const finalizers = [...new Set([...(old.metadata.finalizers ?? []), ...added])];
     const key = keyFor(definition, namespace, name);
     if (finalizers.length === 0) return this.#remove(definition, key, old);
-    const deletionTimestamp = old.metadata.deletionTimestamp ?? timeText(Date.now());
+    const deletionTimestamp = old.metadata.deletionTimestamp ?? timeText(this.#clock.wallMs());
     return this.#write(definition, key, 'MODIFIED', { ...old, metadata: { ...old.metadata, finalizers, deletionTimestamp } });
   }
 
@@ -154,6 +162,10 @@ export class FakeStorage {
     const object = { ...old, metadata: { ...old.metadata, resourceVersion: String(this.revision) } };
     this.#tell({ revision: this.revision, definition, type: 'DELETED', object });
     return object;
+  }
+
+  #newUid(): string {
+    return 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => randomInt(this.#random, 0, 16).toString(16));
   }
 
   #tell(event: FakeEvent): void {

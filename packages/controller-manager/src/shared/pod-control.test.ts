@@ -11,7 +11,7 @@ const labels = { app: 'web' };
 const spec = { containers: [{ name: 'c', image: 'i' }] };
 
 test('adoption skips deleted pods, continues after a failure and does not duplicate an owner reference', async (t) => {
-  const cluster = await FakeCluster.start();
+  const cluster = FakeCluster.onVirtualTime();
   t.after(() => cluster.stop());
   const { storage } = cluster;
   const owner = storage.create(kinds.replicaSets, namespace, {

@@ -1,6 +1,4 @@
-import { type Random, silentLogger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { testClock, testRandom } from '@flotilla/client/testing';
 import { managerContext } from '@flotilla/controller-kit';
 import type { ControllerContext } from '../controller.js';
 import type { ManagerSettings } from '../settings.js';
@@ -17,12 +15,8 @@ const defaultSettings: ManagerSettings = {
   signing: undefined,
 };
 
-/** A controller context with its own informers, as a newly elected leader has. */
-export function testContext(
-  client: ApiClient,
-  settings: Partial<ManagerSettings> = {},
-  random: Random = testRandom,
-): ControllerContext {
-  const context = managerContext(client, { clock: testClock, random, log: silentLogger });
+/** A controller context with its own informers, as a newly elected leader has. It uses the client's clock. */
+export function testContext(client: ApiClient, settings: Partial<ManagerSettings> = {}): ControllerContext {
+  const context = managerContext(client);
   return { ...context, served: new ServedResources(client, context.informers), settings: { ...defaultSettings, ...settings } };
 }

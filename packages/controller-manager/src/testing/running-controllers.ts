@@ -5,7 +5,7 @@ import { runControllers } from '../manager.js';
 import type { ManagerSettings } from '../settings.js';
 import { testContext } from './context.js';
 
-/** Controllers that run against their own fake API server. */
+/** Controllers that run against their own fake API server, on virtual time. */
 export interface RunningControllers {
   readonly cluster: FakeCluster;
   readonly client: ApiClient;
@@ -14,15 +14,17 @@ export interface RunningControllers {
 
 interface Options {
   readonly settings?: Partial<ManagerSettings>;
+  /** For controllers that wait for files or cryptography, which virtual time would outrun. */
+  readonly realTime?: boolean;
   /** Creates objects before the controllers start. */
   prepare?(cluster: FakeCluster): void;
 }
 
 export async function startControllers(
   controllers: readonly Controller[],
-  { settings, prepare }: Options = {},
+  { settings, prepare, realTime = false }: Options = {},
 ): Promise<RunningControllers> {
-  const cluster = await FakeCluster.start();
+  const cluster = realTime ? await FakeCluster.start() : FakeCluster.onVirtualTime();
   const client = cluster.client();
   const stop = new AbortController();
   prepare?.(cluster);

@@ -62,7 +62,7 @@ test('a volume follows its pod to another node and is never attached to both', a
   );
   assert.ok(told().includes('AttachVolume.Attach succeeded for volume "pv" '));
   await client.resource(kinds.pods).delete('first', { namespace, gracePeriodSeconds: 0 });
-  await new Promise((resolve) => setTimeout(resolve, 50));
+  await cluster.sleep(50);
   assert.deepEqual(nodesOf(), ['a'], 'it is still mounted there');
   await report('a', { volumesInUse: [] });
   await eventually('it moves', () => nodesOf().join() === 'b');

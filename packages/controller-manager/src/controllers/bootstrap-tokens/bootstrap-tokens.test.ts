@@ -50,7 +50,7 @@ test('signs cluster-info with each token, and removes expired tokens and their s
   };
   await maps.create(map);
   await secrets.create(token('abcdef', later));
-  await secrets.create(token('fedcba', new Date(Date.now() + 1_500).toISOString()));
+  await secrets.create(token('fedcba', new Date(client.clock.wallMs() + 1_500).toISOString()));
   const keys = async () =>
     Object.keys((await maps.get('cluster-info', { namespace: 'kube-public' })).data ?? {})
       .sort()

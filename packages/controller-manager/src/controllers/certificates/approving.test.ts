@@ -18,7 +18,7 @@ before(async () => {
   const created = await Authority.create('ca', 10, Date.now());
   authority = created.authority;
   const settings = { rootCa: created.pair.cert, reservedServingHosts: ['10.0.0.100'] };
-  running = await startControllers([certificateApprovingController], { settings });
+  running = await startControllers([certificateApprovingController], { settings, realTime: true });
   running.cluster.proxied = (request, body) => {
     if (request.includes('/subjectaccessreviews')) return { status: { allowed: true } };
     if (!request.includes('/approval')) return undefined;

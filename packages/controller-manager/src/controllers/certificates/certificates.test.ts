@@ -103,7 +103,7 @@ describe('CertificateSigningRequests', () => {
   });
   beforeEach(async () => {
     const controllers = [certificateSigningController, certificateApprovingController];
-    running = await startControllers(controllers, { settings: { signing } });
+    running = await startControllers(controllers, { settings: { signing }, realTime: true });
     ({ client } = running);
   });
   afterEach(() => running.stop());

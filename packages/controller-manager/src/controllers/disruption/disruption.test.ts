@@ -19,6 +19,7 @@ describe('the disruption controller', () => {
   beforeEach(async () => {
     running = await startControllers([disruptionController]);
     ({ cluster, client } = running);
+    await cluster.sleep(100); // some events are recorded only for changes that the running controller sees
   });
   afterEach(() => running.stop());
 
@@ -58,7 +59,10 @@ describe('the disruption controller', () => {
     assert.equal((await status())?.conditions?.[0]?.reason, 'InsufficientPods');
     await pod('c');
     await eventually('one may go again', async () => (await allowed()) === 1);
-    const spent = { disruptionsAllowed: 0, disruptedPods: { c: new Date().toISOString().replace(/\.\d+/, '') } };
+    const spent = {
+      disruptionsAllowed: 0,
+      disruptedPods: { c: new Date(client.clock.wallMs()).toISOString().replace(/\.\d+/, '') },
+    };
     await budgets().patchStatus('b', { status: spent }, { namespace, type: 'merge' });
     await client.resource(kinds.pods).delete('c', { namespace });
     await eventually('forgotten', async () => (await status())?.disruptedPods === undefined);
@@ -128,7 +132,7 @@ describe('the disruption controller', () => {
     const mark = async (name: string, reason: string, ageMs: number) => {
       await pod(name);
       const conditions = [
-        { type: 'DisruptionTarget', status: 'True', reason, lastTransitionTime: timestamp(Date.now() - ageMs) },
+        { type: 'DisruptionTarget', status: 'True', reason, lastTransitionTime: timestamp(client.clock.wallMs() - ageMs) },
       ];
       await client.resource(kinds.pods).patchStatus(name, { status: { conditions } }, { namespace, type: 'merge' });
     };

@@ -9,7 +9,7 @@ import { reconcile } from './reconcile.js';
 import { GarbageResources, idOf, isCollectable } from './resources.js';
 
 test('a dependent is checked again while its owner exists but is not in the cache', async (t) => {
-  const cluster = await FakeCluster.start();
+  const cluster = FakeCluster.onVirtualTime();
   t.after(() => cluster.stop());
   const { storage } = cluster;
   const { client, clock, log, recorder, newController } = testContext(cluster.client());

@@ -66,7 +66,11 @@ test('an autoscaler reports missing metrics, and scales once they are available'
       if (known) continue;
       cluster.storage.create(podMetrics, namespace, {
         ...{ apiVersion: 'metrics.k8s.io/v1beta1', kind: 'PodMetrics', metadata: { name: metadata.name, labels } },
-        ...{ timestamp: new Date().toISOString(), window: '30s', containers: [{ name: 'c', usage: { cpu: '90m' } }] },
+        ...{
+          timestamp: new Date(cluster.clock.wallMs()).toISOString(),
+          window: '30s',
+          containers: [{ name: 'c', usage: { cpu: '90m' } }],
+        },
       });
     }
   };

@@ -11,7 +11,7 @@ const settledMs = Number.NEGATIVE_INFINITY;
 
 /** A terminating namespace with one ConfigMap, and a cache that never changes. */
 async function start(t: TestContext) {
-  const cluster = await FakeCluster.start();
+  const cluster = FakeCluster.onVirtualTime();
   t.after(() => cluster.stop());
   const { storage } = cluster;
   const client = cluster.client();

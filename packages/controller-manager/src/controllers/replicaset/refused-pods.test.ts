@@ -30,7 +30,7 @@ test('retries rejected pods with backoff, and reports the failure once', { timeo
       starting.storage.create(kinds.deployments, namespace, deployment);
       starting.admit = ({ kind, metadata }) => {
         if (kind !== 'Pod' || !refusing) return;
-        attemptsMs.push(performance.now());
+        attemptsMs.push(starting.clock.monotonicMs());
         throw statusErrors.forbidden({ group: '', resource: 'pods' }, metadata.name ?? '', 'no such service account');
       };
     },

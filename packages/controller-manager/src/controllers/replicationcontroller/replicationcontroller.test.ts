@@ -41,10 +41,13 @@ test('retries with exponential backoff while a quota rejects its pods', async ()
     if (!line.startsWith('POST') || !line.endsWith('/pods')) return undefined;
     return { code: 403, reason: 'Forbidden', message: `pod ${++blocked} is forbidden` };
   };
-  const begunMs = Date.now();
+  const begunMs = cluster.clock.monotonicMs();
   await client.resource(kinds.replicationControllers).create(controller);
   await eventually('several attempts', () => attempts() >= 8);
   // The backoff starts at 5 ms and doubles.
-  assert.ok(Date.now() - begunMs >= 5 * (2 ** 7 - 1), `8 attempts in ${Date.now() - begunMs} ms`);
+  assert.ok(
+    cluster.clock.monotonicMs() - begunMs >= 5 * (2 ** 7 - 1),
+    `8 attempts in ${cluster.clock.monotonicMs() - begunMs} ms`,
+  );
   await stop();
 });
