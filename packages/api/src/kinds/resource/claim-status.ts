@@ -14,6 +14,7 @@ import { validateConditions } from '../../validation/conditions.js';
 import { validateDriverName } from '../../validation/driver-name.js';
 import { immutable } from '../../validation/object-meta.js';
 import { validateInterfaceAddress } from '../../validation/strict-ip.js';
+import { validateBindingConditions } from './binding-conditions.js';
 import { itself, validateItems, validateSet } from './collections.js';
 import { validateReferences } from './device-claim.js';
 import { validateConfiguration, validateData } from './device-configuration.js';
@@ -34,14 +35,16 @@ interface DeviceId {
   readonly driver?: string | undefined;
   readonly pool?: string | undefined;
   readonly device?: string | undefined;
+  /** Tells apart the allocations of a device that allows several. */
+  readonly shareID?: string | undefined;
 }
 
 interface Allocation {
   readonly devices?: { readonly results?: readonly DeviceId[] | undefined } | undefined;
 }
 
-function deviceKey({ driver = '', pool = '', device = '' }: DeviceId): string {
-  return `${driver}/${pool}/${device}`;
+function deviceKey({ driver = '', pool = '', device = '', shareID }: DeviceId): string {
+  return `${driver}/${pool}/${device}${shareID === undefined ? '' : `/${shareID}`}`;
 }
 
 function allocatedKeys(allocation: Allocation | undefined): ReadonlySet<string> {
@@ -56,28 +59,13 @@ export function dropReturnedDevices(status: Draft<ResourceClaimStatus> | undefin
   if (status.devices.length === 0) delete status.devices;
 }
 
-/**
- * Drops the fields of the DRADeviceBindingConditions and DRAConsumableCapacity feature gates, which
- * are disabled in Kubernetes 1.34.
- */
-export function dropUnservedStatus(status: Draft<ResourceClaimStatus> | undefined): void {
-  delete status?.allocation?.allocationTimestamp;
-  for (const result of status?.allocation?.devices?.results ?? []) {
-    delete result.bindingConditions;
-    delete result.bindingFailureConditions;
-    delete result.shareID;
-    delete result.consumedCapacity;
-  }
-  for (const device of status?.devices ?? []) delete device.shareID;
-}
-
 export function validateClaimStatus({ metadata, spec, status = {} }: Draft<ResourceClaim>, old: ResourceClaim): FieldError[] {
   const { allocation, reservedFor = [], devices = [] } = status;
   const before = old.status?.allocation;
   const allocated = allocatedKeys(allocation);
   const errors = [
     ...validateSet(reservedFor, 'status.reservedFor', consumersMax, byUid, validateConsumer),
-    ...validateSet(devices, 'status.devices', Number.POSITIVE_INFINITY, byDevice, (device, at) =>
+    ...validateSet(devices, 'status.devices', Number.POSITIVE_INFINITY, deviceKey, (device, at) =>
       validateDeviceStatus(device, at, allocated),
     ),
   ];
@@ -92,8 +80,7 @@ export function validateClaimStatus({ metadata, spec, status = {} }: Draft<Resou
   return [...errors, ...validateAllocation(allocation, 'status.allocation', requestNamesOf(spec?.devices ?? {}))];
 }
 
-const byUid = { member: '.uid', of: ({ uid = '' }: Draft<ResourceClaimConsumerReference>) => uid };
-const byDevice = { member: '.deviceID', of: (device: Draft<AllocatedDeviceStatus>) => deviceKey(device) };
+const byUid = ({ uid = '' }: Consumer) => uid;
 
 type Consumer = Draft<ResourceClaimConsumerReference>;
 
@@ -116,6 +103,7 @@ function validateAllocation(
     ...validateItems(results, `${at}.devices.results`, requestsMax, ({ request = '', ...device }, field) => [
       ...validateRequestReference(request, `${field}.request`, names),
       ...validateDeviceId(device, field),
+      ...validateBindingConditions(device, field),
     ]),
     // The limit is doubled because the list combines the class's and the claim's configuration.
     ...validateItems(config, `${at}.devices.config`, 2 * configurationsMax, (configuration, field) => [
@@ -127,11 +115,15 @@ function validateAllocation(
   ];
 }
 
-function validateDeviceId({ driver, pool, device }: DeviceId, at: string): FieldError[] {
+function validateDeviceId({ driver, pool, device, shareID }: DeviceId, at: string): FieldError[] {
+  const isUuid = shareID === undefined || /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(shareID);
+  const uuidRule =
+    'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters';
   return [
     ...validateDriverName(driver, `${at}.driver`),
     ...validatePoolName(pool, `${at}.pool`),
     ...validateLabelName(device, `${at}.device`),
+    ...(isUuid ? [] : [invalid(`${at}.shareID`, shareID, uuidRule)]),
   ];
 }
 

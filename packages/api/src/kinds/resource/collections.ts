@@ -1,43 +1,36 @@
 import { duplicate, type FieldError, tooMany } from '../../errors/field-error.js';
 import { repeated } from '../../validation/repeated.js';
 
-/** Validates each item and the list's length. The length error does not print the list. */
+/** Validates the list's length and, if that is within the limit, each item. */
 export function validateItems<T>(
   items: readonly T[],
   field: string,
   max: number,
   validate: (item: T, at: string) => readonly FieldError[],
 ): FieldError[] {
-  return [
-    ...items.flatMap((item, index) => validate(item, `${field}[${index}]`)),
-    ...(items.length > max ? [tooMany(field, items.length, max)] : []),
-  ];
+  if (items.length > max) return [tooMany(field, items.length, max)];
+  return items.flatMap((item, index) => validate(item, `${field}[${index}]`));
 }
 
-/** Describes the key by which duplicate items are detected. */
-interface Identity<T> {
-  /** The key's path suffix, such as `.name`. Empty when the item itself is the key. */
-  readonly member: string;
-  of(item: T): string;
+export function itself(item: string): string {
+  return item;
 }
 
-export const itself: Identity<string> = { member: '', of: (item) => item };
-
-export function byName<T extends { readonly name?: string }>(): Identity<T> {
-  return { member: '.name', of: ({ name = '' }) => name };
+export function byName({ name = '' }: { readonly name?: string | undefined }): string {
+  return name;
 }
 
-/** Like `validateItems`, but also rejects duplicates. */
+/** Like `validateItems`, but also rejects items with the same key. */
 export function validateSet<T>(
   items: readonly T[],
   field: string,
   max: number,
-  identity: Identity<T>,
+  keyOf: (item: T) => string,
   validate: (item: T, at: string) => readonly FieldError[],
 ): FieldError[] {
-  const keys = items.map((item) => identity.of(item));
+  const keys = items.length > max ? [] : items.map(keyOf);
   return [
     ...validateItems(items, field, max, validate),
-    ...[...repeated(keys)].map((index) => duplicate(`${field}[${index}]${identity.member}`, keys[index])),
+    ...[...repeated(keys)].map((index) => duplicate(`${field}[${index}]`, keys[index])),
   ];
 }

@@ -18,7 +18,7 @@ export function validateDeviceClaim(claim: Draft<DeviceClaim>, at: string): Fiel
   const { requests = [], constraints = [], config = [] } = claim;
   const names = requestNamesOf(claim);
   return [
-    ...validateSet(requests, `${at}.requests`, requestsMax, byName(), validateRequest),
+    ...validateSet(requests, `${at}.requests`, requestsMax, byName, validateRequest),
     ...validateItems(constraints, `${at}.constraints`, constraintsMax, (constraint, field) =>
       validateConstraint(constraint, field, names),
     ),
@@ -42,7 +42,7 @@ function validateConstraint(constraint: Draft<DeviceConstraint>, at: string, nam
   } else if (distinctAttribute !== undefined) {
     errors.push(...validateFullyQualifiedName(distinctAttribute, `${at}.distinctAttribute`));
   } else {
-    errors.push(required(`${at}.matchAttribute`));
+    errors.push(required(at, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'));
   }
   return errors;
 }

@@ -1,5 +1,7 @@
 import { ageColumn, nameColumn } from '../../columns/column.js';
+import { type FieldError, invalid } from '../../errors/field-error.js';
 import type { DeviceClass } from '../../generated/types.js';
+import { isExtended } from '../../validation/resource-names.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateItems } from './collections.js';
@@ -13,13 +15,14 @@ export const deviceClasses = define<DeviceClass>({
   generation: true,
   columns: [nameColumn, ageColumn],
 
-  /** The DRAExtendedResource feature gate is disabled in Kubernetes 1.34. */
-  defaults(draft) {
-    delete draft.spec?.extendedResourceName;
-  },
-
   validate: ({ spec = {} }) => [
     ...validateSelectors(spec.selectors, 'spec.selectors'),
     ...validateItems(spec.config ?? [], 'spec.config', configurationsMax, validateConfiguration),
+    ...validateResourceName(spec.extendedResourceName),
   ],
 });
+
+function validateResourceName(name: string | undefined): FieldError[] {
+  if (name === undefined || isExtended(name)) return [];
+  return [invalid('spec.extendedResourceName', name, 'must be a valid extended resource name')];
+}

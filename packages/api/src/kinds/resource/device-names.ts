@@ -23,19 +23,18 @@ export function validatePoolName(name = '', field: string): FieldError[] {
  * names that the driver defines.
  */
 export function validateQualifiedName(name: string, field: string): FieldError[] {
-  if (name === '') return [required(field, 'name required')];
   const [first = '', second, ...rest] = name.split('/');
   if (second === undefined) return validateIdentifier(first, field);
   if (rest.length > 0) return []; // Kubernetes does not validate names with more parts
   return [
-    ...(first === '' ? [required(field, 'the domain must not be empty')] : validateDriverName(first, field)),
-    ...(second === '' ? [required(field, 'the name must not be empty')] : validateIdentifier(second, field)),
+    ...(first === '' ? [invalid(field, '', 'the domain must not be empty')] : validateDriverName(first, field)),
+    ...(second === '' ? [invalid(field, '', 'the name must not be empty')] : validateIdentifier(second, field)),
   ];
 }
 
 export function validateFullyQualifiedName(name: string, field: string): FieldError[] {
-  const domainMissing = name !== '' && !name.includes('/');
-  return [...validateQualifiedName(name, field), ...(domainMissing ? [invalid(field, name, 'must include a domain')] : [])];
+  const rule = 'a fully qualified name must be a domain and a name separated by a slash';
+  return [...validateQualifiedName(name, field), ...(name.includes('/') ? [] : [invalid(field, name, rule)])];
 }
 
 function validateIdentifier(name: string, field: string): FieldError[] {

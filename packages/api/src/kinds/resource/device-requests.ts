@@ -10,29 +10,27 @@ import { alternativesMax } from './limits.js';
 
 type WantedDevices = Draft<ExactDeviceRequest> | Draft<DeviceSubRequest>;
 
-/**
- * Defaults `allocationMode` and `count`. Drops `capacity`, because the DRAConsumableCapacity
- * feature gate is disabled in Kubernetes 1.34.
- */
 export function defaultRequest({ exactly, firstAvailable = [] }: Draft<DeviceRequest>): void {
   for (const wanted of exactly === undefined ? firstAvailable : [exactly, ...firstAvailable]) {
     wanted.allocationMode ||= 'ExactCount';
     if (wanted.allocationMode === 'ExactCount') wanted.count ||= 1;
-    delete wanted.capacity;
+    for (const toleration of wanted.tolerations ?? []) toleration.operator ||= 'Equal';
   }
 }
 
 export function validateRequest({ name, exactly, firstAvailable = [] }: Draft<DeviceRequest>, at: string): FieldError[] {
   const rule = 'exactly one of `exactly` or `firstAvailable` is required';
+  const errors = validateLabelName(name, `${at}.name`);
+  if (exactly === undefined && firstAvailable.length === 0) return [...errors, required(at, rule)];
+  if (exactly !== undefined && firstAvailable.length > 0)
+    return [...errors, invalid(at, null, `${rule}, but multiple fields are set`)];
+  if (exactly !== undefined) return [...errors, ...validateWanted(exactly, `${at}.exactly`)];
   return [
-    ...validateLabelName(name, `${at}.name`),
-    ...validateSet(firstAvailable, `${at}.firstAvailable`, alternativesMax, byName(), (alternative, field) => [
+    ...errors,
+    ...validateSet(firstAvailable, `${at}.firstAvailable`, alternativesMax, byName, (alternative, field) => [
       ...validateLabelName(alternative.name, `${field}.name`),
       ...validateWanted(alternative, field),
     ]),
-    ...(exactly === undefined ? [] : validateWanted(exactly, `${at}.exactly`)),
-    ...(exactly === undefined && firstAvailable.length === 0 ? [required(at, rule)] : []),
-    ...(exactly !== undefined && firstAvailable.length > 0 ? [invalid(at, null, `${rule}, but multiple fields are set`)] : []),
   ];
 }
 
@@ -58,15 +56,14 @@ function validateCount({ allocationMode = '', count = 0 }: WantedDevices, at: st
 }
 
 const operators = ['Equal', 'Exists'];
-const effects = ['NoExecute', 'NoSchedule'];
+export const effects = ['NoExecute', 'NoSchedule', 'None'];
 
 function validateToleration(
   { key = '', operator = '', value = '', effect = '' }: Draft<DeviceToleration>,
   at: string,
 ): FieldError[] {
   const errors = key === '' ? [] : problemsOf(`${at}.key`, key, qualifiedNameProblems(key));
-  if (operator === '') errors.push(required(`${at}.operator`));
-  else if (!operators.includes(operator)) errors.push(notSupported(`${at}.operator`, operator, operators));
+  if (!operators.includes(operator)) errors.push(notSupported(`${at}.operator`, operator, operators));
   else if (operator === 'Equal') errors.push(...problemsOf(`${at}.value`, value, labelValueProblems(value)));
   else if (value !== '') errors.push(invalid(`${at}.value`, value, 'must be empty for operator `Exists`'));
   return effect === '' || effects.includes(effect) ? errors : [...errors, notSupported(`${at}.effect`, effect, effects)];

@@ -1,40 +1,58 @@
-import { type FieldError, invalid, required, tooLong } from '../../errors/field-error.js';
-import type { Device, DeviceAttribute } from '../../generated/types.js';
+import { type FieldError, invalid, tooLong } from '../../errors/field-error.js';
+import type { Device, DeviceAttribute, DeviceTaint } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
+import { oneOf, problemsOf } from '../../validation/check.js';
+import { labelValueProblems, qualifiedNameProblems } from '../../validation/names.js';
 import { utf8Length } from '../../values/utf8.js';
+import { validateBindingConditions } from './binding-conditions.js';
+import { validateItems, validateSet } from './collections.js';
+import { validateCounterSet } from './counters.js';
 import { validateLabelName, validateQualifiedName } from './device-names.js';
-import { attributeBytesMax, propertiesPerDeviceMax } from './limits.js';
+import { effects } from './device-requests.js';
+import { attributeBytesMax, counterSetsPerDeviceMax, propertiesPerDeviceMax, taintsMax } from './limits.js';
+import { validateRequestPolicy } from './request-policy.js';
 
-/** Device fields whose feature gates are disabled in Kubernetes 1.34. */
-const unserved = [
-  'taints',
-  'consumesCounters',
-  'nodeName',
-  'nodeSelector',
-  'allNodes',
-  'bindsToNode',
-  'bindingConditions',
-  'bindingFailureConditions',
-  'allowMultipleAllocations',
-] as const;
-
-export function dropUnservedParts(device: Draft<Device>): void {
-  for (const name of unserved) delete device[name];
-  for (const capacity of Object.values(device.capacity ?? {})) delete capacity?.requestPolicy;
+/** Drops the fields of the DRAListTypeAttributes and DRANodeAllocatableResources feature gates. */
+export function dropDisabledFields(device: Draft<Device>): void {
+  delete device.nodeAllocatableResourceMappings;
+  for (const attribute of Object.values(device.attributes ?? {})) {
+    for (const name of ['bools', 'ints', 'strings', 'versions'] as const) delete attribute?.[name];
+  }
 }
 
-/** Validates a device's name, attributes and capacity. */
-export function validateDevice({ name, attributes = {}, capacity = {} }: Draft<Device>, at: string): FieldError[] {
+/** Validates a device, except for its node selection. */
+export function validateDevice(device: Draft<Device>, at: string): FieldError[] {
+  const { name, attributes = {}, capacity = {}, taints = [], consumesCounters = [], allowMultipleAllocations = false } = device;
   const properties = Object.keys(attributes).length + Object.keys(capacity).length;
   const tooManyProperties = `the total number of attributes and capacities must not exceed ${propertiesPerDeviceMax}`;
   return [
     ...validateLabelName(name, `${at}.name`),
     ...(properties > propertiesPerDeviceMax ? [invalid(at, properties, tooManyProperties)] : []),
-    ...Object.entries(attributes).flatMap(([key, attribute = {}]) => {
-      const field = `${at}.attributes[${key}]`;
-      return [...validateQualifiedName(key, field), ...validateAttribute(attribute, field)];
-    }),
-    ...Object.keys(capacity).flatMap((key) => validateQualifiedName(key, `${at}.capacity[${key}]`)),
+    ...Object.entries(attributes).flatMap(([key, attribute = {}]) => [
+      ...validateQualifiedName(key, `${at}.attributes`),
+      ...validateAttribute(attribute, `${at}.attributes[${key}]`),
+    ]),
+    ...Object.entries(capacity).flatMap(([key, amount = {}]) => [
+      ...validateQualifiedName(key, `${at}.capacity`),
+      ...validateRequestPolicy(amount, allowMultipleAllocations, `${at}.capacity[${key}]`),
+    ]),
+    ...validateItems(taints, `${at}.taints`, taintsMax, validateTaint),
+    ...validateSet(
+      consumesCounters,
+      `${at}.consumesCounters`,
+      counterSetsPerDeviceMax,
+      ({ counterSet = '' }) => counterSet,
+      ({ counterSet, counters }, field) => validateCounterSet(counterSet, counters, field, 'counterSet'),
+    ),
+    ...validateBindingConditions(device, at),
+  ];
+}
+
+function validateTaint({ key = '', value = '', effect }: Draft<DeviceTaint>, at: string): FieldError[] {
+  return [
+    ...problemsOf(`${at}.key`, key, qualifiedNameProblems(key)),
+    ...problemsOf(`${at}.value`, value, labelValueProblems(value)),
+    ...oneOf(`${at}.effect`, effect, effects),
   ];
 }
 
@@ -53,7 +71,7 @@ function validateAttribute(attribute: Draft<DeviceAttribute>, at: string): Field
     errors.push(...(fits ? [] : [invalid(`${at}.version`, attribute.version, rule)]), ...short);
   }
   const one = 'exactly one value must be specified';
-  if (values.length === 0) errors.push(required(at, one));
+  if (values.length === 0) errors.push(invalid(at, '', one));
   if (values.length > 1) errors.push(invalid(at, attribute, one));
   return errors;
 }

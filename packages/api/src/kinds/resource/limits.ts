@@ -11,6 +11,8 @@ export const selectorsMax = 32;
 export const alternativesMax = 8;
 export const consumersMax = 256;
 export const devicesPerSliceMax = 128;
+/** Applies instead if a device has taints or consumes counters. */
+export const advancedDevicesPerSliceMax = 64;
 /** Limits the sum of a device's attributes and capacities. */
 export const propertiesPerDeviceMax = 32;
 export const attributeBytesMax = 64;
@@ -21,3 +23,9 @@ export const deviceConditionsMax = 8;
 export const deviceAddressesMax = 16;
 export const interfaceNameBytesMax = 256;
 export const hardwareAddressBytesMax = 128;
+export const taintsMax = 16;
+export const bindingConditionsMax = 4;
+export const counterSetsPerSliceMax = 8;
+export const counterSetsPerDeviceMax = 2;
+export const countersPerSetMax = 32;
+export const validValuesMax = 10;

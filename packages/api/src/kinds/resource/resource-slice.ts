@@ -1,18 +1,17 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { type FieldError, invalid, required } from '../../errors/field-error.js';
+import { type FieldError, invalid } from '../../errors/field-error.js';
 import type { ResourcePool, ResourceSlice, ResourceSliceSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { validateNodeSelector } from '../../pods/validate-scheduling.js';
-import { problemsOf } from '../../validation/check.js';
 import { validateDriverName } from '../../validation/driver-name.js';
-import { dns1123SubdomainProblems } from '../../validation/names.js';
 import { immutable } from '../../validation/object-meta.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { byName, validateSet } from './collections.js';
-import { dropUnservedParts, validateDevice } from './device.js';
+import { validateCounterSet } from './counters.js';
+import { dropDisabledFields, validateDevice } from './device.js';
 import { validatePoolName } from './device-names.js';
-import { devicesPerSliceMax } from './limits.js';
+import { advancedDevicesPerSliceMax, counterSetsPerSliceMax, devicesPerSliceMax } from './limits.js';
+import { validateDeviceNodes, validateSliceNodes } from './node-selection.js';
 
 export const resourceSlices = define<ResourceSlice>({
   ...resourceTypes.resourceSlices,
@@ -31,17 +30,19 @@ export const resourceSlices = define<ResourceSlice>({
   },
 
   defaults({ spec }) {
-    delete spec?.perDeviceNodeSelection;
-    delete spec?.sharedCounters;
-    for (const device of spec?.devices ?? []) dropUnservedParts(device);
+    for (const device of spec?.devices ?? []) dropDisabledFields(device);
   },
 
   validate: ({ spec = {} }) => [
     ...validateDriverName(spec.driver, 'spec.driver'),
     ...validatePool(spec.pool ?? {}, 'spec.pool'),
-    ...validatePlace(spec, 'spec'),
-    ...validateSet(spec.devices ?? [], 'spec.devices', devicesPerSliceMax, byName(), validateDevice),
+    ...validateSliceNodes(spec, 'spec'),
+    ...validateContents(spec),
   ],
+  warnings: ({ spec: { driver = '' } = {} }) =>
+    driver === driver.toLowerCase()
+      ? []
+      : [`spec.driver: driver names should be lowercase; "${driver}" contains uppercase characters`],
   validateUpdate: ({ spec }, old) => [
     ...immutable('spec.pool.name', spec?.pool?.name, old.spec.pool?.name),
     ...immutable('spec.driver', spec?.driver, old.spec.driver),
@@ -57,26 +58,21 @@ function validatePool({ name, resourceSliceCount: count = 0, generation = 0 }: D
   ];
 }
 
-/** Requires exactly one of `nodeName`, `nodeSelector` and `allNodes`. */
-function validatePlace({ nodeName, nodeSelector, allNodes }: Draft<ResourceSliceSpec>, at: string): FieldError[] {
-  const errors: FieldError[] = [];
-  if (nodeName === '') errors.push(invalid(`${at}.nodeName`, '', 'must be either unset or set to a non-empty string'));
-  else if (nodeName !== undefined) errors.push(...problemsOf(`${at}.nodeName`, nodeName, dns1123SubdomainProblems(nodeName)));
-  if (nodeSelector !== undefined) {
-    errors.push(...validateNodeSelector(nodeSelector, `${at}.nodeSelector`));
-    const terms = nodeSelector.nodeSelectorTerms ?? [];
-    if (terms.length !== 1) {
-      errors.push(invalid(`${at}.nodeSelector.nodeSelectorTerms`, terms, 'must have exactly one node selector term'));
-    }
-  }
-  if (allNodes === false) errors.push(invalid(`${at}.allNodes`, false, 'must be either unset or set to true'));
-  const places = [
-    ...(nodeName ? ['`nodeName`'] : []),
-    ...(nodeSelector === undefined ? [] : ['`nodeSelector`']),
-    ...(allNodes === true ? ['`allNodes`'] : []),
+function validateContents(spec: Draft<ResourceSliceSpec>): FieldError[] {
+  const { devices = [], sharedCounters = [], perDeviceNodeSelection = false } = spec;
+  const isAdvanced = devices.some(({ taints = [], consumesCounters = [] }) => taints.length + consumesCounters.length > 0);
+  const hasBoth = devices.length > 0 && sharedCounters.length > 0;
+  return [
+    ...(hasBoth ? [invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')] : []),
+    ...validateSet(
+      devices,
+      'spec.devices',
+      isAdvanced ? advancedDevicesPerSliceMax : devicesPerSliceMax,
+      byName,
+      (device, at) => [...validateDevice(device, at), ...validateDeviceNodes(device, perDeviceNodeSelection, at)],
+    ),
+    ...validateSet(sharedCounters, 'spec.sharedCounters', counterSetsPerSliceMax, byName, ({ name, counters }, at) =>
+      validateCounterSet(name, counters, at, 'name'),
+    ),
   ];
-  const rule = 'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required';
-  if (places.length === 0) errors.push(required(at, rule));
-  if (places.length > 1) errors.push(invalid(at, `{${places.join(', ')}}`, `${rule}, but multiple fields are set`));
-  return errors;
 }

@@ -1,0 +1,34 @@
+import { type FieldError, invalid } from '../../errors/field-error.js';
+import { problemsOf } from '../../validation/check.js';
+import { qualifiedNameProblems } from '../../validation/names.js';
+import { itself, validateSet } from './collections.js';
+import { bindingConditionsMax } from './limits.js';
+
+interface Bindable {
+  readonly bindingConditions?: readonly string[] | undefined;
+  readonly bindingFailureConditions?: readonly string[] | undefined;
+}
+
+/** Validates the conditions that delay and fail a pod's binding. Each list needs the other. */
+export function validateBindingConditions(device: Bindable, at: string): FieldError[] {
+  const { bindingConditions: awaited = [], bindingFailureConditions: fatal = [] } = device;
+  const awaitedAt = `${at}.bindingConditions`;
+  const fatalAt = `${at}.bindingFailureConditions`;
+  const validateType = (type: string, field: string) => problemsOf(field, type, qualifiedNameProblems(type));
+  const errors = [
+    ...validateSet(awaited, awaitedAt, bindingConditionsMax, itself, validateType),
+    ...validateSet(fatal, fatalAt, bindingConditionsMax, itself, (type, field) => [
+      ...validateType(type, field),
+      ...(awaited.includes(type)
+        ? [invalid(field, type, 'bindingFailureConditions must not overlap with bindingConditions')]
+        : []),
+    ]),
+  ];
+  if (awaited.length === 0 && fatal.length > 0) {
+    errors.push(invalid(awaitedAt, null, 'bindingConditions are required to use bindingFailureConditions'));
+  }
+  if (fatal.length === 0 && awaited.length > 0) {
+    errors.push(invalid(fatalAt, null, 'bindingFailureConditions are required to use bindingConditions'));
+  }
+  return errors;
+}
