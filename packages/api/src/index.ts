@@ -81,6 +81,7 @@ export { customResourceCleanupFinalizer } from './kinds/apiextensions/custom-res
 export { ruleForm } from './kinds/apiextensions/hub-form.js';
 export { schemasOf } from './kinds/apiextensions/shared-parts.js';
 export { type CronFields, type CronSchedule, parseCronSchedule, scheduleProblem } from './kinds/batch/cron-schedule.js';
+export { declarableFeatures, featuresToRun, featuresToUpdate, undeclaredFeatures } from './kinds/core/declared-features.js';
 export { needsHealthCheck, needsNodePorts } from './kinds/core/service-traffic.js';
 export { mandatoryFlowSchemas, mandatoryPriorityLevels } from './kinds/flowcontrol/mandatory.js';
 export { definitionOf, definitionOfKind, definitions, kinds } from './kinds/kinds.js';
@@ -175,6 +176,7 @@ export {
   qualifiedNameProblems,
 } from './validation/names.js';
 export { validateAnnotations, validateLabels } from './validation/object-meta.js';
+export { cidrAmbiguity, ipAmbiguity } from './validation/strict-ip.js';
 export { compareVersions } from './values/compare-versions.js';
 export { goDurationText, parseGoDuration } from './values/go-duration.js';
 export { goEscapes, goJson, goQuoted } from './values/go-quoted.js';

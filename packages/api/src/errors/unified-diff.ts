@@ -8,7 +8,7 @@ const cellsMax = 1_000_000;
 type Edit = readonly [mark: ' ' | '-' | '+', line: string];
 
 /**
- * Returns a unified diff of two JSON values without file headers, as in Kubernetes 1.34 and later.
+ * Returns a unified diff of two JSON values without file headers, as in Kubernetes.
  * Kubernetes prints Go field names and includes unset fields; this prints the API's JSON.
  */
 export function unifiedDiff(before: unknown, now: unknown): string {

@@ -341,17 +341,12 @@ const cases: readonly [Definition, string, object, string][] = [
     'PriorityClass.scheduling.k8s.io "system-node-critical" is invalid: metadata.name: Forbidden: priority class names with \'system-\' prefix are reserved for system use only. error: value of system-node-critical PriorityClass must be 2000001000',
   ],
   [kinds.priorityClasses, 'the value of the system', { metadata: { name: 'system-node-critical' }, value: 2_000_001_000 }, ''],
-  [
-    kinds.runtimeClasses,
-    'no handler',
-    {},
-    "RuntimeClass.node.k8s.io \"x\" is invalid: handler: Invalid value: \"\": a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')",
-  ],
+  [kinds.runtimeClasses, 'no handler', {}, 'RuntimeClass.node.k8s.io "x" is invalid: handler: Required value'],
   [
     kinds.runtimeClasses,
     'tolerations of nothing',
     { handler: 'h', scheduling: { tolerations: [{ operator: 'Equal', value: 'v' }] } },
-    'RuntimeClass.node.k8s.io "x" is invalid: scheduling.tolerations.tolerations[0].operator: Invalid value: "Equal": operator must be Exists when `key` is empty, which means "match all values and all keys"',
+    'RuntimeClass.node.k8s.io "x" is invalid: scheduling.tolerations[0].operator: Invalid value: "Equal": operator must be Exists when `key` is empty, which means "match all values and all keys"',
   ],
   [kinds.podDisruptionBudgets, 'no policy', { spec: { minAvailable: 1 } }, ''],
   [

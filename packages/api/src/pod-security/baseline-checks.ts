@@ -1,4 +1,4 @@
-import { type Check, containerCheck, named, plural, quoted, setters, sorted } from './check.js';
+import { type Check, containerCheck, named, plural, quoted, setters, sorted, unlessUserNamespace } from './check.js';
 import { appArmorProfile, seccompAnnotations, seccompProfile, selinuxOptions } from './profile-checks.js';
 
 const defaultCapabilities: ReadonlySet<string> = new Set([
@@ -111,20 +111,20 @@ const privileged: Check = {
   ],
 };
 
+export const defaultProcMount = containerCheck(
+  'procMount',
+  ({ securityContext }) => (securityContext?.procMount ?? 'Default') !== 'Default',
+  (bad) => {
+    const types = sorted(bad.map(({ securityContext }) => securityContext?.procMount ?? ''));
+    return `${named(bad)} must not set securityContext.procMount to ${quoted(types)}`;
+  },
+);
+
 const procMount: Check = {
   id: 'procMount',
   versions: [
-    {
-      since: 0,
-      check: containerCheck(
-        'procMount',
-        ({ securityContext }) => (securityContext?.procMount ?? 'Default') !== 'Default',
-        (bad) => {
-          const types = sorted(bad.map(({ securityContext }) => securityContext?.procMount ?? ''));
-          return `${named(bad)} must not set securityContext.procMount to ${quoted(types)}`;
-        },
-      ),
-    },
+    { since: 0, check: defaultProcMount },
+    { since: 35, check: unlessUserNamespace(defaultProcMount) },
   ],
 };
 

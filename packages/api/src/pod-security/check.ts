@@ -83,3 +83,8 @@ export function containerCheck(
 export function unlessWindows(check: CheckPod): CheckPod {
   return (pod) => (pod.spec.os?.name === 'windows' ? undefined : check(pod));
 }
+
+/** Exempts pods with their own user namespace, whose root user has no privileges on the node. */
+export function unlessUserNamespace(check: CheckPod): CheckPod {
+  return (pod) => (pod.spec.hostUsers === false ? undefined : check(pod));
+}

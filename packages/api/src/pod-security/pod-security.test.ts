@@ -236,3 +236,16 @@ describe('pod security labels', () => {
     });
   }
 });
+
+test('since v1.35, a pod in a user namespace may run as root, and under Baseline may unmask /proc', () => {
+  const root = container({ runAsNonRoot: false, runAsUser: 0, procMount: 'Unmasked' });
+  const reasons = (policy: LevelVersion, hostUsers: boolean) =>
+    podSecurityViolations(policy, { spec: { hostUsers, containers: [root] } }).map(({ reason }) => reason);
+  const all = ['procMount', 'runAsNonRoot != true', 'runAsUser=0'];
+  assert.deepEqual(reasons(restricted, false), ['procMount']);
+  assert.deepEqual(reasons(restricted, true), all);
+  assert.deepEqual(reasons({ level: 'restricted', version: 34 }, false), all);
+  assert.deepEqual(reasons({ level: 'baseline', version: 35 }, false), []);
+  assert.deepEqual(reasons({ level: 'baseline', version: 34 }, false), ['procMount']);
+  assert.deepEqual(reasons(baseline, true), ['procMount']);
+});

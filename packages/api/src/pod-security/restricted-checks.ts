@@ -1,4 +1,16 @@
-import { type Check, type CheckPod, containerCheck, named, plural, quoted, setters, sorted, unlessWindows } from './check.js';
+import { defaultProcMount } from './baseline-checks.js';
+import {
+  type Check,
+  type CheckPod,
+  containerCheck,
+  named,
+  plural,
+  quoted,
+  setters,
+  sorted,
+  unlessUserNamespace,
+  unlessWindows,
+} from './check.js';
 import { seccompProfile } from './profile-checks.js';
 
 const escalation = containerCheck(
@@ -73,9 +85,22 @@ export const restrictedChecks: readonly Check[] = [
       { since: 25, check: unlessWindows(capabilities) },
     ],
   },
+  { id: 'procMount_restricted', overrides: 'procMount', versions: [{ since: 35, check: defaultProcMount }] },
   { id: 'restrictedVolumes', overrides: 'hostPathVolumes', versions: [{ since: 0, check: volumes }] },
-  { id: 'runAsNonRoot', versions: [{ since: 0, check: runAsNonRoot }] },
-  { id: 'runAsUser', versions: [{ since: 23, check: runAsUser }] },
+  {
+    id: 'runAsNonRoot',
+    versions: [
+      { since: 0, check: runAsNonRoot },
+      { since: 35, check: unlessUserNamespace(runAsNonRoot) },
+    ],
+  },
+  {
+    id: 'runAsUser',
+    versions: [
+      { since: 23, check: runAsUser },
+      { since: 35, check: unlessUserNamespace(runAsUser) },
+    ],
+  },
   {
     id: 'seccompProfile_restricted',
     overrides: 'seccompProfile_baseline',

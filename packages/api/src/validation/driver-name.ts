@@ -6,8 +6,8 @@ const bytesMax = 63;
 
 /** Validates a CSI driver name. */
 export function validateDriverName(name = '', field: string): FieldError[] {
+  if (name === '') return [required(field)];
   return [
-    ...(name === '' ? [required(field)] : []),
     ...(name.length > bytesMax ? [tooLong(field, bytesMax)] : []),
     ...problemsOf(field, name, dns1123SubdomainProblems(name.toLowerCase())),
   ];

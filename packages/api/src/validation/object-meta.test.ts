@@ -58,11 +58,8 @@ test('rejects a DNS subdomain where a DNS label is required', () => {
   assert.equal(complaint(endpoints, body), 'subsets[0].addresses[0].hostname: Invalid value: "a.b": must not contain dots');
 });
 
-test('an empty CSI driver name is reported as both required and invalid', () => {
+test('an empty CSI driver name is reported only as required', () => {
   const spec = { accessModes: ['ReadWriteOnce'], capacity: { storage: '1' }, csi: { volumeHandle: 'h' } };
   const text = complaint(persistentVolumes, { spec });
-  assert.match(
-    text,
-    /^\[spec\.csi\.driver: Required value, spec\.csi\.driver: Invalid value: "": a lowercase RFC 1123 subdomain/,
-  );
+  assert.match(text, /^spec\.csi\.driver: Required value$/);
 });

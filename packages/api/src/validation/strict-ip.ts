@@ -8,26 +8,38 @@ import { validateCidr } from './ip.js';
 export function strictIpProblems(text: string): string[] {
   const address = parseAddress(text);
   if (address === undefined) return ['must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)'];
-  if (address.family === 4 && text.includes(':')) return ['must not be an IPv4-mapped IPv6 address'];
-  if (!isStandardAddress(text)) return ['must not have leading 0s'];
   const canonical = addressText(address);
-  return text === canonical ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`];
+  const problem = ipAmbiguity(text) ?? spellingProblem(text, canonical);
+  return problem === undefined ? [] : [problem];
 }
 
 export function validateStrictCidr(field: string, text: string): FieldError[] {
   const cidr = parseCidr(text);
   if (cidr === undefined) return validateCidr(field, text);
-  const { family, prefix } = cidr;
+  const problem = cidrAmbiguity(text) ?? spellingProblem(text, cidrText(cidr));
+  return problem === undefined ? [] : [invalid(field, text, problem)];
+}
+
+function spellingProblem(text: string, canonical: string): string | undefined {
+  return text === canonical ? undefined : `must be in canonical form (${JSON.stringify(canonical)})`;
+}
+
+/** Why programs may disagree on which address the text means. Undefined if it is not an address. */
+export function ipAmbiguity(text: string): string | undefined {
+  const address = parseAddress(text);
+  if (address === undefined) return undefined;
+  if (address.family === 4 && text.includes(':')) return 'must not be an IPv4-mapped IPv6 address';
+  return isStandardAddress(text) ? undefined : 'must not have leading 0s';
+}
+
+/** Like `ipAmbiguity`, for a CIDR. */
+export function cidrAmbiguity(text: string): string | undefined {
+  const cidr = parseCidr(text);
+  if (cidr === undefined) return undefined;
   const [address = '', length = ''] = text.split('/');
-  if (family === 4 && address.includes(':')) return [invalid(field, text, 'must not have an IPv4-mapped IPv6 address')];
-  if (!isStandardAddress(address) || length !== String(prefix)) {
-    return [invalid(field, text, 'must not have leading 0s in IP or prefix length')];
-  }
-  if (networkOf(cidr).value !== cidr.value) {
-    return [invalid(field, text, 'must not have bits set beyond the prefix length')];
-  }
-  const canonical = cidrText(cidr);
-  return text === canonical ? [] : [invalid(field, text, `must be in canonical form (${JSON.stringify(canonical)})`)];
+  if (cidr.family === 4 && address.includes(':')) return 'must not have an IPv4-mapped IPv6 address';
+  if (!isStandardAddress(address) || length !== String(cidr.prefix)) return 'must not have leading 0s in IP or prefix length';
+  return networkOf(cidr).value === cidr.value ? undefined : 'must not have bits set beyond the prefix length';
 }
 
 /** Validates an interface address with its prefix length, such as `10.9.8.7/24`. */

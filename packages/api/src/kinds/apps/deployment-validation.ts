@@ -52,7 +52,14 @@ function validateStrategy(strategy: Draft<DeploymentStrategy> | undefined, field
 export function validateDeploymentStatus({ status }: Draft<Deployment>, old: Deployment): FieldError[] {
   const parts = ['updatedReplicas', 'readyReplicas', 'availableReplicas'];
   return [
-    ...validateCounts(status, ['observedGeneration', 'replicas', ...parts, 'unavailableReplicas', 'collisionCount']),
+    ...validateCounts(status, [
+      'observedGeneration',
+      'replicas',
+      ...parts,
+      'unavailableReplicas',
+      'terminatingReplicas',
+      'collisionCount',
+    ]),
     ...validateParts(status, parts),
     ...validateCollisions(status, old.status),
   ];

@@ -10,7 +10,6 @@ import { warningsOfNamedPods } from '../../warnings/workload-warnings.js';
 import { define, scaleOf, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateDeployment, validateDeploymentStatus } from './deployment-validation.js';
-import { withoutTerminating } from './replica-status.js';
 
 export const deployments = define<Deployment>({
   ...resourceTypes.deployments,
@@ -58,7 +57,6 @@ export const deployments = define<Deployment>({
     if (!equalJson(draft.metadata.annotations ?? {}, annotations)) draft.metadata.generation = increment(generation);
   },
 
-  prepareForStatusUpdate: withoutTerminating,
   validate: validateDeployment,
   warnings: (deployment, old) => warningsOfNamedPods(deployment, old, deployment.spec?.template),
   validateStatusUpdate: validateDeploymentStatus,

@@ -66,16 +66,23 @@ test('a StatefulSet gets a default rollingUpdate only when the strategy type is 
   });
 });
 
-test('drops fields whose feature gates are disabled in Kubernetes 1.34', () => {
+test('drops maxUnavailable from a StatefulSet, because its feature gate is disabled', () => {
   const rollingUpdate = { maxUnavailable: 2 };
   const set = created(kinds.statefulSets, workload({ updateStrategy: { rollingUpdate } }));
   assert.deepEqual(specOf(set).updateStrategy.rollingUpdate, { partition: 0 });
   const change = workload({ updateStrategy: { type: 'RollingUpdate', rollingUpdate } });
   assert.deepEqual(specOf(updated(kinds.statefulSets, set, change)).updateStrategy.rollingUpdate, { partition: 0 });
+});
+
+test('keeps terminatingReplicas, even if it is zero, and rejects a negative count', () => {
   for (const definition of [kinds.deployments, kinds.replicaSets] as readonly unknown[] as readonly Definition[]) {
-    const status = { status: { replicas: 1, terminatingReplicas: 1 } };
+    const status = { status: { replicas: 1, terminatingReplicas: 0 } };
     const written = updated(definition, created(definition, workload()), status, 'status');
-    assert.deepEqual(statusOf(written), { replicas: 1 });
+    assert.deepEqual(statusOf(written), status.status);
+    assert.throws(
+      () => updated(definition, written, { status: { terminatingReplicas: -1 } }, 'status'),
+      /status\.terminatingReplicas/,
+    );
   }
 });
 

@@ -9,7 +9,7 @@ import { immutable } from '../../validation/object-meta.js';
 import { warningsOfNamedPods } from '../../warnings/workload-warnings.js';
 import { define, scaleOf, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { validateReplicaStatus, withoutTerminating } from './replica-status.js';
+import { validateReplicaStatus } from './replica-status.js';
 
 export const replicaSets = define<ReplicaSet>({
   ...resourceTypes.replicaSets,
@@ -38,8 +38,6 @@ export const replicaSets = define<ReplicaSet>({
     draft.spec.template ??= {};
     defaultPodTemplate(draft.spec.template);
   },
-
-  prepareForStatusUpdate: withoutTerminating,
 
   validate({ spec = {} }) {
     return [

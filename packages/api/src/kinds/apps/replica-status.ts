@@ -42,17 +42,8 @@ export function validateCollisions(status: object | undefined, old: object | und
 /** Validates the status of a ReplicaSet or a ReplicationController. */
 export function validateReplicaStatus(status: object | undefined): FieldError[] {
   const parts = ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'];
-  return [...validateCounts(status, ['replicas', ...parts, 'observedGeneration']), ...validateParts(status, parts)];
-}
-
-/**
- * Drops `terminatingReplicas`: the DeploymentReplicaSetTerminatingReplicas feature gate is disabled
- * in Kubernetes 1.34.
- */
-export function withoutTerminating({
-  status,
-}: {
-  readonly status?: { terminatingReplicas?: number | undefined } | undefined;
-}): void {
-  delete status?.terminatingReplicas;
+  return [
+    ...validateCounts(status, ['replicas', ...parts, 'observedGeneration', 'terminatingReplicas']),
+    ...validateParts(status, parts),
+  ];
 }

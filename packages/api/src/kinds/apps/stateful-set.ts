@@ -96,7 +96,7 @@ function defaultStrategy(strategy: Draft<StatefulSetUpdateStrategy>): void {
   if (strategy.type === 'RollingUpdate' && strategy.rollingUpdate !== undefined) strategy.rollingUpdate.partition ??= 0;
 }
 
-/** The MaxUnavailableStatefulSet feature gate is disabled in Kubernetes 1.34. */
+/** The MaxUnavailableStatefulSet feature gate is disabled by default in Kubernetes. */
 function dropMaxUnavailable({ spec }: Draft<StatefulSet>): void {
   delete spec?.updateStrategy?.rollingUpdate?.maxUnavailable;
 }

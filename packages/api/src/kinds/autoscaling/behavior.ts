@@ -1,6 +1,7 @@
 import { type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
 import type { V2HorizontalPodAutoscalerBehavior, V2HPAScalingPolicy, V2HPAScalingRules } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
+import { compareQuantities } from '../../values/quantity.js';
 
 type Rules = Draft<V2HPAScalingRules>;
 
@@ -26,7 +27,7 @@ export function validateBehavior({ scaleUp, scaleDown }: Draft<V2HorizontalPodAu
 
 function validateRules(rules: Rules | undefined, at: string): FieldError[] {
   if (rules === undefined) return [];
-  const { stabilizationWindowSeconds: seconds, selectPolicy, policies = [] } = rules;
+  const { stabilizationWindowSeconds: seconds, selectPolicy, policies = [], tolerance = '0' } = rules;
   const window = `${at}.stabilizationWindowSeconds`;
   const errors: FieldError[] = [];
   if (seconds !== undefined && seconds < 0) errors.push(invalid(window, seconds, 'must be greater than or equal to zero'));
@@ -37,7 +38,10 @@ function validateRules(rules: Rules | undefined, at: string): FieldError[] {
     errors.push(notSupported(`${at}.selectPolicy`, selectPolicy, selections));
   }
   if (policies.length === 0) errors.push(required(`${at}.policies`, 'must specify at least one Policy'));
-  return [...errors, ...policies.flatMap((policy, index) => validatePolicy(policy, `${at}.policies[${index}]`))];
+  errors.push(...policies.flatMap((policy, index) => validatePolicy(policy, `${at}.policies[${index}]`)));
+  if (compareQuantities(tolerance, '0') < 0)
+    errors.push(invalid(`${at}.tolerance`, tolerance, 'must be greater than or equal to 0'));
+  return errors;
 }
 
 function validatePolicy({ type = '', value = 0, periodSeconds = 0 }: Draft<V2HPAScalingPolicy>, at: string): FieldError[] {

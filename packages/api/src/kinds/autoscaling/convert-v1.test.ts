@@ -87,7 +87,7 @@ test('a v1 HPA is validated as v2, and malformed annotations are rejected', () =
   const said = (spec: object, annotations = {}) =>
     complaint(kinds.horizontalPodAutoscalersV1, { metadata: { annotations }, spec: { scaleTargetRef, maxReplicas: 3, ...spec } });
   assert.equal(said({}), '');
-  assert.equal(said({ maxReplicas: 0 }).split(', ')[0], '[spec.maxReplicas: Invalid value: 0: must be greater than 0');
+  assert.equal(said({ maxReplicas: 0 }).split(', ')[0], '[spec.maxReplicas: Required value: must be set and greater than 0');
   assert.match(said({}, { [`${prefix}/metrics`]: '[' }), /^annotation autoscaling\.alpha\.kubernetes\.io\/metrics: /);
   assert.match(
     said({}, { [`${prefix}/metrics`]: '[{"type":"Pods","pods":{"metricName":5}}]' }),

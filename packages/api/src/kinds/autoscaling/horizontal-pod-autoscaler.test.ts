@@ -113,11 +113,13 @@ test('an update may keep a scaleTargetRef that has no API group, in v1 and v2', 
   }
 });
 
-test('drops tolerance on create and on update', () => {
-  const wanted = { scaleUp: { tolerance: '100m' } };
-  const old = created(autoscalers, body({ behavior: wanted }));
-  assert.equal(Reflect.get(old, 'spec').behavior.scaleUp.tolerance, undefined);
-  assert.equal(Reflect.get(updated(autoscalers, old, body({ behavior: wanted })), 'spec').behavior.scaleUp.tolerance, undefined);
+test('keeps a tolerance, and rejects a negative one', () => {
+  const old = created(autoscalers, body({ behavior: { scaleUp: { tolerance: '0.05' } } }));
+  assert.equal(Reflect.get(old, 'spec').behavior.scaleUp.tolerance, '50m');
+  assert.throws(
+    () => updated(autoscalers, old, body({ behavior: { scaleDown: { tolerance: '-1' } } })),
+    /spec\.behavior\.scaleDown\.tolerance: Invalid value: "-1": must be greater than or equal to 0$/,
+  );
 });
 
 test('defaults both scaleUp and scaleDown when behavior is set', () => {

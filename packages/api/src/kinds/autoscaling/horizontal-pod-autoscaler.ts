@@ -1,5 +1,5 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { type FieldError, forbidden, invalid } from '../../errors/field-error.js';
+import { type FieldError, forbidden, invalid, required } from '../../errors/field-error.js';
 import type { V2HorizontalPodAutoscaler } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { nonNegative } from '../../validation/check.js';
@@ -37,24 +37,12 @@ export const horizontalPodAutoscalers = define<V2HorizontalPodAutoscaler>({
     if (draft.spec.behavior !== undefined) defaultBehavior(draft.spec.behavior);
   },
 
-  prepareForCreate: dropTolerances,
-  prepareForUpdate(draft, old) {
-    const { scaleUp, scaleDown } = old.spec.behavior ?? {};
-    if (scaleUp?.tolerance === undefined && scaleDown?.tolerance === undefined) dropTolerances(draft);
-  },
-
   validate: validateAutoscaler,
   validateStatusUpdate: ({ status }) => [
     ...nonNegative('status.currentReplicas', status?.currentReplicas),
     ...nonNegative('status.desiredReplicas', status?.desiredReplicas),
   ],
 });
-
-/** The HPAConfigurableTolerance feature gate is disabled in Kubernetes 1.34. */
-function dropTolerances({ spec }: Draft<V2HorizontalPodAutoscaler>): void {
-  delete spec?.behavior?.scaleUp?.tolerance;
-  delete spec?.behavior?.scaleDown?.tolerance;
-}
 
 function validateAutoscaler({ spec = {} }: Draft<V2HorizontalPodAutoscaler>, old?: V2HorizontalPodAutoscaler): FieldError[] {
   const { minReplicas = 1, maxReplicas = 0, scaleTargetRef, metrics = [], behavior = {} } = spec;
@@ -66,7 +54,8 @@ function validateAutoscaler({ spec = {} }: Draft<V2HorizontalPodAutoscaler>, old
     ...(minReplicas < 1 && !(minReplicas === 0 && old?.spec?.minReplicas === 0)
       ? [invalid('spec.minReplicas', minReplicas, 'must be greater than or equal to 1')]
       : []),
-    ...(maxReplicas < 1 ? [invalid('spec.maxReplicas', maxReplicas, 'must be greater than 0')] : []),
+    ...(maxReplicas === 0 ? [required('spec.maxReplicas', 'must be set and greater than 0')] : []),
+    ...(maxReplicas < 0 ? [invalid('spec.maxReplicas', maxReplicas, 'must be greater than or equal to 1')] : []),
     ...(maxReplicas < minReplicas
       ? [invalid('spec.maxReplicas', maxReplicas, 'must be greater than or equal to `minReplicas`')]
       : []),

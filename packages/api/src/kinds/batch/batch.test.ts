@@ -60,8 +60,26 @@ test('rejects changing the nodeSelector of a running Job or the image of a suspe
   const other = { ...withPod({ containers: [{ name: 'a', image: 'b' }] }), suspend: true };
   assert.match(
     complaint(kinds.jobs, { spec: { ...job, suspend: true } }, { spec: other }),
-    /^spec\.template: .*: field is immutable$/,
+    /^spec\.template\.spec: .*: field is immutable$/,
   );
+});
+
+test("a suspended Job's resources and scheduling directives can change once its pods are gone", () => {
+  const sized = (cpu: string, more = {}) => ({
+    ...withPod({ containers: [{ name: 'a', image: 'i', resources: { requests: { cpu } } }], ...more }),
+    suspend: true,
+  });
+  const old = created(kinds.jobs, { spec: sized('1') });
+  const { selector, template } = Reflect.get(old, 'spec');
+  const wanted = sized('2', { nodeSelector: { a: 'b' } });
+  const spec = { ...wanted, selector, template: { ...wanted.template, metadata: template.metadata } };
+  const change = (status: object) => updated(kinds.jobs, Object.assign(old, { status }), { spec });
+  const started = { startTime: '2026-01-01T00:00:00Z' };
+  const stopped = { ...started, conditions: [{ type: 'Suspended', status: 'True' }] };
+  change({});
+  change(stopped);
+  assert.throws(() => change(started), /spec\.template: .*field is immutable/);
+  assert.throws(() => change({ ...stopped, active: 1 }), /spec\.template: .*field is immutable/);
 });
 
 test('reports a missing pod template as errors on its required fields', () => {

@@ -111,7 +111,7 @@ const cases: readonly [string, object, object, object, string][] = [
     {},
     { startTime },
     {},
-    'status.startTime: Required value: startTime cannot be removed for unsuspended job',
+    'status.startTime: Invalid value: null: field is immutable for unsuspended job once set',
   ],
   ['starts anew when suspended', { suspend: true }, { startTime }, {}, ''],
   [

@@ -182,7 +182,7 @@ function validateCourse({ job, status, before, holds, held }: Change): FieldErro
   }
   const resumes = held('Suspended') && !holds('Suspended'); // resuming resets startTime
   if (before.startTime !== undefined && startTime !== before.startTime && !suspend && !resumes) {
-    errors.push(required(at('startTime'), 'startTime cannot be removed for unsuspended job'));
+    errors.push(invalid(at('startTime'), startTime ?? null, 'field is immutable for unsuspended job once set'));
   }
   if (held('SuccessCriteriaMet') && !holds('SuccessCriteriaMet')) {
     errors.push(inConditions('cannot disable the SuccessCriteriaMet=True condition'));

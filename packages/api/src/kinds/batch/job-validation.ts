@@ -1,7 +1,6 @@
 import { type FieldError, invalid, notSupported, required, tooLong } from '../../errors/field-error.js';
 import { type GoShape, goForm } from '../../errors/go-form.js';
 import type { Job, JobSpec, PodTemplateSpec } from '../../generated/types.js';
-import { cloneJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { validateMatch, validatePodTemplate } from '../../pods/validate-template.js';
 import { nonNegative, pointsToOneOf } from '../../validation/check.js';
@@ -11,6 +10,7 @@ import { dns1123LabelProblems } from '../../validation/names.js';
 import { immutable } from '../../validation/object-meta.js';
 import { validateFailurePolicy, validateSuccessPolicy } from './job-policies.js';
 import { jobLabels } from './job-strategy.js';
+import { validateTemplateUpdate } from './job-template-update.js';
 
 const counts = [
   'parallelism',
@@ -165,7 +165,7 @@ export function validateJobUpdate({ spec = {} }: Draft<Job>, old: Job): FieldErr
   return [
     ...validateCompletions(spec, old),
     ...immutable('spec.selector', spec.selector, old.spec.selector),
-    ...immutable('spec.template', spec.template, reschedulable(spec, old)),
+    ...validateTemplateUpdate(spec.template, old),
     ...same('completionMode'),
     ...same('podFailurePolicy'),
     ...same('backoffLimitPerIndex'),
@@ -181,35 +181,4 @@ function validateCompletions(spec: Draft<JobSpec>, old: Job): FieldError[] {
   if (spec.completionMode !== 'Indexed') return immutable('spec.completions', completions, old.spec.completions);
   if (completions === undefined || completions === spec.parallelism) return [];
   return [invalid('spec.completions', completions, 'can only be modified in tandem with spec.parallelism')];
-}
-
-/**
- * Returns the old template with the allowed changes applied. Scheduling directives are mutable
- * while a suspended Job has not started.
- */
-function reschedulable({ template }: Draft<JobSpec>, old: Job): unknown {
-  // may be missing: stored objects are not revalidated
-  const before: PodTemplateSpec | undefined = old.spec.template;
-  if (before === undefined || old.spec.suspend !== true || old.status?.startTime !== undefined || template?.spec === undefined)
-    return before;
-  const now = template.spec;
-  const merged: Draft<PodTemplateSpec> = cloneJson(before);
-  merged.metadata ??= {};
-  merged.spec ??= {};
-  const { metadata: meta, spec } = merged;
-  replace(meta, 'annotations', template.metadata?.annotations);
-  replace(meta, 'labels', template.metadata?.labels);
-  replace(spec, 'nodeSelector', now.nodeSelector);
-  replace(spec, 'tolerations', now.tolerations);
-  replace(spec, 'schedulingGates', now.schedulingGates);
-  const affinity = { ...spec.affinity };
-  replace(affinity, 'nodeAffinity', now.affinity?.nodeAffinity);
-  const some = Object.keys(affinity).length > 0 || now.affinity !== undefined;
-  replace(spec, 'affinity', some ? affinity : undefined);
-  return merged;
-}
-
-function replace<T extends object, K extends keyof T>(target: T, name: K, value: T[K] | undefined): void {
-  if (value === undefined) delete target[name];
-  else target[name] = value;
 }

@@ -19,7 +19,7 @@ export const leases = define<Lease>({
     delete spec?.strategy;
     delete spec?.preferredHolder;
   },
-  /** Drops the fields of the CoordinatedLeaderElection gate, disabled in Kubernetes 1.34. */
+  /** Drops the fields of the CoordinatedLeaderElection gate, which is disabled by default. */
   prepareForUpdate({ spec }, old) {
     if (old.spec.strategy === undefined) delete spec?.strategy;
     if (old.spec.preferredHolder === undefined) delete spec?.preferredHolder;

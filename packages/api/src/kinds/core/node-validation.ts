@@ -10,6 +10,7 @@ import { checkListAnnotation } from '../../validation/json-annotation.js';
 import { labelValueProblems, qualifiedNameProblems } from '../../validation/names.js';
 import { repeated } from '../../validation/repeated.js';
 import { validateResourceAmount } from '../../validation/resource-names.js';
+import { validateDeclaredFeatures } from './declared-features.js';
 
 const avoidance = 'scheduler.alpha.kubernetes.io/preferAvoidPods';
 
@@ -21,6 +22,7 @@ export function validateNode({ metadata, spec = {}, status = {} }: Draft<Node>):
     ...validateTaints(spec.taints ?? [], 'metadata.taints'),
     ...validateAmounts(status),
     ...(swap === undefined || swap > 0 ? [] : [invalid('metadata.nodeSwapStatus.capacity', swap, 'must be greater than zero')]),
+    ...validateDeclaredFeatures(status),
     ...validatePodCidrs(spec.podCIDRs ?? [], 'spec.podCIDRs'),
   ];
 }
@@ -109,6 +111,7 @@ export function validateNodeStatus({ metadata, status = {} }: Draft<Node>): Fiel
   return [
     ...validateAnnotations(metadata?.annotations ?? {}, 'metadata.annotations'),
     ...validateAmounts(status),
+    ...validateDeclaredFeatures(status),
     ...validateAddresses(status),
   ];
 }

@@ -26,7 +26,7 @@ export const nodes = define<Node>({
     wide(textColumn('Internal-IP', 'Its address inside the cluster.', (node) => addressOf(node, 'InternalIP'))),
     wide(textColumn('External-IP', 'Its address outside the cluster.', (node) => addressOf(node, 'ExternalIP'))),
     wide(textColumn('OS-Image', 'Its operating system.', (node) => known(node.status?.nodeInfo?.osImage))),
-    wide(textColumn('Kernel-Version', 'Its kernel.', (node) => known(node.status?.nodeInfo?.kernelVersion))),
+    wide(textColumn('Kernel-Version', 'Its kernel and architecture.', kernelText)),
     wide(
       textColumn('Container-Runtime', 'The container runtime and its version.', (node) =>
         known(node.status?.nodeInfo?.containerRuntimeVersion),
@@ -91,4 +91,9 @@ function addressOf(node: Node, type: string): string {
 
 function known(text: string | undefined): string {
   return text === undefined || text === '' ? '<unknown>' : text;
+}
+
+function kernelText({ status }: Node): string {
+  const { kernelVersion, architecture = '' } = status?.nodeInfo ?? {};
+  return `${known(kernelVersion)}${architecture === '' ? '' : ` (${architecture})`}`;
 }

@@ -120,8 +120,11 @@ function runningReason(pod: Pod, statuses: readonly ContainerStatus[], init: str
     else if (terminated !== undefined) reason = exitText(terminated);
     else if (isUp(status)) running = true;
   }
-  if (reason !== 'Completed' || !running) return reason;
-  return hasCondition(pod, 'Ready') ? 'Running' : 'NotReady';
+  if (reason !== 'Completed') return reason;
+  if (running && hasCondition(pod, 'Ready')) return 'Running';
+  const failure = statuses.map(({ state }) => state?.terminated).find((end) => end !== undefined && exitCodeOf(end) !== 0);
+  if (failure !== undefined) return exitText(failure);
+  return running ? 'NotReady' : reason;
 }
 
 function exitText(state: ContainerStateTerminated): string {

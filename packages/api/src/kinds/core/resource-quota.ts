@@ -1,5 +1,6 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import type { ResourceQuota } from '../../generated/types.js';
+import { compareQuantities } from '../../values/quantity.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateQuota, validateQuotaStatus, validateQuotaUpdate } from './quota-validation.js';
@@ -19,7 +20,19 @@ export const resourceQuotas = define<ResourceQuota>({
   validate: validateQuota,
   validateUpdate: validateQuotaUpdate,
   validateStatusUpdate: validateQuotaStatus,
+  warnings: ({ spec }, old) => (old === undefined ? warnOfRequestsAboveLimits(spec?.hard ?? {}) : []),
 });
+
+function warnOfRequestsAboveLimits(hard: Readonly<Record<string, string | undefined>>): string[] {
+  return ['cpu', 'memory', 'storage', 'ephemeral-storage'].flatMap((resource) => {
+    const hasShortName = resource === 'cpu' || resource === 'memory';
+    const name = hasShortName && hard[`requests.${resource}`] === undefined ? resource : `requests.${resource}`;
+    const request = hard[name];
+    const limit = hard[`limits.${resource}`];
+    if (request === undefined || limit === undefined || compareQuantities(request, limit) <= 0) return [];
+    return [`ResourceQuota ${name} (${request}) should be less than limits.${resource} (${limit})`];
+  });
+}
 
 function usageText({ status }: ResourceQuota, counts: (name: string) => boolean): string {
   const names = Object.keys(status?.hard ?? {})

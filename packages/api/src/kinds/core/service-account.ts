@@ -1,4 +1,4 @@
-import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
+import { ageColumn, nameColumn } from '../../columns/column.js';
 import type { ServiceAccount } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { define } from '../define.js';
@@ -11,15 +11,7 @@ export const serviceAccounts = define<ServiceAccount>({
   shortNames: ['sa'],
   returnsDeleted: true,
   subresources: [{ name: 'token', group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest', verbs: ['create'] }],
-  columns: [
-    nameColumn,
-    textColumn(
-      'Secrets',
-      'The number of secrets that pods of this account may use.',
-      (account) => (account.secrets ?? []).length,
-    ),
-    ageColumn,
-  ],
+  columns: [nameColumn, ageColumn],
 
   prepareForCreate: keepNamesOfSecrets,
   prepareForUpdate: keepNamesOfSecrets,

@@ -2,7 +2,7 @@ import { ageColumn, nameColumn, textColumn, wide } from '../../columns/column.js
 import { addressesOf } from '../../columns/load-balancer.js';
 import { mapText } from '../../columns/pod-template.js';
 import type { Service } from '../../generated/types.js';
-import { dns1035LabelProblems, maskTrailingDash } from '../../validation/names.js';
+import { dns1123LabelProblems, maskTrailingDash } from '../../validation/names.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultService } from './service-defaults.js';
@@ -41,7 +41,7 @@ export const services = define<Service>({
     'spec.clusterIP': (service) => service.spec.clusterIP ?? '',
     'spec.type': (service) => service.spec.type ?? '',
   },
-  nameProblems: (name, prefix) => dns1035LabelProblems(prefix ? maskTrailingDash(name) : name),
+  nameProblems: (name, prefix) => dns1123LabelProblems(prefix ? maskTrailingDash(name) : name),
 
   defaults: defaultService,
 

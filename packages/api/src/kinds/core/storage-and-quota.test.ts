@@ -85,7 +85,7 @@ const cases: readonly [string, Definition, object, string, object?][] = [
     'a class that changes',
     storageClasses,
     { provisioner: 'a.example/b' },
-    'provisioner: Forbidden: updates to provisioner are forbidden.',
+    'provisioner: Invalid value: "c.example/d": field is immutable',
     { provisioner: 'c.example/d' },
   ],
   [

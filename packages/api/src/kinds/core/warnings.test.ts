@@ -15,6 +15,29 @@ const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name
 const cases: readonly [string, Definition, object, readonly string[]][] = [
   ['nothing', services, ofService({}), []],
   [
+    'deprecated Service fields',
+    services,
+    ofService({ externalIPs: ['192.0.2.1'], trafficDistribution: 'PreferClose' }),
+    [
+      'spec.externalIPs is deprecated and may no longer be implemented in some clusters',
+      'spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"',
+    ],
+  ],
+  [
+    'a quota of requests above that of limits',
+    kinds.resourceQuotas,
+    { spec: { hard: { cpu: '2', 'limits.cpu': '1', 'requests.memory': '1Gi', 'limits.memory': '1Gi' } } },
+    ['ResourceQuota cpu (2) should be less than limits.cpu (1)'],
+  ],
+  [
+    'CSI tokens in volume attributes',
+    kinds.csiDrivers,
+    { spec: { tokenRequests: [{ audience: 'a' }] } },
+    [
+      'spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes',
+    ],
+  ],
+  [
     'what a headless service does not heed',
     services,
     ofService({ clusterIP: 'None', loadBalancerIP: '10.0.0.1', externalIPs: ['010.0.0.1'], sessionAffinity: 'ClientIP' }),

@@ -38,6 +38,7 @@ function validateOfType(spec: Draft<PriorityLevelConfigurationSpec>): FieldError
       ...(exempt === undefined ? [] : validateShares(exempt, 'spec.exempt')),
     ];
   }
+  if (type === '') return [required('spec.type')];
   if (type !== 'Limited') return [notSupported('spec.type', type, ['Exempt', 'Limited'])];
   return [
     ...(exempt === undefined ? [] : [forbidden('spec.exempt', 'must be nil if the type is Limited')]),
@@ -87,6 +88,7 @@ function validateResponse({ type = '', queuing }: Draft<LimitResponse>, at: stri
   if (type === 'Reject') {
     return queuing === undefined ? [] : [forbidden(field, 'must be nil if limited.limitResponse.type is not Limited')];
   }
+  if (type === '') return [required(`${at}.type`)];
   if (type !== 'Queue') return [notSupported(`${at}.type`, type, ['Queue', 'Reject'])];
   if (queuing === undefined) return [required(field, 'must not be empty if limited.limitResponse.type is Limited')];
   return validateQueuing(queuing, field);

@@ -1,4 +1,5 @@
-import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
+import { ageColumn, textColumn } from '../../columns/column.js';
+import { markedNameColumn } from '../../columns/default-mark.js';
 import { type FieldError, forbidden, notSupported, required, tooLong } from '../../errors/field-error.js';
 import type { IngressClass, IngressClassParametersReference } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
@@ -17,7 +18,7 @@ export const ingressClasses = define<IngressClass>({
   ...resourceTypes.ingressClasses,
   generation: true,
   columns: [
-    nameColumn,
+    markedNameColumn(['ingressclass.kubernetes.io/is-default-class']),
     textColumn('Controller', 'The controller of this class.', ({ spec }) => spec.controller ?? ''),
     textColumn('Parameters', "A reference to the controller's parameters.", ({ spec: { parameters } }) =>
       parameters === undefined

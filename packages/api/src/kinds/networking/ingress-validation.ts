@@ -5,7 +5,7 @@ import type { Draft } from '../../objects.js';
 import { pointsToOneOf, portNumber, problemsOf } from '../../validation/check.js';
 import { validateIp } from '../../validation/ip.js';
 import {
-  dns1035LabelProblems,
+  dns1123LabelProblems,
   dns1123SubdomainProblems,
   portNameProblems,
   wildcardSubdomainProblems,
@@ -116,7 +116,7 @@ function validateBackend({ service, resource }: Draft<IngressBackend>, at: strin
   if (service === undefined) return [invalid(at, '', 'resource or service backend is required')];
   const { name = '', port: { name: portName = '', number = 0 } = {} } = service;
   const errors =
-    name === '' ? [required(`${at}.service.name`)] : problemsOf(`${at}.service.name`, name, dns1035LabelProblems(name));
+    name === '' ? [required(`${at}.service.name`)] : problemsOf(`${at}.service.name`, name, dns1123LabelProblems(name));
   if (portName !== '' && number !== 0) return [...errors, invalid(at, '', 'cannot set both port name & port number')];
   if (portName !== '') return [...errors, ...problemsOf(`${at}.service.port.name`, portName, portNameProblems(portName))];
   if (number !== 0) return [...errors, ...portNumber(`${at}.service.port.number`, number)];

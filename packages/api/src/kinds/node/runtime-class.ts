@@ -1,5 +1,5 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { duplicate } from '../../errors/field-error.js';
+import { duplicate, required } from '../../errors/field-error.js';
 import { goForm } from '../../errors/go-form.js';
 import type { RuntimeClass, Toleration } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
@@ -24,10 +24,10 @@ export const runtimeClasses = define<RuntimeClass>({
     const { nodeSelector = {}, tolerations = [] } = scheduling;
     const repeats = repeated(tolerations.map(meaningOf));
     return [
-      ...problemsOf('handler', handler, dns1123LabelProblems(handler)),
+      ...(handler === '' ? [required('handler')] : problemsOf('handler', handler, dns1123LabelProblems(handler))),
       ...(overhead === undefined ? [] : validateResources({ limits: overhead.podFixed ?? {} }, 'overhead', new Set())),
       ...validateLabels(nodeSelector, 'scheduling.nodeSelector'),
-      ...validateTolerations(tolerations, 'scheduling.tolerations.tolerations'),
+      ...validateTolerations(tolerations, 'scheduling.tolerations'),
       ...tolerations.flatMap((toleration, index) =>
         repeats.has(index) ? [duplicate(`scheduling.tolerations[${index}]`, goForm(toleration, tolerationShape))] : [],
       ),

@@ -59,7 +59,9 @@ export const csiDrivers = define<CSIDriver>({
     if ((spec.volumeLifecycleModes ?? []).length === 0) spec.volumeLifecycleModes = ['Persistent'];
   },
 
+  prepareForCreate: dropDisabledFields,
   prepareForUpdate(draft, old) {
+    dropDisabledFields(draft);
     draft.metadata ??= {};
     if (!equalJson(draft.spec, old.spec)) draft.metadata.generation = increment(old.metadata.generation ?? 0);
   },
@@ -109,6 +111,11 @@ export const csiDrivers = define<CSIDriver>({
     ...immutable('spec.volumeLifecycleModes', spec?.volumeLifecycleModes, old.spec.volumeLifecycleModes),
   ],
 });
+
+/** The VolumeLimitScaling feature gate is disabled by default in Kubernetes. */
+function dropDisabledFields({ spec }: Draft<CSIDriver>): void {
+  delete spec?.preventPodSchedulingIfMissing;
+}
 
 function flag(name: string, description: string, read: (spec: CSIDriverSpec) => boolean): Column<CSIDriver> {
   return { ...textColumn<CSIDriver>(name, description, ({ spec }) => read(spec)), type: 'boolean' };

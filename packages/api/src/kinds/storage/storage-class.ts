@@ -1,8 +1,6 @@
 import { ageColumn, textColumn } from '../../columns/column.js';
 import { markedNameColumn } from '../../columns/default-mark.js';
-import { forbidden } from '../../errors/field-error.js';
 import type { StorageClass } from '../../generated/types.js';
-import { equalJson } from '../../json.js';
 import { oneOf, pointsToOneOf } from '../../validation/check.js';
 import { immutable } from '../../validation/object-meta.js';
 import { warnOfLabel } from '../../warnings/deprecated-labels.js';
@@ -45,10 +43,8 @@ export const storageClasses = define<StorageClass>({
         warnOfLabel(key, (message) => `allowedTopologies[${index}].matchLabelExpressions[${i}].key: ${message}`),
       ),
     ),
-  validateUpdate: (draft, old) => [
-    ...(['parameters', 'provisioner', 'reclaimPolicy'] as const).flatMap((name) =>
-      equalJson(draft[name], old[name]) ? [] : [forbidden(name, `updates to ${name} are forbidden.`)],
+  validateUpdate: (draft, old) =>
+    (['parameters', 'provisioner', 'reclaimPolicy', 'volumeBindingMode'] as const).flatMap((name) =>
+      immutable(name, draft[name], old[name]),
     ),
-    ...immutable('volumeBindingMode', draft.volumeBindingMode, old.volumeBindingMode),
-  ],
 });

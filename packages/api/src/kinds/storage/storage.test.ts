@@ -171,3 +171,8 @@ test('prints table rows for the storage kinds and ComponentStatus', () => {
   ];
   for (const [definition, members, wanted] of rows) assert.equal(row(definition, members), wanted, definition.kind);
 });
+
+test('a CSIDriver drops preventPodSchedulingIfMissing, whose feature gate is disabled', () => {
+  const stored = created(kinds.csiDrivers, { spec: { preventPodSchedulingIfMissing: true } });
+  assert.equal(Reflect.get(stored, 'spec').preventPodSchedulingIfMissing, undefined);
+});
