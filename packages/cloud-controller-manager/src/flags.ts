@@ -80,7 +80,8 @@ export const flagTable: FlagTable = [
   ),
   ignoredFlags(
     'the local provider has no webhooks',
-    'webhooks webhook-bind-address webhook-secure-port=0 webhook-cert-dir webhook-tls-cert-file webhook-tls-private-key-file',
+    `webhooks webhook-bind-address webhook-secure-port=0 webhook-cert-dir webhook-tls-cert-file webhook-tls-private-key-file
+     webhook-disable-http2-serving webhook-tls-cipher-suites webhook-tls-min-version webhook-tls-sni-cert-key`,
   ),
   rejectedFlags(
     "all controllers use the kubeconfig's credentials; bind the role of manifests/rbac.yaml to its user",

@@ -1,7 +1,8 @@
 import { controlPlaneFlagRules, type FlagTable, ignoredFlags, rejectedFlags } from '@flotilla/process';
 
-const workers = `cron-job daemonset deployment endpoint ephemeralvolume gc horizontal-pod-autoscaler job namespace rc replicaset
-  resource-quota service service-endpoint serviceaccount-token statefulset ttl-after-finished validating-admission-policy-status`;
+const workers = `cron-job daemonset deployment device-taint-eviction endpoint ephemeralvolume gc horizontal-pod-autoscaler job
+  namespace rc replicaset resource-quota resourceclaim service service-endpoint
+  serviceaccount-token statefulset ttl-after-finished validating-admission-policy-status`;
 const signers = 'kube-apiserver-client kubelet-client kubelet-serving legacy-unknown';
 
 /** The flags of kube-controller-manager that the controller manager does not implement. */
@@ -32,6 +33,7 @@ export const flagTable: FlagTable = [
      namespace-sync-period pvclaimbinder-sync-period resource-quota-sync-period endpoint-updates-batch-period
      endpointslice-updates-batch-period mirroring-endpointslice-updates-batch-period`,
   ),
+  ignoredFlags('controllers are canceled at shutdown, and not waited for', 'controller-shutdown-timeout'),
   ignoredFlags('the size of EndpointSlices is fixed', 'max-endpoints-per-slice=100 mirroring-max-endpoints-per-subset=1000'),
   ignoredFlags('unused legacy tokens are not deleted', 'legacy-service-account-token-clean-up-period'),
   ignoredFlags(

@@ -98,7 +98,9 @@ async function tell(
     const { metadata } = deployment;
     const annotations =
       revision === undefined ? {} : { annotations: { ...metadata.annotations, [revisionAnnotation]: revision } };
-    const updated = { ...deployment, metadata: { ...metadata, ...annotations }, status: withoutZeroes(status) };
+    const { terminatingReplicas } = status;
+    const written = { ...withoutZeroes(status), ...(terminatingReplicas !== undefined && { terminatingReplicas }) };
+    const updated = { ...deployment, metadata: { ...metadata, ...annotations }, status: written };
     await deps.deploymentClient.updateStatus(updated, { signal });
   }
   const requeueAfterMs = msUntilDeadline(deployment, status, nowMs);

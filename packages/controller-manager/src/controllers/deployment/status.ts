@@ -1,4 +1,4 @@
-import type { Deployment, DeploymentCondition, DeploymentStatus, Persisted } from '@flotilla/api';
+import type { Deployment, DeploymentCondition, DeploymentStatus, Persisted, ReplicaSet } from '@flotilla/api';
 import { timestamp } from '@flotilla/controller-kit';
 import { desiredReplicas, rolloutLimits } from './rollout-limits.js';
 import { allOf, availableOf, type Family, totalReplicas } from './sizes.js';
@@ -27,12 +27,23 @@ export function statusOf(deployment: Persisted<Deployment>, family: Family, outc
     readyReplicas: sum('readyReplicas'),
     availableReplicas,
     unavailableReplicas: Math.max(0, totalReplicas(all) - availableReplicas),
+    ...terminatingOf(all),
     ...(collisionCount !== undefined && { collisionCount }),
   };
   let conditions = setCondition(deployment.status?.conditions ?? [], availability(deployment, availableReplicas), nowMs);
   conditions = withProgress(deployment, family, counts, outcome, conditions, nowMs);
   conditions = withReplicaFailure(family, conditions);
   return { ...counts, conditions };
+}
+
+/** The sum is unknown if a ReplicaSet has a status without the count, as older controllers write. */
+function terminatingOf(replicaSets: readonly ReplicaSet[]): Pick<DeploymentStatus, 'terminatingReplicas'> {
+  let terminatingReplicas = 0;
+  for (const { status } of replicaSets) {
+    if (status?.terminatingReplicas === undefined && (status?.observedGeneration ?? 0) !== 0) return {};
+    terminatingReplicas += status?.terminatingReplicas ?? 0;
+  }
+  return { terminatingReplicas };
 }
 
 /** Every pod has the current template and is available. */
@@ -178,9 +189,9 @@ const countNames = [
   'collisionCount',
 ] as const;
 
-/** Compares statuses. The server omits zero counts, so zero equals absent. */
+/** Compares statuses. The server omits zero counts, except for `terminatingReplicas`. */
 export function sameStatus(a: DeploymentStatus | undefined, b: DeploymentStatus): boolean {
-  if (a === undefined) return false;
+  if (a === undefined || a.terminatingReplicas !== b.terminatingReplicas) return false;
   const sameCounts = countNames.every((name) => (a[name] ?? 0) === (b[name] ?? 0));
   return sameCounts && JSON.stringify(a.conditions ?? []) === JSON.stringify(b.conditions ?? []);
 }

@@ -37,12 +37,14 @@ const autoscaler: V2HorizontalPodAutoscaler = {
   spec: {
     scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'busy' },
     maxReplicas: 3,
+    behavior: { scaleUp: { tolerance: '0.01' } },
     metrics: [{ type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization: 50 } } }],
   },
 };
 
 test('an autoscaler reports missing metrics, and scales once they are available', async () => {
-  const settings = { autoscaling: { ...autoscalingDefaults, syncPeriodMs: 50 } };
+  // The default tolerance would prevent any scale-up, so the autoscaler's own must apply.
+  const settings = { autoscaling: { ...autoscalingDefaults, syncPeriodMs: 50, tolerance: 0.9 } };
   const controllers = [horizontalPodAutoscalerController, deploymentController, replicaSetController];
   const { cluster, client, stop } = await startControllers(controllers, { settings });
   const endPods = runPods(cluster, () => ({ ...ready, startTime: '2026-01-01T00:00:00Z' }));

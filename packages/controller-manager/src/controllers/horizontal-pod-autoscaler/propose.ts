@@ -14,7 +14,15 @@ import {
 import { errorMessage } from '@flotilla/base';
 import type { ServedResources } from '../../shared/served-resources.js';
 import type { MetricsReader } from './metrics.js';
-import { groupPods, type PodValues, replicasFor, replicasForRatio, replicasForShare, type Sample } from './replicas.js';
+import {
+  groupPods,
+  type PodValues,
+  replicasFor,
+  replicasForRatio,
+  replicasForShare,
+  type Sample,
+  type Tolerance,
+} from './replicas.js';
 import type { AutoscalingSettings } from './settings.js';
 
 /** The replica count that one metric proposes. */
@@ -49,6 +57,7 @@ export interface Scaled {
   readonly metrics: MetricsReader;
   readonly served: ServedResources;
   readonly settings: AutoscalingSettings;
+  readonly tolerance: Tolerance;
   readonly nowMs: number;
 }
 
@@ -146,7 +155,7 @@ async function findOfResource(
   scaled: Scaled,
   signal: AbortSignal,
 ): Promise<Found> {
-  const { metrics, namespace, selector, pods, specReplicas, settings } = scaled;
+  const { metrics, namespace, selector, pods, specReplicas } = scaled;
   const samples = await metrics.ofResource(resource, container, namespace, selector, signal).catch((error: unknown) => {
     throw new Error(`unable to get metrics for resource ${resource}: ${errorMessage(error)}`, { cause: error });
   });
@@ -170,7 +179,7 @@ async function findOfResource(
     assumed: (pod: string) => ((requests.get(pod) ?? 0) * Math.max(100, averageUtilization)) / 100,
   };
   return {
-    replicas: replicasFor(specReplicas, grouped, usage, settings.tolerance),
+    replicas: replicasFor(specReplicas, grouped, usage, scaled.tolerance),
     name: `${name} utilization (percentage of request)`,
     current: { averageUtilization: utilizationOf(grouped.values), averageValue: milliText(averageOf(grouped.values)) },
   };
@@ -193,18 +202,18 @@ function ofAverage(samples: ReadonlyMap<string, Sample>, name: string, target: s
   const grouped = group(samples, ofCpu, scaled);
   const wanted = quantityMilliValue(target);
   const usage = { ratioOf: (values: PodValues) => averageOf(values) / wanted, assumed: () => wanted };
-  const replicas = replicasFor(scaled.specReplicas, grouped, usage, scaled.settings.tolerance);
+  const replicas = replicasFor(scaled.specReplicas, grouped, usage, scaled.tolerance);
   return { replicas, name, current: { averageValue: milliText(averageOf(grouped.values)) } };
 }
 
 function ofTotal(total: number, name: string, { type, value, averageValue }: V2MetricTarget, scaled: Scaled): Found {
-  const { specReplicas, statusReplicas, pods, settings } = scaled;
+  const { specReplicas, statusReplicas, pods } = scaled;
   if (value !== undefined && (type === 'Value' || averageValue === undefined)) {
     if (specReplicas !== 0) requirePods(pods);
-    const replicas = replicasForRatio(specReplicas, total / quantityMilliValue(value), pods, settings.tolerance);
+    const replicas = replicasForRatio(specReplicas, total / quantityMilliValue(value), pods, scaled.tolerance);
     return { replicas, name, current: { value: milliText(total) } };
   }
-  const replicas = replicasForShare(statusReplicas, total, quantityMilliValue(averageValue ?? '0'), settings.tolerance);
+  const replicas = replicasForShare(statusReplicas, total, quantityMilliValue(averageValue ?? '0'), scaled.tolerance);
   return { replicas, name, current: { averageValue: milliText(Math.ceil(total / Math.max(1, statusReplicas))) } };
 }
 

@@ -18,6 +18,7 @@ import { writeStatus } from '../../shared/write-status.js';
 import { historyMs, limitChange, type ScalingHistory } from './limit-change.js';
 import type { MetricsReader } from './metrics.js';
 import { MetricError, type Proposal, propose } from './propose.js';
+import { toleranceOf } from './replicas.js';
 import type { AutoscalingSettings } from './settings.js';
 import { updateScale } from './update-scale.js';
 
@@ -196,6 +197,7 @@ async function askMetrics(
   const scaled = {
     ...{ namespace, selector, pods, specReplicas, statusReplicas: scale.status?.replicas ?? 0, nowMs: clock.wallMs() },
     ...{ metrics: deps.metrics, served: deps.served, settings: deps.settings },
+    tolerance: toleranceOf(autoscaler.spec.behavior, deps.settings.tolerance),
   };
   const proposals: Proposal[] = [];
   const errors: MetricError[] = [];

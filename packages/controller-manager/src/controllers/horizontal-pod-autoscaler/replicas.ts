@@ -1,4 +1,4 @@
-import type { Persisted, Pod } from '@flotilla/api';
+import { type Persisted, type Pod, parseQuantity, type V2HorizontalPodAutoscalerBehavior } from '@flotilla/api';
 import { podCondition, podIsReady } from '@flotilla/controller-kit';
 import type { AutoscalingSettings } from './settings.js';
 
@@ -54,6 +54,19 @@ function isStarting(pod: Pod, { atMs, windowMs }: Sample, settings: AutoscalingS
   return ready.status === 'False' && startedMs + settings.initialReadinessDelayMs > changedMs;
 }
 
+/** How far usage may be above and below the target without scaling: 0.1 is 10 %. */
+export interface Tolerance {
+  readonly scaleUp: number;
+  readonly scaleDown: number;
+}
+
+/** @param byDefault the tolerance of a direction for which `behavior` sets none */
+export function toleranceOf(behavior: V2HorizontalPodAutoscalerBehavior | undefined, byDefault: number): Tolerance {
+  const share = (quantity: string | undefined) =>
+    quantity === undefined ? byDefault : Number(parseQuantity(quantity).nano) / 1e9;
+  return { scaleUp: share(behavior?.scaleUp?.tolerance), scaleDown: share(behavior?.scaleDown?.tolerance) };
+}
+
 export interface Usage {
   /** The ratio of usage to target. Above 1, more replicas are needed. */
   ratioOf(values: PodValues): number;
@@ -69,7 +82,7 @@ export function replicasFor(
   current: number,
   { values, unready, missing }: GroupedPods,
   { ratioOf, assumed }: Usage,
-  tolerance: number,
+  tolerance: Tolerance,
 ): number {
   const ratio = ratioOf(values);
   if (ratio === 1) return current;
@@ -85,13 +98,13 @@ export function replicasFor(
 }
 
 /** The desired replicas for an object or external metric with a Value target. */
-export function replicasForRatio(current: number, ratio: number, pods: readonly Persisted<Pod>[], tolerance: number): number {
+export function replicasForRatio(current: number, ratio: number, pods: readonly Persisted<Pod>[], tolerance: Tolerance): number {
   if (current === 0) return roundUp(ratio);
   return isClose(ratio, tolerance) ? current : roundUp(ratio * pods.filter(isRunningAndReady).length);
 }
 
 /** The desired replicas for an object or external metric with an AverageValue target. */
-export function replicasForShare(current: number, total: number, share: number, tolerance: number): number {
+export function replicasForShare(current: number, total: number, share: number, tolerance: Tolerance): number {
   return current > 0 && isClose(total / (share * current), tolerance) ? current : roundUp(total / share);
 }
 
@@ -99,8 +112,8 @@ function isRunningAndReady(pod: Pod): boolean {
   return pod.status?.phase === 'Running' && podIsReady(pod);
 }
 
-function isClose(ratio: number, tolerance: number): boolean {
-  return ratio >= 1 - tolerance && ratio <= 1 + tolerance;
+function isClose(ratio: number, tolerance: Tolerance): boolean {
+  return ratio >= 1 - tolerance.scaleDown && ratio <= 1 + tolerance.scaleUp;
 }
 
 /** Rounds up, ignoring the floating-point error that can put a product just above an integer. */

@@ -2,10 +2,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Persisted, Pod, V2HorizontalPodAutoscalerSpec, V2HPAScalingRules } from '@flotilla/api';
 import { limitChange } from './limit-change.js';
-import { groupPods, type PodValues, replicasFor, replicasForRatio, replicasForShare, type Sample } from './replicas.js';
+import {
+  groupPods,
+  type PodValues,
+  replicasFor,
+  replicasForRatio,
+  replicasForShare,
+  type Sample,
+  type Tolerance,
+  toleranceOf,
+} from './replicas.js';
 import { autoscalingDefaults } from './settings.js';
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
+const tolerance = toleranceOf(undefined, 0.1);
 const ago = (seconds: number) => new Date(nowMs - seconds * 1_000).toISOString();
 
 /** `r500`: ready, uses 500; `u500`: up for a minute and not ready; `p`: pending; `m`: ready, without metrics; `x`: being deleted. */
@@ -52,19 +62,26 @@ for (const [what, text, expected] of [
     const { pods, samples } = podsOf(text);
     const grouped = groupPods(pods, samples, true, autoscalingDefaults, nowMs);
     const ratioOf = (values: PodValues) => [...values.values()].reduce((a, b) => a + b, 0) / values.size / 500;
-    assert.equal(replicasFor(pods.length, grouped, { ratioOf, assumed: () => 500 }, 0.1), expected);
+    assert.equal(replicasFor(pods.length, grouped, { ratioOf, assumed: () => 500 }, tolerance), expected);
   });
 }
+
+test("an autoscaler's own tolerance applies only to its direction", () => {
+  const desired = (own: Tolerance) => [8_500, 9_500, 10_500, 11_500].map((total) => replicasForShare(100, total, 100, own));
+  assert.deepEqual(desired(tolerance), [85, 100, 100, 115]);
+  assert.deepEqual(desired(toleranceOf({ scaleUp: { tolerance: '0' } }, 0.1)), [85, 100, 105, 115]);
+  assert.deepEqual(desired(toleranceOf({ scaleDown: { tolerance: '200m' } }, 0.1)), [100, 100, 100, 115]);
+});
 
 test('computes desired replicas for object and external metrics', () => {
   const { pods } = podsOf('r1 r1 u1');
   assert.deepEqual(
-    [1.05, 1.5, 0.5].map((ratio) => replicasForRatio(3, ratio, pods, 0.1)),
+    [1.05, 1.5, 0.5].map((ratio) => replicasForRatio(3, ratio, pods, tolerance)),
     [3, 3, 1],
   );
-  assert.equal(replicasForRatio(0, 2.5, [], 0.1), 3);
+  assert.equal(replicasForRatio(0, 2.5, [], tolerance), 3);
   assert.deepEqual(
-    [3_000, 3_100, 4_001].map((total) => replicasForShare(3, total, 1_000, 0.1)),
+    [3_000, 3_100, 4_001].map((total) => replicasForShare(3, total, 1_000, tolerance)),
     [3, 3, 5],
   );
 });

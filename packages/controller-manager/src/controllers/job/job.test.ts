@@ -103,6 +103,7 @@ test('suspending a Job deletes its pods, and it resumes without counting them as
   await eventually('2 pods', async () => (await statusNow()).ready === 2);
   await jobs().patch('sums', { spec: { suspend: true } }, { namespace, type: 'merge' });
   await eventually('suspended', async () => (await holds('Suspended', 'JobSuspended')) && pods().length === 0);
+  assert.equal((await statusNow()).startTime, undefined);
   statusOf = () => ended(0);
   await jobs().patch('sums', { spec: { suspend: false } }, { namespace, type: 'merge' });
   await eventually('complete', () => holds('Complete', 'CompletionsReached'));

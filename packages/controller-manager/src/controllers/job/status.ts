@@ -90,10 +90,12 @@ export function finish(status: JobStatus, { type, reason, message }: Verdict, no
   if (succeeded.length + failed.length + (status.terminating ?? 0) > 0) return status;
   const last = type === 'FailureTarget' ? 'Failed' : 'Complete';
   const conditions = withCondition(status.conditions, { type: last, status: 'True', reason, message }, nowMs);
-  return { ...status, conditions, ...(last === 'Complete' && { completionTime: timestamp(nowMs) }) };
+  // A Job that ran and finishes while suspended has lost its startTime, which validation requires.
+  const start = (status.succeeded ?? 0) + (status.failed ?? 0) > 0 && { startTime: timestamp(nowMs) };
+  return { ...start, ...status, conditions, ...(last === 'Complete' && { completionTime: timestamp(nowMs) }) };
 }
 
-/** Sets the Suspended condition. Resuming resets `startTime`. */
+/** Sets the Suspended condition. Suspending clears `startTime`, and resuming sets it. */
 export function withSuspension(status: JobStatus, suspended: boolean, nowMs: number): JobStatus {
   const old = status.conditions?.find(({ type }) => type === 'Suspended')?.status === 'True';
   if (old === suspended) return status;
@@ -101,7 +103,8 @@ export function withSuspension(status: JobStatus, suspended: boolean, nowMs: num
     ? { type: 'Suspended', status: 'True', reason: 'JobSuspended', message: 'Job suspended' }
     : { type: 'Suspended', status: 'False', reason: 'JobResumed', message: 'Job resumed' };
   const conditions = withCondition(status.conditions, condition, nowMs);
-  return { ...status, conditions, ...(!suspended && { startTime: timestamp(nowMs) }) };
+  const { startTime: _, ...rest } = status;
+  return { ...rest, conditions, ...(!suspended && { startTime: timestamp(nowMs) }) };
 }
 
 /**

@@ -1,7 +1,15 @@
 import type { GroupVersionKind, KubernetesObject, Persisted, Pod } from '@flotilla/api';
 import { type Clock, errorMessage, type Random } from '@flotilla/base';
 import { ownerUidIndex } from '@flotilla/client';
-import { controllerOf, done, podIsActive, type ReconcileResult, withoutZeroes } from '@flotilla/controller-kit';
+import {
+  controllerOf,
+  done,
+  isControlledBy,
+  podIsActive,
+  podIsTerminal,
+  type ReconcileResult,
+  withoutZeroes,
+} from '@flotilla/controller-kit';
 import { lookAgainMs, type OwnedPods } from '../../shared/pods/owned-pods.js';
 import { podOf, randomPodName } from '../../shared/pods/pod-of.js';
 import { planReplicas, type Replicated } from './plan.js';
@@ -29,11 +37,11 @@ export async function reconcile<O extends KubernetesObject & Replicated>(
   const error = managed ? await manage(owner, active, deps, signal) : undefined;
   const failure = error === undefined ? undefined : failureOf(owner, active, error);
   const { status, nextAvailableMs } = observeReplicas(owner, active, failure, clock.wallMs());
-  if (!sameStatus(owner.status, status)) {
-    await pods.owners.resource.updateStatus(
-      { ...owner, status: { ...withoutZeroes(status), replicas: status.replicas } },
-      { signal },
-    );
+  // A ReplicationController's status lacks the field.
+  const terminating = deps.type.kind === 'ReplicaSet' ? { terminatingReplicas: countTerminating(owner, pods) } : {};
+  if (!sameStatus(owner.status, { ...status, ...terminating })) {
+    const written = { ...withoutZeroes(status), replicas: status.replicas, ...terminating };
+    await pods.owners.resource.updateStatus({ ...owner, status: written }, { signal });
   }
   if (error !== undefined) throw error;
   if (!caughtUp) return { requeueAfterMs: lookAgainMs };
@@ -56,6 +64,11 @@ async function manage<O extends KubernetesObject & Replicated>(
     podOf(owner, type, owner.spec?.template, randomPodName(owner.metadata.name, random)),
   );
   return pods.create(owner, missing, signal);
+}
+
+function countTerminating<O extends KubernetesObject>(owner: Persisted<O>, pods: OwnedPods<O>): number {
+  const isTerminating = (pod: Pod) => pod.metadata.deletionTimestamp !== undefined && !podIsTerminal(pod);
+  return pods.ofOwner(owner.metadata.uid).filter((pod) => isTerminating(pod) && isControlledBy(pod, owner)).length;
 }
 
 /** All active pods of the ReplicaSets that share an owner with this one. */

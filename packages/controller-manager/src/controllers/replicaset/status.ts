@@ -56,7 +56,7 @@ function hasLabels(pod: Pod, wanted: Readonly<Record<string, string>>): boolean 
   return Object.entries(wanted).every(([name, value]) => labels[name] === value);
 }
 
-/** Compares statuses. The server omits zero counts, so zero equals absent. */
+/** Compares statuses. The server omits zero counts, except for `terminatingReplicas`. */
 export function sameStatus(a: ReplicaSetStatus | undefined, b: ReplicaSetStatus): boolean {
   return (
     a !== undefined &&
@@ -64,6 +64,7 @@ export function sameStatus(a: ReplicaSetStatus | undefined, b: ReplicaSetStatus)
     (a.fullyLabeledReplicas ?? 0) === b.fullyLabeledReplicas &&
     (a.readyReplicas ?? 0) === b.readyReplicas &&
     (a.availableReplicas ?? 0) === b.availableReplicas &&
+    a.terminatingReplicas === b.terminatingReplicas &&
     (a.observedGeneration ?? 0) === b.observedGeneration &&
     JSON.stringify(a.conditions ?? []) === JSON.stringify(b.conditions ?? [])
   );
