@@ -73,5 +73,13 @@ function hasNode(pod: Pod): boolean {
 
 function schedulingPart({ metadata, spec, status }: Node): string {
   const conditions = status?.conditions?.map(({ type, status: state }) => [type, state]);
-  return jsonText([metadata.labels, metadata.annotations, spec, status?.allocatable, status?.images, conditions]);
+  return jsonText([
+    metadata.labels,
+    metadata.annotations,
+    spec,
+    status?.allocatable,
+    status?.images,
+    status?.declaredFeatures,
+    conditions,
+  ]);
 }

@@ -11,6 +11,8 @@ export interface Reporter {
   scheduled(pod: Persisted<Pod>, nodeName: string): void;
   /** @param nominatedNodeName the node that preemption frees; '' clears the nomination */
   failed(pod: Persisted<Pod>, reason: 'Unschedulable' | 'SchedulerError', message: string, nominatedNodeName?: string): void;
+  /** Tells autoscalers which node was chosen for a pod whose binding has to wait. Never rejects. */
+  nominated(pod: Persisted<Pod>, nodeName: string): Promise<void>;
   /** A pod of higher priority was nominated to this pod's nominated node. */
   nominationCleared(pod: Persisted<Pod>): void;
   /** Records the result and duration of a scheduling attempt. */
@@ -67,6 +69,9 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
       const condition = { type: 'PodScheduled', status: 'False', reason, message };
       const patch = statusPatch(pod, condition, nominatedNodeName, clock.wallMs());
       if (patch !== undefined) void write(pod, patch);
+    },
+    async nominated(pod, nominatedNodeName) {
+      if (pod.status?.nominatedNodeName !== nominatedNodeName) await write(pod, { status: { nominatedNodeName } });
     },
     nominationCleared: (pod) => void write(pod, { status: { nominatedNodeName: null } }),
     attempted: (result, seconds) => metrics.attempted(result, seconds),

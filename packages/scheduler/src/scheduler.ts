@@ -243,6 +243,7 @@ export class Scheduler {
     span?.set({ 'k8s.node.name': nodeName });
     try {
       const { framework } = this.#profileOf(info.pod);
+      if (state.read(waitsForOthers) === true) await reporter.nominated(info.pod, nodeName);
       await framework.permit(state, info, nodeName);
       const bind = () => framework.bind(state, info, nodeName, signal, cancelled);
       await (tracer === undefined || span === undefined ? bind() : tracer.run(span, bind));

@@ -36,6 +36,14 @@ test('pods that wait for provisioning do not block other pods', async (context) 
   assert.equal(cluster.nodeOf('slow-1'), '');
 });
 
+test('the chosen node is announced only for a pod whose binding waits', async (context) => {
+  const cluster = await start(context);
+  cluster.storage.setClaim('data', wants('made'));
+  cluster.create(user('slow', 'data'), makePod('quick'));
+  await turns();
+  assert.deepEqual(cluster.nominations, ['slow → a']);
+});
+
 test('only one of two pods gets a contested volume, and failed provisioning fails the binding', async (context) => {
   const cluster = await start(context);
   for (const name of ['red', 'white']) cluster.storage.setClaim(name, wants('later'));

@@ -7,6 +7,7 @@ import { defaultPreemption, type Evict } from './plugins/default-preemption/inde
 import { imageLocality } from './plugins/image-locality/index.js';
 import { interPodAffinity } from './plugins/inter-pod-affinity/index.js';
 import { nodeAffinityWith } from './plugins/node-affinity/index.js';
+import { nodeDeclaredFeatures } from './plugins/node-declared-features/index.js';
 import { nodeName } from './plugins/node-name/index.js';
 import { nodePorts } from './plugins/node-ports/index.js';
 import { nodeResourcesBalancedAllocation } from './plugins/node-resources-balanced-allocation/index.js';
@@ -49,6 +50,7 @@ export function defaultProfile(deps: ProfileDeps, trial: Trial, args = defaultAr
     { plugin: volumeZone(deps.storage), weight: 0 },
     { plugin: podTopologySpread(deps.defaultSelector, args.spreadDefaults), weight: 2 },
     { plugin: interPodAffinity(deps.namespaceLabels, args.affinityWeights), weight: 2 },
+    { plugin: nodeDeclaredFeatures, weight: 0 },
     { plugin: nodeResourcesBalancedAllocation, weight: 1 },
     { plugin: imageLocality, weight: 1 },
     { plugin: defaultPreemption(trial, deps.evict, deps.budgets, args.preemption), weight: 0 },

@@ -1,5 +1,6 @@
 import type { ContainerImage, Node, NodeAddress, NodeCondition, NodeStatus, Taint } from '@flotilla/api';
-import { kubernetesVersion } from '@flotilla/process';
+import { declarableFeatures } from '@flotilla/api';
+import { isGateEnabled, kubernetesVersion } from '@flotilla/process';
 import type { KubeletConfig } from '../config.js';
 import type { PressureCondition } from '../configuration/eviction-thresholds.js';
 import { apiTime } from '../status/api-time.js';
@@ -35,6 +36,8 @@ export interface Readiness {
   /** Why the node is not ready. */
   readonly message: string;
 }
+
+const declaredFeatures = declarableFeatures.filter(isGateEnabled);
 
 /** The cloud controller manager removes this taint once it has initialized the node. */
 const uninitialized: Taint = { key: 'node.cloudprovider.kubernetes.io/uninitialized', value: 'true', effect: 'NoSchedule' };
@@ -103,6 +106,7 @@ export function nodeStatus(
     ...(old?.features && { features: old.features }),
     ...(old?.runtimeHandlers && { runtimeHandlers: old.runtimeHandlers }),
     ...state.capabilities,
+    ...(declaredFeatures.length > 0 && { declaredFeatures }),
     daemonEndpoints: { kubeletEndpoint: { Port: facts.port } },
     nodeInfo: {
       ...facts.info,
@@ -163,6 +167,7 @@ export function statusKey(status: NodeStatus | undefined): string {
     status?.images ?? [],
     status?.features?.supplementalGroupsPolicy,
     (status?.runtimeHandlers ?? []).map(({ name = '', features }) => [name, sorted(features)]),
+    status?.declaredFeatures ?? [],
   ]);
 }
 

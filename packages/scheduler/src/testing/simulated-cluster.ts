@@ -26,6 +26,8 @@ export class SimulatedCluster {
   readonly budgets: PodDisruptionBudget[] = [];
   readonly failures: Failure[] = [];
   readonly evicted: string[] = [];
+  /** The nodes that were announced for pods whose binding waits. */
+  readonly nominations: string[] = [];
   /** Pods whose nomination was cleared for a pod of higher priority. */
   readonly displaced: string[] = [];
   /** Names of pods, once for every binding that was written. */
@@ -56,6 +58,7 @@ export class SimulatedCluster {
       }),
       reporter: {
         scheduled: () => {},
+        nominated: async (pod, nodeName) => void this.nominations.push(`${pod.metadata.name} → ${nodeName}`),
         nominationCleared: (pod) => void this.displaced.push(pod.metadata.name),
         attempted: () => {},
         searched: () => {},

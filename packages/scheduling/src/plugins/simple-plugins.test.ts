@@ -7,6 +7,7 @@ import { makeNode, makePod } from '../testing/objects.js';
 import { type Placement, runFilter, runScore } from '../testing/run-plugin.js';
 import { imageLocality } from './image-locality/index.js';
 import { nodeAffinity } from './node-affinity/index.js';
+import { nodeDeclaredFeatures } from './node-declared-features/index.js';
 import { nodeName } from './node-name/index.js';
 import { nodePorts } from './node-ports/index.js';
 import { nodeResourcesBalancedAllocation } from './node-resources-balanced-allocation/index.js';
@@ -190,11 +191,23 @@ const cases: Record<string, Case> = {
     on: [[makeNode('empty')], [makeNode('half'), [makePod('x', { cpu: '2', memory: '4Gi' })]]],
     score: { empty: 75, half: 25 },
   },
-  'NodeResourcesBalancedAllocation: CPU and memory should go together': {
+  'NodeResourcesBalancedAllocation: a balanced pod is indifferent': {
     plugin: nodeResourcesBalancedAllocation,
     pod: makePod('p', { cpu: '1', memory: '2Gi' }),
     on: [[makeNode('even')], [makeNode('cpu-heavy'), [makePod('x', { cpu: '3' })]]],
-    score: { even: 100, 'cpu-heavy': 62 },
+    score: { even: 75, 'cpu-heavy': 75 },
+  },
+  'NodeResourcesBalancedAllocation: a pod prefers the node whose balance it improves': {
+    plugin: nodeResourcesBalancedAllocation,
+    pod: makePod('p', { memory: '4Gi' }),
+    on: [[makeNode('even')], [makeNode('cpu-heavy'), [makePod('x', { cpu: '2' })]]],
+    score: { even: 62, 'cpu-heavy': 87 },
+  },
+  'NodeDeclaredFeatures: a pod needs a kubelet that declares its features': {
+    plugin: nodeDeclaredFeatures,
+    pod: makePod('p', { spec: { containers: [{ name: 'c', restartPolicyRules: [{ action: 'RestartAllContainers' }] }] } }),
+    on: [[makeNode('old')], [{ ...makeNode('new'), status: { declaredFeatures: ['RestartAllContainersOnContainerExits'] } }]],
+    filter: { old: "!node(s) didn't match Pod's required features", new: 'ok' },
   },
   'NodeResourcesBalancedAllocation: a pod that asks for nothing is indifferent': {
     plugin: nodeResourcesBalancedAllocation,

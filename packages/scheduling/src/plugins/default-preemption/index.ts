@@ -9,7 +9,7 @@ import { bestCandidate, type Candidate } from './best-candidate.js';
 import type { Budgets } from './budgets.js';
 import { selectVictims } from './victims.js';
 
-/** Begins with the DynamicResources plugin's text for pods without claims, as all such messages of Kubernetes 1.34 do. */
+/** Begins with the DynamicResources plugin's text for pods without claims, as in Kubernetes. */
 const prefix = 'no new claims to deallocate, preemption: ';
 
 /** The minimum number of candidate nodes for preemption. */

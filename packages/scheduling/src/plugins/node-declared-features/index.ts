@@ -1,0 +1,17 @@
+import { featuresToRun, undeclaredFeatures } from '@flotilla/api';
+import { nodeOf } from '../../framework/cluster-event.js';
+import type { Plugin } from '../../framework/plugin.js';
+
+const rejection = { reasons: ["node(s) didn't match Pod's required features"], unresolvable: true };
+
+/** Keeps a pod off nodes whose kubelet does not declare a feature that the pod needs. */
+export const nodeDeclaredFeatures: Plugin = {
+  name: 'NodeDeclaredFeatures',
+  shape: ({ pod }) => featuresToRun(pod.spec),
+  wakes(event, { pod }) {
+    const node = nodeOf(event);
+    return node !== undefined && undeclaredFeatures(node, featuresToRun(pod.spec)).length === 0;
+  },
+  filter: (_state, { pod }, { node }) =>
+    node !== undefined && undeclaredFeatures(node, featuresToRun(pod.spec)).length > 0 ? rejection : undefined,
+};
