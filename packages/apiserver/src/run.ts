@@ -87,7 +87,18 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const served = runtimeConfig.view(catalogue, servedDefinitions);
   const webhooks = new WebhookClient(clock, random, tracer);
   const counted = admissionMetrics(metrics);
-  const plugins = pluginsOf({ ...flags, admissionConfig, webhooks, admissionMetrics: counted, authorizer, clock, random, log });
+  const strictAddresses = context.featureGates?.get('StrictIPCIDRValidation');
+  const plugins = pluginsOf({
+    ...flags,
+    strictAddresses,
+    admissionConfig,
+    webhooks,
+    admissionMetrics: counted,
+    authorizer,
+    clock,
+    random,
+    log,
+  });
   warnIgnored(log, unusedAdmissionConfig(admissionConfig, plugins));
   const registry = registryOf(flags, context, { store, staleValues, catalogue, plugins, admissionMetrics: counted });
   // Outlives the signal, so that requests in flight can finish.

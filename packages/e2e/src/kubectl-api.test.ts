@@ -109,7 +109,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.equal(await kubectl('auth', 'can-i', 'list', 'pods', robot), 'yes\n');
     assert.match(await fails('auth', 'can-i', 'list', 'secrets', robot), /^no\n/);
     if (version === '1.27') {
-      // kubectl 1.27 knows only the alpha and beta versions of this API, which Kubernetes 1.34 does
+      // kubectl 1.27 knows only the alpha and beta versions of this API, which Kubernetes does
       // not serve either.
       assert.match(await fails('auth', 'whoami'), /selfsubjectreviews API is not enabled/);
     } else {

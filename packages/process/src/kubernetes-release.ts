@@ -130,12 +130,6 @@ export const missingFeatures = names(`
   ContainerRestartRules InPlacePodLevelResourcesVerticalScaling
   InPlacePodVerticalScalingInitContainers RestartAllContainersOnContainerExits
 
-  # Workloads, Services and scheduling
-  ClearingNominatedNodeNameAfterBinding DeploymentReplicaSetTerminatingReplicas
-  HPAConfigurableTolerance MutablePodResourcesForSuspendedJobs
-  MutableSchedulingDirectivesForSuspendedJobs NodeDeclaredFeatures NominatedNodeNameForExpectation
-  PodTopologyLabelsAdmission RelaxedServiceNameValidation StrictIPCIDRValidation
-
   # Other parts of the kubelet
   CPUManagerPolicyBetaOptions CPUManagerPolicyOptions ContainerCheckpoint CustomCPUCFSQuotaPeriod
   DisableCPUQuotaWithExclusiveCPUs

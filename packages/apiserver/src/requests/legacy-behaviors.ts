@@ -1,5 +1,5 @@
 import { type Definition, kinds } from '@flotilla/api';
-import type { Registry } from './registry.js';
+import type { CachedReader } from './registry.js';
 
 /**
  * A lenient behavior of an earlier release. A cluster that an earlier release created keeps it
@@ -22,8 +22,18 @@ export const looseDateTimes: LegacyBehavior = {
   effect: 'a date-time field of a custom resource accepts times that are not RFC 3339, which Go clients cannot read',
 };
 
+export const ambiguousIps: LegacyBehavior = {
+  name: 'ambiguous-ips',
+  effect: 'IP addresses may have leading zeros or be IPv4-mapped, and CIDRs may have host bits',
+};
+
+export const nominateBoundPod: LegacyBehavior = {
+  name: 'nominate-bound-pod',
+  effect: 'status.nominatedNodeName may be set on a pod that is already bound',
+};
+
 /** To make a behavior stricter, list it here and in "Stricter defaults" of docs/backup.md. */
-export const legacyBehaviors: readonly LegacyBehavior[] = [execWithGet, looseDateTimes];
+export const legacyBehaviors: readonly LegacyBehavior[] = [execWithGet, looseDateTimes, ambiguousIps, nominateBoundPod];
 
 /** The Namespace whose annotations list the behaviors that a cluster keeps. It cannot be deleted. */
 export const legacyNamespace = 'kube-system';
@@ -32,8 +42,12 @@ export function legacyAnnotation({ name }: LegacyBehavior): string {
   return `legacy.flotilla.local/${name}`;
 }
 
+interface NamespaceSource {
+  cached(definition: Definition): CachedReader | Promise<CachedReader>;
+}
+
 /** Whether the cluster keeps the behavior now. Only the annotation value `true` keeps it. */
-export async function keepsLegacy(registry: Pick<Registry, 'cached'>, behavior: LegacyBehavior): Promise<boolean> {
+export async function keepsLegacy(registry: NamespaceSource, behavior: LegacyBehavior): Promise<boolean> {
   // The cast widens the kind's type.
   const namespaces = await registry.cached(kinds.namespaces as unknown as Definition);
   return namespaces.get('', legacyNamespace)?.metadata.annotations?.[legacyAnnotation(behavior)] === 'true';

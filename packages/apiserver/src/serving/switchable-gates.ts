@@ -2,5 +2,6 @@
 export const switchableGates: readonly string[] = [
   'AuthorizePodWebsocketUpgradeCreatePermission',
   'InPlacePodVerticalScaling',
+  'StrictIPCIDRValidation',
   'WatchList',
 ];

@@ -69,7 +69,13 @@ const rules = {
     proxy: { disabled: unsupported('the proxy also routes pod traffic and enforces NetworkPolicies') },
     etcd: {
       local: { ...image, dataDir: inStateDir, extraArgs: true, extraEnvs },
-      external: { endpoints: true, caFile: true, certFile: true, keyFile: true },
+      external: {
+        endpoints: true,
+        httpEndpoints: unlessEmpty({ ignored: 'no probe needs the HTTP endpoints of etcd' }),
+        caFile: true,
+        certFile: true,
+        keyFile: true,
+      },
     },
     kubernetesVersion: kubernetesVersionVerdict,
     featureGates: featureGatesVerdict,

@@ -9,6 +9,7 @@ import { validatingPolicies } from '../policies/validating-policies.js';
 import { mutatingWebhooks } from '../webhooks/mutating.js';
 import { validatingWebhooks } from '../webhooks/validating.js';
 import { alwaysPullImages } from './always-pull-images/index.js';
+import { boundPodNomination, nodeDeclaredFeatureValidator } from './bound-pods/index.js';
 import { certificateApproval } from './certificates/approval.js';
 import { certificateConditionTimes } from './certificates/condition-times.js';
 import { issuedCertificate } from './certificates/issued-certificate.js';
@@ -21,12 +22,14 @@ import { defaultStorageClass } from './default-storage-class/index.js';
 import { defaultTolerationSeconds } from './default-toleration-seconds/index.js';
 import { deviceAdminAccess } from './devices/admin-access.js';
 import { deviceSelectors } from './devices/selectors.js';
+import { deviceTaintTimes } from './devices/taint-times.js';
 import { limitRanger } from './limit-ranger/index.js';
 import { namespaceLifecycle } from './namespace-lifecycle/index.js';
 import { nodeRestriction } from './node-restriction/index.js';
 import { ownerReferencesPermissionEnforcement } from './owner-references/index.js';
 import { podNodeSelector } from './pod-node-selector/index.js';
 import { podSecurity } from './pod-security/index.js';
+import { podTopologyLabels } from './pod-topology-labels/index.js';
 import { priority } from './priority/index.js';
 import { privilegedContainers } from './privileged-containers/index.js';
 import { rbacEscalation } from './rbac-escalation/index.js';
@@ -34,6 +37,7 @@ import { resourceQuota } from './resource-quota/index.js';
 import { runtimeClass } from './runtime-class/index.js';
 import { serviceAccount } from './service-account/index.js';
 import { storageObjectInUseProtection } from './storage-object-in-use/index.js';
+import { strictAddresses } from './strict-addresses/index.js';
 import { taintNodesByCondition } from './taint-nodes-by-condition/index.js';
 import { unsupportedFeatures } from './unsupported-features/index.js';
 import { persistentVolumeClaimResize } from './volume-resize/index.js';
@@ -49,6 +53,8 @@ export interface PluginOptions {
   readonly admissionConfig?: AdmissionConfig;
   /** From --allow-privileged. */
   readonly allowPrivileged: boolean;
+  /** The StrictIPCIDRValidation feature gate, if it was set. */
+  readonly strictAddresses?: boolean | undefined;
   readonly webhooks: WebhookClient;
   /** If absent, no metrics are recorded. */
   readonly admissionMetrics?: AdmissionMetrics | undefined;
@@ -84,6 +90,8 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
     certificateSigning(access),
     certificateSubjectRestriction(),
     defaultIngressClass(),
+    podTopologyLabels(),
+    nodeDeclaredFeatureValidator(),
     mutatingWebhooks(webhooks),
     validatingPolicies(access),
     validatingWebhooks(webhooks),
@@ -112,14 +120,23 @@ export const onByDefault: ReadonlySet<string> = new Set([
   'CertificateSigning',
   'CertificateSubjectRestriction',
   'DefaultIngressClass',
+  'PodTopologyLabels',
+  'NodeDeclaredFeatureValidator',
   'MutatingAdmissionWebhook',
   'ValidatingAdmissionPolicy',
   'ValidatingAdmissionWebhook',
   'ResourceQuota',
 ]);
 
-/** Plugins of Kubernetes 1.34 that do nothing with its default feature gates. */
-export const inactive = ['AlwaysAdmit', 'ClusterTrustBundleAttest', 'MutatingAdmissionPolicy', 'PodTopologyLabels'];
+/** Plugins of Kubernetes that do nothing with its default feature gates. */
+export const inactive = [
+  'AlwaysAdmit',
+  'ClusterTrustBundleAttest',
+  'MutatingAdmissionPolicy',
+  'JobValidation',
+  'PodGroupProtection',
+  'PodGroupWorkloadExists',
+];
 
 /** Kubernetes plugins that are not implemented. They can be disabled, but not enabled. */
 export const missing = [
@@ -164,6 +181,9 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
   const privileged = options.allowPrivileged ? [] : [privilegedContainers()];
   return [
     ...certificates,
+    deviceTaintTimes(options.clock),
+    strictAddresses(options.strictAddresses),
+    boundPodNomination(),
     ...chosen.filter((plugin) => !isQuota(plugin)),
     rbacEscalation(options.authorizer),
     checkExpressions(),

@@ -74,10 +74,11 @@ describe('pods/binding', () => {
     for (const name of ['other', '']) {
       assert.match(await bind(to(name, 'node-1')), /^400 BadRequest: name in URL does not match name in Binding object$/);
     }
+    assert.match(await bind(to('picky', 'node-1', { labels: { c: 'not valid' } })), /metadata\.labels: Invalid value/);
     const body = to('picky', 'node-1', { uid: metadata.uid, annotations: { a: 'b' }, labels: { c: 'd' } });
     await client.create(kinds.pods, body, { name: 'picky', subresource: 'binding' });
     const { metadata: after } = await client.get(kinds.pods, 'picky');
-    assert.deepEqual([after.annotations, after.labels], [{ a: 'b' }, metadata.labels], 'labels of a binding are its own');
+    assert.deepEqual([after.annotations, after.labels], [{ a: 'b' }, { ...metadata.labels, c: 'd' }]);
     const gated = pod('gated');
     Object.assign(gated.spec, { schedulingGates: [{ name: 'example.com/wait' }] });
     await client.create(kinds.pods, gated);

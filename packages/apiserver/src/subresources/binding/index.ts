@@ -11,6 +11,7 @@ import {
   StatusError,
   statusErrors,
   timeText,
+  validateLabels,
 } from '@flotilla/api';
 import { admissionRequest } from '../../registry/admission-request.js';
 import { createdStatus } from '../../registry/answers.js';
@@ -51,8 +52,10 @@ export const binding = handler({
 });
 
 /** Like Kubernetes, reports an invalid Binding as a 500 with the raw field errors. */
-function checkBinding({ target }: Draft<Binding>): void {
+function checkBinding({ target, metadata }: Draft<Binding>): void {
   const errors = [
+    // The pod gets the labels, and could never be updated again with an invalid one.
+    ...validateLabels(metadata?.labels, 'metadata.labels'),
     ...(target?.kind === undefined || target.kind === '' || target.kind === 'Node'
       ? []
       : [notSupported('target.kind', target.kind, ['Node', '<empty>'])]),
@@ -81,6 +84,9 @@ function bound(pod: Pod, { target, metadata }: Draft<Binding>, now: string, conf
   draft.spec.nodeName = target?.name ?? '';
   const added = metadata?.annotations as Record<string, string> | undefined; // just decoded
   if (added !== undefined) draft.metadata.annotations = { ...draft.metadata.annotations, ...added };
+  const labels = metadata?.labels as Record<string, string> | undefined; // just decoded
+  if (labels !== undefined) draft.metadata.labels = { ...draft.metadata.labels, ...labels };
+  delete draft.status?.nominatedNodeName;
   const conditions = (draft.status?.conditions ?? []).filter((condition) => condition.type !== 'PodScheduled');
   conditions.push({ type: 'PodScheduled', status: 'True', lastTransitionTime: now });
   draft.status = { ...draft.status, conditions };

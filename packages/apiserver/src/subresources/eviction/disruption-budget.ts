@@ -82,9 +82,7 @@ function spent(budget: PodDisruptionBudget, podName: string, now: string): PodDi
     const why = 'DisruptedPods map too big - too many evictions not confirmed by PDB controller';
     throw statusErrors.forbidden({ group: 'policy', resource: 'poddisruptionbudget' }, name, why);
   }
-  if (disruptionsAllowed <= 0) {
-    throw refused(`The disruption budget ${name} needs ${desiredHealthy} healthy pods and has ${currentHealthy} currently`);
-  }
+  if (disruptionsAllowed <= 0) throw refused(`The disruption budget ${name} ${whyExhausted(budget)}`);
   const draft = cloneJson(budget);
   draft.status = {
     ...draft.status,
@@ -96,6 +94,15 @@ function spent(budget: PodDisruptionBudget, podName: string, now: string): PodDi
     ...(disruptionsAllowed === 1 ? { conditions: withNothingAllowed(budget, now) } : {}),
   };
   return draft;
+}
+
+function whyExhausted({ status }: PodDisruptionBudget): string {
+  const { desiredHealthy = 0, currentHealthy = 0, conditions = [] } = status ?? {};
+  const { reason, message = '' } = conditions.find((one) => one.type === 'DisruptionAllowed' && one.status === 'False') ?? {};
+  const blocked = 'does not allow evicting pods currently';
+  if (message !== '' && reason === 'SyncFailed') return `${blocked} because it failed sync: ${message}`;
+  if (currentHealthy <= desiredHealthy) return `needs ${desiredHealthy} healthy pods and has ${currentHealthy} currently`;
+  return message === '' ? blocked : `${blocked} (${reason}): ${message}`;
 }
 
 /** Sets DisruptionAllowed to False without waiting for the disruption controller. */

@@ -9,7 +9,8 @@ import { playStory } from './play-story.js';
 const folder = fileURLToPath(new URL('../../../testdata/', import.meta.url));
 
 /**
- * Golden tests. The expected responses were recorded from kube-apiserver v1.34.9.
+ * Golden tests. The expected responses were recorded from kube-apiserver v1.34.9, and edited by hand
+ * where Kubernetes has changed since.
  *
  * `RECORD_FROM=https://… RECORD_TOKEN=…` records them again from a freshly started kube-apiserver
  * with `--disable-admission-plugins=ServiceAccount --enable-admission-plugins=NodeRestriction`.

@@ -80,6 +80,7 @@ function placed(selectors: readonly DeviceSelector[] = [], field: string): Place
  */
 const device = objectType('kubernetes.DRADevice', {
   driver: celTypes.string,
+  allowMultipleAllocations: celTypes.bool,
   attributes: mapOf(celTypes.string, mapOf(celTypes.string, celTypes.dyn)),
   capacity: mapOf(celTypes.string, mapOf(celTypes.string, libraryTypes.quantity)),
 });

@@ -1,0 +1,17 @@
+import { keepsLegacy, type LegacyBehavior, legacyAnnotation, legacyWarning } from '../../requests/legacy-behaviors.js';
+import type { AdmissionReads, AdmissionRequest } from '../admission.js';
+
+/**
+ * Whether the cluster keeps a legacy behavior that the request depends on. If so, the client is
+ * warned and the audit event is annotated.
+ */
+export async function allowsLegacy(
+  { notes }: AdmissionRequest,
+  reads: AdmissionReads,
+  behavior: LegacyBehavior,
+): Promise<boolean> {
+  if (!(await keepsLegacy(reads, behavior))) return false;
+  notes?.warn(legacyWarning(behavior));
+  notes?.annotate(legacyAnnotation(behavior), 'true');
+  return true;
+}

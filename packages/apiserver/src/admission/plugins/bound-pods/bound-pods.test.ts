@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { kinds } from '@flotilla/api';
+import { legacyAnnotation, legacyNamespace, nominateBoundPod } from '../../../requests/legacy-behaviors.js';
+import { failure, pod, Registries } from '../../../testing/registries.js';
+
+describe('pods and their nodes', () => {
+  const registries = new Registries();
+  const client = registries.at();
+  const topology = { 'topology.kubernetes.io/zone': 'a', 'topology.kubernetes.io/region': 'r' };
+  before(async () => {
+    await client.namespace();
+    const status = { capacity: { cpu: '4', memory: '4Gi' } };
+    await client.create(kinds.nodes, { metadata: { name: 'n', labels: { ...topology, other: 'x' } }, status });
+    await client.list(kinds.nodes);
+  });
+  after(() => registries.close());
+
+  const onNode = (name: string, more = {}) => ({ metadata: { name }, spec: { ...pod(name).spec, nodeName: 'n', ...more } });
+  const nominate = (name: string) =>
+    client.patch(kinds.pods, name, { status: { nominatedNodeName: 'n' } }, { subresource: 'status' });
+
+  test("binding copies the node's zone and region, and clears the nomination", async () => {
+    const metadata = { name: 'bound', labels: { 'topology.kubernetes.io/zone': 'wrong' } };
+    await client.create(kinds.pods, { ...pod('bound'), metadata });
+    await nominate('bound');
+    const binding = { metadata: { name: 'bound' }, target: { kind: 'Node', name: 'n' } };
+    await client.create(kinds.pods, binding, { name: 'bound', subresource: 'binding' });
+    const bound = await client.get(kinds.pods, 'bound');
+    assert.deepEqual([bound.metadata.labels, bound.status.nominatedNodeName], [topology, undefined]);
+  });
+
+  test('a pod that is created on a node gets its zone and region', async () => {
+    assert.deepEqual((await client.create(kinds.pods, onNode('direct'))).metadata.labels, topology);
+  });
+
+  test('a bound pod can be nominated only in a cluster that keeps the legacy behavior', async () => {
+    await client.create(kinds.pods, onNode('late'));
+    assert.match(await failure(nominate('late')), /^422 Invalid: .*may not be set on pods that are already bound/);
+    const annotations = { [legacyAnnotation(nominateBoundPod)]: 'true' };
+    await client.create(kinds.namespaces, { metadata: { name: legacyNamespace, annotations } });
+    await client.list(kinds.namespaces);
+    await nominate('late');
+  });
+});

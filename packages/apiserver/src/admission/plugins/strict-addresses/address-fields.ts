@@ -1,0 +1,53 @@
+import { cidrAmbiguity, ipAmbiguity, isRecord } from '@flotilla/api';
+import { podSpecPath, templateHolders } from '../pod-templates.js';
+
+/** A field that is older than strict IP validation. */
+export interface AddressField {
+  /** `[]` stands for every item of a list. */
+  readonly path: string;
+  /** Returns why the value is ambiguous, if it is. */
+  ambiguity(text: string): string | undefined;
+}
+
+const ips = (...paths: readonly string[]): AddressField[] => paths.map((path) => ({ path, ambiguity: ipAmbiguity }));
+const cidrs = (...paths: readonly string[]): AddressField[] =>
+  paths.map((path) => ({ path, ambiguity: (text) => cidrAmbiguity(text.trim()) }));
+
+const ofPodSpec = (at: string) => ips(`${at}.dnsConfig.nameservers[]`, `${at}.hostAliases[].ip`);
+const ofPeers = (at: string) => cidrs(`${at}.ipBlock.cidr`, `${at}.ipBlock.except[]`);
+const ofLoadBalancer = ips('status.loadBalancer.ingress[].ip');
+
+/** The fields by the storage path of their resource. */
+export const addressFields: ReadonlyMap<string, readonly AddressField[]> = new Map([
+  ...[...templateHolders].map((holder) => [holder, ofPodSpec(podSpecPath(holder))] as const),
+  ['pods', [...ofPodSpec('spec'), ...ips('status.podIPs[].ip', 'status.hostIPs[].ip')]],
+  [
+    'services/specs',
+    [...ips('spec.clusterIPs[]', 'spec.externalIPs[]'), ...cidrs('spec.loadBalancerSourceRanges[]'), ...ofLoadBalancer],
+  ],
+  ['services/endpoints', ips('subsets[].addresses[].ip', 'subsets[].notReadyAddresses[].ip')],
+  ['endpointslices', ips('endpoints[].addresses[]')],
+  ['minions', cidrs('spec.podCIDRs[]')],
+  ['ingress', ofLoadBalancer],
+  ['networkpolicies', [...ofPeers('spec.ingress[].from[]'), ...ofPeers('spec.egress[].to[]')]],
+]);
+
+/** Calls `visit` with every string at the path, and a function that returns its field path. */
+export function visitTexts(object: unknown, path: string, visit: (text: string, field: () => string) => void): void {
+  const steps = path.match(/\w+|\[\]/g) ?? [];
+  const indexes: number[] = [];
+  const field = () => indexes.reduce((text, index) => text.replace('[]', `[${index}]`), path);
+  const walk = (value: unknown, depth: number): void => {
+    const step = steps[depth];
+    if (step === undefined) {
+      if (typeof value === 'string') visit(value, field);
+    } else if (Array.isArray(value)) {
+      for (const [index, item] of value.entries()) {
+        indexes.push(index);
+        walk(item, depth + 1);
+        indexes.pop();
+      }
+    } else if (isRecord(value)) walk(value[step], depth + 1);
+  };
+  walk(object, 0);
+}
