@@ -37,6 +37,8 @@ export interface ContainerStarterOptions {
   serviceEnv(pod: Pod): EnvEntry[];
   /** The container's volume mounts and kubelet-managed files. */
   mounts(pod: Pod, container: Container, place: ContainerPlace): Promise<Mount[]>;
+  /** The supplemental groups that the pod's volumes ask for. */
+  volumeGroups?(pod: Pod): readonly number[];
   logPath(pod: Pod, containerName: string, attempt: number): string;
 }
 
@@ -141,6 +143,8 @@ export class ContainerStarter {
       config,
       readFile: (volume, path) => readVolumeFile(defined(place.volumes.get(volume), `volume ${volume}`), path, envFileBytesMax),
     });
+    const security = containerSecurity(pod, container, this.#options.seccompDefault);
+    const groups = [...security.supplementalGroups, ...(this.#options.volumeGroups?.(pod) ?? [])];
     const targetId = await this.#targetOf(pod, container);
     const values = new Map(envs.map(({ name, value }) => [name, value]));
     const lookup = (name: string) => values.get(name);
@@ -158,7 +162,7 @@ export class ContainerStarter {
       mounts: await mounts(pod, container, { ...place, env: envs }),
       logPath: logPath(pod, container.name, attempt),
       specHash: specHashOf(container),
-      security: containerSecurity(pod, container, this.#options.seccompDefault),
+      security: { ...security, supplementalGroups: [...new Set(groups)] },
       resources: containerResources(pod, container, this.#options.cgroups),
       warn,
       ...(targetId === undefined ? {} : { targetId }),

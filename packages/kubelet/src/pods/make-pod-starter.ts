@@ -99,6 +99,7 @@ export function makePodStarter({
       ...(await volumes.mounts(pod, container, place.volumes, place.env, place.features)),
       ...(runtime.ownRoot ? await kubeletMounts(volumes.podDir(pod), pod, container, place, dns.domain) : []),
     ],
+    volumeGroups: (pod) => volumes.groupsOf(pod),
     logPath: (pod, container, attempt) => logs.fileOf(pod, container, attempt),
   });
   const backoff = new RestartBackoff(clock, {

@@ -160,7 +160,15 @@ export class PodStarter {
       // A hook's output may contain secrets, and events have more readers than pods.
       events.record(pod, 'Warning', 'FailedPostStartHook', 'PostStartHook failed', container.name);
       events.record(pod, 'Normal', 'Killing', 'FailedPostStartHook', container.name);
-      await runtime.stopContainer(containerId, new StopDeadline(clock.monotonicMs() + graceMs(pod)));
+      const deadline = new StopDeadline(clock.monotonicMs() + graceMs(pod));
+      const preStop = container.lifecycle?.preStop;
+      if (preStop !== undefined && graceMs(pod) > 0) {
+        await runHook(preStop, { runtime, clock, container, containerId, podIp }, graceMs(pod)).catch((cause: unknown) => {
+          log.warn({ err: cause, pod: podKey(pod), container: container.name }, 'the preStop hook failed');
+          events.record(pod, 'Warning', 'FailedPreStopHook', 'PreStopHook failed', container.name);
+        });
+      }
+      await runtime.stopContainer(containerId, deadline);
       throw new StartError('PostStartHookError', message);
     }
   }

@@ -253,11 +253,14 @@ test('a slow postStart hook reports ContainerCreating and does not block other p
 test('a failed postStart hook stops the container, and its output reaches no event', { timeout }, async (t) => {
   const subject = await testNode(t);
   await nodeWithRange(subject);
-  const lifecycle = { postStart: { exec: { command: ['sh', '-c', 'echo because; exit 2'] } } };
+  const stopped = join(subject.rootDir, 'stopped');
+  const preStop = { exec: { command: ['sh', '-c', `echo preStop >${stopped}`] } };
+  const lifecycle = { postStart: { exec: { command: ['sh', '-c', 'echo because; exit 2'] } }, preStop };
   subject.addPod('web', spec([container('main', 'sleep 600', { lifecycle })], { restartPolicy: 'Never' }));
   await subject.untilPod('web', ({ status }) => status?.phase === 'Failed');
   assert.equal((await eventOf(subject, 'FailedPostStartHook')).message, 'PostStartHook failed');
   assert.equal((await eventOf(subject, 'Killing')).message, 'FailedPostStartHook');
+  assert.equal(await readFile(stopped, 'utf8'), 'preStop\n');
 });
 
 test('the output of a failed preStop hook reaches no event', { timeout }, async (t) => {

@@ -22,6 +22,8 @@ export interface SourcedVolume extends Volume {
   readonly mountOptions?: readonly string[];
   /** Whether this is a raw block volume (`volumeMode: Block`). */
   readonly isBlock?: boolean;
+  /** A group that containers need for access, from the PersistentVolume's annotation. */
+  readonly gid?: number;
   /** The PVC through which the pod uses the volume. */
   readonly pvcRef?: { readonly name: string; readonly namespace: string };
   /** Set for CSI PersistentVolumes. */
@@ -36,6 +38,7 @@ export interface PersistentSource {
   readonly claimName: string;
 }
 
+const gidAnnotation = 'pv.beta.kubernetes.io/gid';
 const localProvisioner = 'flotilla.local/folder';
 
 interface Resources {
@@ -119,8 +122,9 @@ export class ClaimedVolumes {
     if (spec.claimRef?.uid !== uid) throw new VolumeError(`PV ${volumeName} is not bound to claim ${name}`);
     const isBlock = spec.volumeMode === 'Block';
     if (isBlock && spec.local === undefined) throw new VolumeError(`PV ${volumeName} is a block device, which is not supported`);
-    if (spec.csi !== undefined)
-      return { name: volumeName, persistent: { name: volumeName, spec, namespace, claimName: name ?? '' } };
+    const gid = metadata.annotations?.[gidAnnotation] ?? '';
+    const common = { name: volumeName, ...(/^\d+$/.test(gid) && Number(gid) < 2 ** 31 && { gid: Number(gid) }) };
+    if (spec.csi !== undefined) return { ...common, persistent: { name: volumeName, spec, namespace, claimName: name ?? '' } };
     const { hostPath, nfs, mountOptions } = spec;
     // A provisioned volume moves with the root directory. After a move or copy, the PV's path is
     // stale or belongs to another cluster.
@@ -129,7 +133,7 @@ export class ClaimedVolumes {
     const local = isProvisioned ? { ...spec.local, path } : spec.local;
     const sources = { ...(hostPath && { hostPath }), ...(local && { local }), ...(nfs && { nfs }) };
     if (Object.keys(sources).length > 0)
-      return { name: volumeName, ...sources, ...(mountOptions && { mountOptions }), ...(isBlock && { isBlock }) };
+      return { ...common, ...sources, ...(mountOptions && { mountOptions }), ...(isBlock && { isBlock }) };
     const others = ['accessModes', 'capacity', 'claimRef', 'nodeAffinity', 'persistentVolumeReclaimPolicy', 'storageClassName'];
     const kind = Object.keys(spec).find((key) => !others.includes(key) && !/^volume/.test(key)) ?? 'unknown';
     throw new VolumeError(`persistent volumes of type ${kind} are not supported`);

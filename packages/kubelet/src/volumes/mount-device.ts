@@ -27,6 +27,14 @@ export async function mountDevice(device: string, folder: string, fsType: string
   ]);
 }
 
+/**
+ * Binds a directory with options such as `noexec`.
+ * @throws Error with the output of mount(8)
+ */
+export async function mountDirectory(source: string, target: string, options: readonly string[]): Promise<void> {
+  await run('mount', ['-o', ['bind', ...options].join(','), '--', source, target]);
+}
+
 async function isEmpty(device: string): Promise<boolean> {
   try {
     const { stdout } = await run('blkid', ['-p', '-s', 'TYPE', '-s', 'PTTYPE', '-o', 'export', device]);

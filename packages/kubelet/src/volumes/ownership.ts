@@ -8,6 +8,12 @@ const readWriteBits = 0o660;
 /** Search permission, and setgid so that new files inherit the group. */
 const directoryBits = 0o2110;
 
+/**
+ * As in Kubernetes, a file that cannot be changed does not stop the pod: an immutable file, a
+ * read-only snapshot directory, or a file system that squashes root or has no owners.
+ */
+const ignoreRefusal = ignoreCodes('EPERM', 'EROFS', 'ENOTSUP');
+
 export interface Ownership {
   readonly readOnly?: boolean;
   /** `fsGroupChangePolicy` */
@@ -21,13 +27,13 @@ export interface Ownership {
 export async function applyFsGroup(volume: string, group: number, { readOnly = false, policy }: Ownership = {}): Promise<void> {
   const bits = readOnly ? readBits : readWriteBits;
   const change = async (file: PinnedPath, stats: Stats) => {
-    await chown(file.path, -1, group);
-    await chmod(file.path, (stats.mode & 0o7777) | bits | (stats.isDirectory() ? directoryBits : 0));
+    await chown(file.path, -1, group).catch(ignoreRefusal);
+    await chmod(file.path, (stats.mode & 0o7777) | bits | (stats.isDirectory() ? directoryBits : 0)).catch(ignoreRefusal);
   };
   const visit = async (parent: PinnedPath, name: EntryName) =>
     (await parent.entry(name)).use(async (entry) => {
       const stats = await entry.stat();
-      if (stats.isSymbolicLink()) await lchown(parent.at(name), -1, group);
+      if (stats.isSymbolicLink()) await lchown(parent.at(name), -1, group).catch(ignoreRefusal);
       else await change(entry, stats);
       return stats.isDirectory();
     });

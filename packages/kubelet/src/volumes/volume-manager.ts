@@ -50,9 +50,10 @@ interface PrepareOptions {
 export class VolumeManager {
   readonly #options: VolumeManagerOptions;
   /**
-   * Volume directories to which `fsGroup` was applied, so that the recursive walk runs only once.
+   * The source of each volume directory with an `fsGroup`. The recursive walk runs only for the
+   * first pod that uses a source.
    */
-  readonly #given = new Set<string>();
+  readonly #given = new Map<string, string>();
 
   constructor(options: VolumeManagerOptions) {
     this.#options = options;
@@ -117,6 +118,11 @@ export class VolumeManager {
     return containerMounts(container, volumeOf, env, features, this.#options.canMount ? this.podDir(pod) : undefined);
   }
 
+  /** The supplemental groups that the pod's prepared PersistentVolumes ask for. */
+  groupsOf(pod: Pod): readonly number[] {
+    return (pod.spec.volumes ?? []).flatMap((volume) => this.#options.claims.known(pod, volume).gid ?? []);
+  }
+
   /** The pod's log directory, with one subdirectory per container. */
   logDir(pod: Pod): string {
     return this.#options.logs.dirOf(pod);
@@ -135,6 +141,7 @@ export class VolumeManager {
   /** Unmounts the volumes of a pod that has terminated, and deletes those that are not persistent. Idempotent. */
   async release(pod: Pod): Promise<void> {
     const podDir = this.podDir(pod);
+    for (const dir of this.#given.keys()) if (dir.startsWith(`${podDir}/`)) this.#given.delete(dir);
     // subPath mounts keep their volumes busy.
     await this.#reportingFailure(pod, releaseSubPaths(podDir));
     for (const dir of volumePlugins.map((plugin) => pluginDir(podDir, plugin)).filter(existsSync)) {
@@ -167,7 +174,6 @@ export class VolumeManager {
     this.#options.forgetTokens(pod);
     await this.release(pod);
     if (this.#options.canMount) await this.#reportingFailure(pod, unmountBelow(dir));
-    for (const given of this.#given) if (given.startsWith(dir)) this.#given.delete(given);
     await this.#options.logs.remove(pod);
     await removeTree(dir);
   }
@@ -201,14 +207,16 @@ export class VolumeManager {
     }
     const dir = join(pluginDir(this.podDir(context.pod), plugin), volume.name);
     const isNew = (await mkdir(dir, { recursive: true, mode: 0o755 })) !== undefined;
-    const path = await plugin.setUp(volume, dir, context);
+    const path = await plugin.setUp(volume, dir, context, isNew);
     const { fsGroup, isRunning, pod } = context;
     // Never change ownership while the pod runs: programs such as PostgreSQL and SSH depend on the
     // modes that they have set.
     const isDue = (isNew || !isRunning) && !this.#given.has(dir);
     if (fsGroup !== undefined && isDue && plugin.ownedByPod && volume.isBlock !== true && !isReadOnly(volume)) {
-      await applyFsGroup(path, fsGroup, { policy: pod.spec.securityContext?.fsGroupChangePolicy });
-      this.#given.add(dir);
+      const source = volume.local?.path ?? path;
+      const isShared = [...this.#given.values()].includes(source);
+      if (!isShared) await applyFsGroup(path, fsGroup, { policy: pod.spec.securityContext?.fsGroupChangePolicy });
+      this.#given.set(dir, source);
     }
     return path;
   }

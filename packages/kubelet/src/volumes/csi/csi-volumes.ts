@@ -23,7 +23,7 @@ import {
   type VolumeData,
   writeVolumeData,
 } from './volume-data.js';
-import { factsOf, sha256, type VolumeFacts } from './volume-info.js';
+import { factsOf, hasOneWriter, sha256, type VolumeFacts } from './volume-info.js';
 import { readVolumeStats, type VolumeStats } from './volume-stats.js';
 
 export interface CsiVolumesOptions {
@@ -220,7 +220,7 @@ export class CsiVolumes {
   async #giveToGroup(facts: VolumeFacts, path: string, driver: CsiDriver, pod: Pod, told: CSIDriver | undefined): Promise<void> {
     const { fsGroup, fsGroupChangePolicy } = pod.spec.securityContext ?? {};
     const policy = told?.spec.fsGroupPolicy ?? 'ReadWriteOnceWithFSType';
-    const isOwn = policy === 'File' || (policy !== 'None' && facts.fsType !== '' && facts.accessModes.includes('ReadWriteOnce'));
+    const isOwn = policy === 'File' || (policy !== 'None' && facts.fsType !== '' && hasOneWriter(facts.accessModes));
     if (fsGroup === undefined || !isOwn || facts.readOnly || !this.#options.canOwn) return;
     if (await driver.can('VOLUME_MOUNT_GROUP')) return; // the driver applied fsGroup
     await applyFsGroup(path, Number(fsGroup), { policy: fsGroupChangePolicy });

@@ -16,6 +16,7 @@ import { type PayloadContext, VolumePending } from '../payload.js';
 import { CsiDriver } from './drivers.js';
 import { type Csi, openCsi } from './open-csi.js';
 import { targetPathOf, writeVolumeData } from './volume-data.js';
+import { hasOneWriter } from './volume-info.js';
 
 const name = 'folders.example.com';
 const nodeName = 'n1';
@@ -301,6 +302,13 @@ test('translates paths for a driver that assumes /var/lib/kubelet', () => {
   assert.equal(driver.seen('/srv/node/pods/a'), '/var/lib/kubelet/pods/a');
   const other = new CsiDriver({ name, endpoint: '/srv/node/plugins/x/csi.sock', rootDir: '/srv/node' });
   assert.equal(other.seen('/srv/node/pods/a'), '/srv/node/pods/a');
+});
+
+test('fsGroup applies to ReadWriteOncePod volumes, but not to shared ones', () => {
+  assert.deepEqual(
+    ['ReadWriteOncePod', 'ReadWriteMany'].map((mode) => hasOneWriter([mode])),
+    [true, false],
+  );
 });
 
 test('serviceAccountTokenInSecrets moves tokens from the volume context to the secrets', async (t) => {

@@ -69,3 +69,7 @@ export function accessModeOf([mode]: readonly string[], isFineGrained: boolean):
 export function sha256(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
+
+export function hasOneWriter(accessModes: readonly string[]): boolean {
+  return accessModes.includes('ReadWriteOnce') || accessModes.includes('ReadWriteOncePod');
+}

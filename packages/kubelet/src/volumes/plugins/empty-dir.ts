@@ -10,7 +10,7 @@ export const emptyDir: VolumePlugin = {
   name: 'empty-dir',
   ownedByPod: false, // setUp applies fsGroup
   handles: (volume) => volume.emptyDir !== undefined,
-  async setUp({ emptyDir: { medium = '', sizeLimit } = {} }, dir, context) {
+  async setUp({ emptyDir: { medium = '', sizeLimit } = {} }, dir, context, isNew) {
     if (medium !== '' && medium !== 'Memory')
       throw new VolumeError(`emptyDir medium "${medium}" is not supported; use Memory or omit it`);
     const marker = `${dir}.ready`; // the name of a volume has no dot
@@ -18,7 +18,7 @@ export const emptyDir: VolumePlugin = {
       await rm(marker, { force: true });
       await mountPodTmpfs(dir, context, sizeLimit);
     }
-    if (existsSync(marker)) return dir;
+    if (!isNew && existsSync(marker)) return dir;
     // A non-empty directory was set up by an older release that wrote no marker.
     if ((await readdir(dir)).length === 0) {
       if (((await stat(dir)).mode & 0o777) !== 0o777) await chmod(dir, 0o777); // regardless of the umask

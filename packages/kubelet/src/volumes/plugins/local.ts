@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { ignoreCodes } from '@flotilla/base';
 import { readMounts } from '@flotilla/runtimes';
-import { mountDevice } from '../mount-device.js';
+import { mountDevice, mountDirectory } from '../mount-device.js';
 import { VolumeError } from '../payload.js';
 import type { VolumePlugin } from './plugin.js';
 
@@ -18,10 +18,12 @@ export const local: VolumePlugin = {
     const found = await stat(path).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
     if (found === undefined) throw new VolumeError(`path "${path}" does not exist`);
     if (isBlock && !found.isBlockDevice()) throw new VolumeError(`path "${path}" is not a block device`);
-    if (isBlock || !found.isBlockDevice()) return path;
+    const isDevice = found.isBlockDevice();
+    if (isBlock || (!isDevice && (mountOptions.length === 0 || !canMount))) return path;
     if (!canMount)
       throw new VolumeError(`cannot mount ${path}: this node lacks the privilege to mount; use a node that runs as root`);
-    if (!(await readMounts()).some((mount) => mount.path === dir)) await mountDevice(path, dir, fsType, mountOptions);
+    if ((await readMounts()).some((mount) => mount.path === dir)) return dir;
+    await (isDevice ? mountDevice(path, dir, fsType, mountOptions) : mountDirectory(path, dir, mountOptions));
     return dir;
   },
 };

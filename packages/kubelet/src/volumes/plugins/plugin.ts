@@ -28,10 +28,11 @@ export interface VolumePlugin {
   /**
    * Creates or checks the volume. Called before each start of a container that uses it.
    * @param dir the volume's directory, which already exists
+   * @param isNew whether the directory has just been created
    * @returns the path to mount into containers
    * @throws VolumeError
    */
-  setUp(volume: SourcedVolume, dir: string, context: SetUpContext): Promise<string>;
+  setUp(volume: SourcedVolume, dir: string, context: SetUpContext, isNew: boolean): Promise<string>;
   /** Whether the volume manager applies the pod's `fsGroup` to the volume before the pod starts. */
   readonly ownedByPod: boolean;
   /** Whether its content comes from the API, so that `setUp` is also called periodically. */

@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { chmod, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@flotilla/api';
+import { mountTmpfs, readMounts } from '@flotilla/runtimes';
+import { requires, rootUser } from '@flotilla/testing';
+import { open, podWith } from '../testing/test-volumes.js';
+
+/** A volume manager with a local PersistentVolume that the claim `data` is bound to. */
+async function openLocal(t: TestContext, annotations: Record<string, string> = {}, mountOptions: string[] = []) {
+  const storage: Record<string, PersistentVolume | PersistentVolumeClaim> = {};
+  const { dir, manager } = await open(t, storage, true);
+  const path = join(dir, 'disk');
+  await mkdir(path);
+  const spec = { claimRef: { uid: 'claim' }, local: { path }, mountOptions };
+  storage['disk'] = { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { annotations }, spec };
+  storage['data'] = {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: 'data', uid: 'claim' },
+    spec: { volumeName: 'disk' },
+    status: { phase: 'Bound' },
+  };
+  return { manager, path };
+}
+
+function user(uid: string, fsGroup?: number): Pod {
+  const pod = podWith([{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }]);
+  const securityContext = fsGroup === undefined ? {} : { fsGroup };
+  return { ...pod, metadata: { ...pod.metadata, uid }, spec: { ...pod.spec, securityContext } };
+}
+
+test("a PersistentVolume's gid annotation becomes a supplemental group", async (t) => {
+  const { manager } = await openLocal(t, { 'pv.beta.kubernetes.io/gid': '1234' });
+  await manager.prepare(user('a'));
+  assert.deepEqual(manager.groupsOf(user('a')), [1234]);
+});
+
+test('a second pod does not change the modes in a volume that is in use', requires(rootUser), async (t) => {
+  const { manager, path } = await openLocal(t);
+  await manager.prepare(user('a', 7));
+  await chmod(path, 0o700);
+  await manager.prepare(user('b', 7));
+  assert.equal((await stat(path)).mode & 0o777, 0o700);
+  for (const uid of ['a', 'b']) await manager.release(user(uid));
+  await manager.prepare(user('c', 7));
+  assert.equal((await stat(path)).mode & 0o777, 0o770);
+});
+
+test('a read-only directory in a volume does not fail fsGroup', requires(rootUser), async (t) => {
+  const { manager, path } = await openLocal(t);
+  await mkdir(join(path, '.snapshot'));
+  await mountTmpfs(join(path, '.snapshot'), 'ro');
+  await manager.prepare(user('a', 7));
+  assert.equal((await stat(path)).gid, 7);
+});
+
+test('mountOptions apply to a local directory, whose data outlives the pod', requires(rootUser), async (t) => {
+  const { manager, path } = await openLocal(t, {}, ['noexec']);
+  const mounted = (await manager.prepare(user('a'))).get('v') ?? '';
+  assert.ok((await readMounts()).find((mount) => mount.path === mounted)?.options.includes('noexec'));
+  await writeFile(join(mounted, 'file'), 'kept');
+  await manager.remove(user('a'));
+  assert.equal(await readFile(join(path, 'file'), 'utf8'), 'kept');
+});
+
+test('an emptyDir that was deleted is set up again', async (t) => {
+  const { manager } = await open(t);
+  const pod = podWith([{ name: 'v', emptyDir: {} }]);
+  const path = (await manager.prepare(pod)).get('v') ?? '';
+  await rm(path, { recursive: true });
+  await manager.prepare(pod, { isRunning: true });
+  assert.equal((await stat(path)).mode & 0o777, 0o777);
+});
