@@ -119,7 +119,7 @@ const directoryLayers = {
     ['component-statuses', 'serving', 'subresources'],
   ],
 
-  bench: [['fuzz', 'servers'], ['api-comparison', 'comparison'], ['benchmarks']],
+  bench: [['fuzz', 'servers'], ['api-comparison', 'comparison'], ['benchmarks', 'conformance']],
 
   cel: [['libraries'], ['estimate']],
 

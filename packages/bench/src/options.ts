@@ -47,7 +47,7 @@ function parsePositive(text: string): number {
   return value;
 }
 
-function parseExpression(text: string): RegExp {
+export function parseExpression(text: string): RegExp {
   try {
     return new RegExp(text);
   } catch {

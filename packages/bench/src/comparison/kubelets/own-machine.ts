@@ -2,7 +2,8 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Directories that kubelets, runtimes and plugins write to regardless of their configuration. */
 const writtenFolders = ['run', 'var/lib', 'var/log'];
@@ -18,7 +19,8 @@ const kernelSettings = {
   'kernel/keys/root_maxkeys': 1_000_000,
   'kernel/keys/root_maxbytes': 25_000_000,
 };
-const signals = ['SIGINT', 'SIGTERM'] as const;
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const exitMsMax = 60_000;
 const hostInterface = 'host0';
 
 /** A sandboxed machine, as seen from inside. */
@@ -26,7 +28,7 @@ export interface OwnMachine {
   readonly address: string;
   /** A directory for temporary files. */
   readonly folder: string;
-  /** The cgroup of all its processes, as a path in each hierarchy. */
+  /** The cgroup of all its processes, as a path below its parent in each hierarchy. */
   readonly cgroup: string;
 }
 
@@ -34,12 +36,18 @@ export interface OwnMachine {
  * Runs a module in its own PID, network and mount namespaces, so that it leaves nothing behind
  * however it exits. Requires root.
  * @param args the arguments after the first, which is the `OwnMachine` as JSON
+ * @param parentCgroup `own` keeps the machine within this process's limits on cgroup v1. On v2, a
+ *   cgroup with processes cannot delegate controllers, so the parent is always the root.
  * @returns its exit code
  */
-export async function runInOwnMachine(module: string, args: readonly string[]): Promise<number> {
+export async function runInOwnMachine(
+  module: string,
+  args: readonly string[],
+  parentCgroup: 'root' | 'own' = 'root',
+): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-machine-'));
   const machine: OwnMachine = { address: '172.31.250.1', folder, cgroup: `/flotilla-machine-${process.pid}` };
-  const groups = hierarchies();
+  const groups = hierarchies().map((root) => (parentCgroup === 'own' ? ownCgroup(root) : root));
   for (const group of groups) makeGroup(group, machine.cgroup);
   const prepared = preparation(machine, groups);
   const command = [process.execPath, module, JSON.stringify(machine), ...args];
@@ -51,10 +59,41 @@ export async function runInOwnMachine(module: string, args: readonly string[]): 
   const end = () => void child.kill('SIGKILL');
   for (const signal of signals) process.on(signal, end);
   const [code] = await once(child, 'exit');
-  for (const signal of signals) process.off(signal, end);
-  for (const group of groups) spawnSync('find', [group + machine.cgroup, '-depth', '-type', 'd', '-exec', 'rmdir', '{}', ';']);
+  await removeCgroups(groups.map((group) => group + machine.cgroup));
+  detachLoopDevices(folder);
   rmSync(folder, { recursive: true, force: true });
+  for (const signal of signals) process.off(signal, end);
   return typeof code === 'number' ? code : 1;
+}
+
+/** Retries until the processes in them have exited, which takes a moment after SIGKILL. */
+async function removeCgroups(paths: readonly string[]): Promise<void> {
+  const deadlineMs = performance.now() + exitMsMax;
+  for (;;) {
+    const left = paths.filter((path) => existsSync(path));
+    if (left.length === 0) return;
+    if (performance.now() > deadlineMs) return console.error(`Warning: failed to remove ${left.join(', ')}: processes remain`);
+    if (spawnSync('find', [...left, '-depth', '-type', 'd', '-delete']).status !== 0) await sleep(100);
+  }
+}
+
+/** Loop devices belong to no namespace, so those of the machine's files outlive it. */
+function detachLoopDevices(folder: string): void {
+  const lines = (program: string, ...args: string[]) => spawnSync(program, args, { encoding: 'utf8' }).stdout?.match(/.+/g) ?? [];
+  const losetup = (column: string, ...args: string[]) =>
+    lines('losetup', '--list', '--raw', '--noheadings', `--output=${column}`, ...args);
+  const files = losetup('BACK-INO').flatMap((inode) => lines('find', folder, '-xdev', '-type', 'f', '-inum', inode));
+  for (const device of files.flatMap((file) => losetup('NAME', '--associated', file))) lines('losetup', '--detach', device);
+}
+
+/** This process's cgroup in a v1 hierarchy; otherwise the hierarchy's root. */
+function ownCgroup(root: string): string {
+  const controller = basename(root).split(',')[0] ?? '';
+  for (const line of readFileSync('/proc/self/cgroup', 'utf8').split('\n')) {
+    const [, controllers = '', path = ''] = /^\d+:(?:name=)?([^:]*):(.*?)\/?$/.exec(line) ?? [];
+    if (controllers.split(',').includes(controller) && existsSync(root + path)) return root + path;
+  }
+  return root;
 }
 
 /** The cgroup roots: each hierarchy of cgroup v1, or the single one of v2. */

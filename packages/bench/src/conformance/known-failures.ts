@@ -1,0 +1,13 @@
+/** A spec outside conformance that is expected to fail. */
+export interface KnownFailure {
+  /** A part of the full name. Every spec that contains it must fail. */
+  readonly spec: string;
+  /**
+   * `difference`: Flotilla differs as its docs describe. `machine`: the kernel or the privileges
+   * of the test machine lack something. `substitute`: a substitute image lacks something.
+   */
+  readonly class: 'difference' | 'machine' | 'substitute';
+  readonly reason: string;
+}
+
+export const knownFailures: readonly KnownFailure[] = [];

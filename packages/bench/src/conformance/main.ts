@@ -1,0 +1,101 @@
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ConfigError } from '@flotilla/base';
+import { Command, Option } from 'commander';
+import { runInOwnMachine } from '../comparison/kubelets/own-machine.js';
+import { integerOption, namesOption, parseExpression } from '../options.js';
+import { packImages } from './pack-images.js';
+import { Results } from './results.js';
+import { groups, narrow, selectSpecs } from './selection.js';
+import { substitutes } from './substitutes.js';
+import { Suite } from './suite.js';
+import { failsRun, summarize } from './verdict.js';
+
+interface Flags {
+  readonly suite: string;
+  readonly select: readonly string[];
+  readonly focus?: RegExp;
+  readonly skip?: RegExp;
+  readonly rerun?: string;
+  readonly list?: boolean;
+  readonly controlPlanes: number;
+  readonly nodes: number;
+  readonly workers: number;
+  readonly results?: string;
+}
+
+/** pnpm runs scripts in the checkout's root, but paths are relative to where the user is. */
+const absolute = (path: string) => resolve(process.env['INIT_CWD'] ?? '', path);
+const defaultResults = fileURLToPath(new URL('../../../../.tools/conformance', import.meta.url));
+
+const command: Command = new Command('pnpm conformance')
+  .description("Run specs of Kubernetes' end-to-end suite against a new, isolated cluster. Requires root.")
+  .requiredOption('--suite <directory>', "the suite's programs and data files", absolute)
+  .addOption(
+    namesOption('select', 'conformance specs, or the others of all or some SIGs', groups).default(['conformance'], 'conformance'),
+  )
+  .addOption(
+    new Option('--rerun <directory>', 'select the specs that failed or did not run in these results')
+      .argParser(absolute)
+      .conflicts('select'),
+  )
+  .option('--focus <expression>', 'keep only the selected specs whose name matches', parseExpression)
+  .option('--skip <expression>', 'omit the specs whose name matches', parseExpression)
+  .option('--list', 'print the selected specs instead of running them')
+  .addOption(integerOption('control-planes', 'control planes of the cluster', 3))
+  .addOption(integerOption('nodes', 'nodes of the cluster; conformance needs two', 3))
+  .addOption(integerOption('workers', 'specs that run at a time', 6))
+  .option('--results <directory>', 'where to save results and logs (default: a new directory in .tools/conformance)', absolute);
+
+try {
+  process.exitCode = await run(command.parse().opts<Flags>());
+} catch (error) {
+  if (!(error instanceof ConfigError)) throw error;
+  command.error(`error: ${error.message}`);
+}
+
+async function run(flags: Flags): Promise<number> {
+  if (process.getuid?.() !== 0) throw new ConfigError('isolating the cluster requires root');
+  const results = new Results(flags.results ?? join(defaultResults, new Date().toISOString().replaceAll(':', '-')));
+  if (results.exists) throw new ConfigError(`${results.directory} holds an earlier run; choose another --results`);
+  for (const path of [flags.suite, results.directory])
+    if (/^\/(run|var\/lib|var\/log)(\/|$)/.test(path))
+      throw new ConfigError(`the isolated cluster cannot see ${path}; use a directory outside /run, /var/lib and /var/log`);
+
+  // Exiting normally lets the cache discard what is half written.
+  const exit = () => process.exit(130);
+  process.once('SIGINT', exit);
+  const suite = new Suite(flags.suite, results.directory);
+  const contents = await suite.contents();
+  const specs =
+    flags.rerun === undefined
+      ? selectSpecs(contents.specs, { ...flags, groups: flags.select })
+      : narrow(
+          new Results(flags.rerun)
+            .verdicts()
+            .filter(failsRun)
+            .map(({ name }) => name),
+          flags,
+        );
+  if (specs.length === 0) throw new ConfigError('no spec is selected; check --select, --rerun, --focus and --skip');
+  if (flags.list) {
+    console.log(specs.join('\n'));
+    return 0;
+  }
+  const images = await packImages(suite, contents.images, substitutes(suite));
+  process.off('SIGINT', exit);
+
+  const { controlPlanes, nodes, workers } = flags;
+  results.create({ suite: flags.suite, images, controlPlanes, nodes, workers, description: contents.description, specs });
+  console.log(`Starting a cluster for ${specs.length} specs; results are in ${results.directory}`);
+  const code = await runInOwnMachine(fileURLToPath(new URL('in-machine.js', import.meta.url)), [results.directory], 'own');
+
+  const verdicts = results.verdicts();
+  const summary = summarize(verdicts);
+  writeFileSync(join(results.directory, 'summary.txt'), `${summary}\n`);
+  console.log(`\n${summary}`);
+  if (!verdicts.some(failsRun)) return code;
+  console.log(`\nTo repeat what failed or did not run, pass --rerun ${results.directory}`);
+  return 1;
+}

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isSerial, selectSpecs } from './selection.js';
+
+const conformance = ['[sig-apps] rolls out [Conformance]', '[sig-node] evicts [Serial] [Disruptive] [Conformance]'];
+const network = ['[sig-network] denies [Feature:NetworkPolicy]', '[sig-network] resolves'];
+const storage = ['[sig-storage] [Driver: local] [Testpattern: Pre-provisioned PV] stores'];
+const specs = [
+  ...conformance,
+  ...network,
+  ...storage,
+  '[sig-network] denies [Feature:NetworkPolicy] [Feature:IPv6DualStack]',
+  '[sig-node] survives a restart [Disruptive]',
+  '[sig-node] sometimes works [Flaky]',
+  '[sig-storage] [Driver: gcepd] [Testpattern: Pre-provisioned PV] stores',
+  '[sig-storage] [Driver: local] [Testpattern: Dynamic PV] stores',
+  '[sig-windows] starts',
+];
+
+test('conformance includes its disruptive specs', () => {
+  assert.deepEqual(selectSpecs(specs, { groups: ['conformance'] }), conformance);
+});
+
+test('a SIG selects its specs outside conformance that a local cluster can run', () => {
+  assert.deepEqual(selectSpecs(specs, { groups: ['network', 'apps'] }), network);
+  assert.deepEqual(selectSpecs(specs, { groups: ['other'] }), [...network, ...storage]);
+});
+
+test('focus and skip narrow the selection', () => {
+  const selection = { groups: ['conformance', 'other'], focus: /sig-(apps|network)/, skip: /denies/ };
+  assert.deepEqual(selectSpecs(specs, selection), [conformance[0], network[1]]);
+});
+
+test('serial and disruptive specs run alone', () => {
+  assert.deepEqual(['a', 'a [Serial]', 'a [Disruptive]'].map(isSerial), [false, true, true]);
+});

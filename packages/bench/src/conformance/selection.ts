@@ -1,0 +1,87 @@
+/** The SIGs whose other specs can run without a cloud. */
+const sigs = [
+  'api-machinery',
+  'apps',
+  'auth',
+  'autoscaling',
+  'cli',
+  'instrumentation',
+  'network',
+  'node',
+  'scheduling',
+  'storage',
+];
+
+/** `other` stands for all SIGs, and a SIG for its specs outside conformance. */
+export const groups: readonly string[] = ['conformance', 'other', ...sigs];
+
+/**
+ * A `[Feature:…]` tag marks a spec that needs something of the cluster. These are the ones that a
+ * local cluster is meant to provide.
+ */
+const providedFeatures = new Set([
+  'BootstrapTokens',
+  'ComprehensiveNamespaceDraining',
+  'ContainerRestartRules',
+  'EnvFiles',
+  'EphemeralStorage',
+  'HPA',
+  'HPAConfigurableTolerance',
+  'ImageVolume',
+  'InPlacePodVerticalScaling',
+  'MutatingAdmissionPolicy',
+  'NetworkPolicy',
+  'NodeAuthorizer',
+  'PodGarbageCollector',
+  'PodLevelResources',
+  'PodPriority',
+  'PodReadyToStartContainersCondition',
+  'RelaxedDNSSearchValidation',
+  'SchedulerAsyncPreemption',
+  'ServiceAccountTokenNodeBindingValidation',
+  'ServiceCIDRs',
+  'SupplementalGroupsPolicy',
+  'ValidatingAdmissionPolicy',
+  'VolumeAttributesClass',
+]);
+
+const excluded = [
+  // Unreliable by the suite's own account, or not part of a default cluster.
+  /\[(Flaky|Alpha|Provider:[^\]]*)\]/,
+  // Restarts or cuts off nodes over SSH.
+  /\[Disruptive\]/,
+  // Needs the images of a CSI driver and its sidecars, or of a storage server.
+  /CSI Mock|CSI Volumes|NFS|Flexvolumes/,
+  /\[Driver: (?!(local|hostPath|hostPathSymlink|emptydir)\])/,
+  // Patterns that these drivers do not support; such specs would only skip themselves.
+  /\[Testpattern: (Dynamic|Generic Ephemeral|CSI Ephemeral|Ephemeral Snapshot|Pre-provisioned (Ephemeral )?Snapshot)/,
+];
+
+export interface Selection {
+  readonly groups: readonly string[];
+  readonly focus?: RegExp | undefined;
+  readonly skip?: RegExp | undefined;
+}
+
+export const isConformance = (spec: string): boolean => spec.includes('[Conformance]');
+
+/** Whether the spec must have the cluster to itself. */
+export const isSerial = (spec: string): boolean => /\[(Serial|Disruptive)\]/.test(spec);
+
+export function selectSpecs(specs: readonly string[], selection: Selection): string[] {
+  const chosenSigs = selection.groups.includes('other') ? sigs : selection.groups;
+  const inGroup = (spec: string) =>
+    isConformance(spec)
+      ? selection.groups.includes('conformance')
+      : chosenSigs.some((sig) => spec.startsWith(`[sig-${sig}]`)) && canRun(spec);
+  return narrow(specs.filter(inGroup), selection);
+}
+
+export function narrow(specs: readonly string[], { focus, skip }: Pick<Selection, 'focus' | 'skip'>): string[] {
+  return specs.filter((spec) => (focus?.test(spec) ?? true) && !skip?.test(spec));
+}
+
+function canRun(spec: string): boolean {
+  const features = [...spec.matchAll(/\[Feature:([^\]]+)\]/g)];
+  return features.every(([, name = '']) => providedFeatures.has(name)) && !excluded.some((pattern) => pattern.test(spec));
+}

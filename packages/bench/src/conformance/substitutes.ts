@@ -1,0 +1,128 @@
+import { execFileSync } from 'node:child_process';
+import type { ImageConfig } from '@flotilla/images';
+import type { TarEntry } from '@flotilla/images/testing';
+import type { Suite } from './suite.js';
+
+/** A tar entry whose data may come from the file `source` of this machine. */
+export type LayerEntry = TarEntry & { readonly source?: string };
+export type Layer = readonly LayerEntry[];
+
+export interface Substitute {
+  /** The lowest first. The shared libraries of their programs are added when they are packed. */
+  readonly layers: readonly Layer[];
+  readonly config: ImageConfig;
+}
+
+/** Specs rely on options or output that the busybox applets of these names lack. */
+const fullTools = [
+  'bash',
+  'conntrack',
+  'curl',
+  'dig',
+  'getent',
+  'ip',
+  'ipcmk',
+  'ipcs',
+  'iperf',
+  'nsenter',
+  'nslookup',
+  'pgrep',
+  'printenv',
+  'ss',
+  'wget',
+];
+const webRoot = 'usr/share/nginx/html';
+
+const text = (name: string, ...lines: string[]): LayerEntry => ({ name, type: '0', mode: 0o644, data: `${lines.join('\n')}\n` });
+const link = (name: string, linkName: string): LayerEntry => ({ name, type: '2', linkName });
+const directory = (name: string, mode = 0o755): LayerEntry => ({ name: `${name}/`, type: '5', mode });
+
+/** Returns the substitutes by the last part of the repository name that they stand in for. */
+export function substitutes(suite: Pick<Suite, 'program' | 'data'>): ReadonlyMap<string, Substitute> {
+  const program = (name: string, source: string, mode = 0o755): LayerEntry => ({
+    name,
+    type: '0',
+    mode,
+    source: suite.program(source),
+  });
+  const data = (name: string, source: string): LayerEntry => ({ name, type: '0', mode: 0o644, source: suite.data(source) });
+
+  const applets = execFileSync(suite.program('busybox'), ['--list'], { encoding: 'utf8' }).trim().split('\n');
+  const replaced = new Set([...fullTools, 'busybox', 'nc', 'sh']);
+  const users = ['root:x:0:0:root:/root:/bin/sh', 'nobody:x:65534:65534:nobody:/:/bin/false'];
+  const groups = ['root:x:0:', 'nogroup:x:65534:'];
+  const tools = [
+    ...['bin', 'etc', 'home', 'mnt', 'run', 'usr', 'usr/local', 'usr/local/bin', 'var', 'var/log'].map((name) => directory(name)),
+    directory('root', 0o700),
+    directory('tmp', 0o1777),
+    link('sbin', 'bin'),
+    link('usr/bin', '../bin'),
+    link('usr/sbin', '../bin'),
+    link('var/run', '../run'),
+    program('bin/busybox', 'busybox'),
+    ...applets.filter((name) => !replaced.has(name)).map((name) => link(`bin/${name}`, 'busybox')),
+    ...fullTools.map((name) => program(`bin/${name}`, name)),
+    program('bin/nc', 'nc.openbsd'),
+    // Debian's busybox shell drops environment variables with names such as `data-1`.
+    link('bin/sh', 'bash'),
+    text('etc/passwd', ...users),
+    text('etc/group', ...groups),
+    text('etc/nsswitch.conf', 'passwd: files', 'group: files', 'hosts: files dns'),
+  ];
+  const agnhost = [
+    program('agnhost', 'agnhost'),
+    link('agnhost-2', 'agnhost'),
+    program('coredns', 'coredns'),
+    data('localhost.crt', 'porter/localhost.crt'),
+    data('localhost.key', 'porter/localhost.key'),
+    directory('uploads'),
+    text('etc/passwd', ...users, 'user-defined-in-image:x:1000:1000::/home:/bin/sh'),
+    text('etc/group', ...groups, 'user-defined-in-image:x:1000:', 'group-defined-in-image:x:50000:user-defined-in-image'),
+    // The image volume spec recognizes the mounted image by this name.
+    text('etc/os-release', 'NAME="Substitute for Alpine Linux"'),
+  ];
+
+  const shell = { layers: [tools], config: { Cmd: ['sh'] } };
+  const website = (name: string) => ({
+    layers: [tools, agnhost, [data('data.json', `${name}/data.json`), data(`${name}.jpg`, `${name}/${name}.jpg`)]],
+    config: { Entrypoint: ['/agnhost'], Cmd: ['test-webserver'] },
+  });
+  const server = (name: string, ...args: string[]) => ({
+    layers: [tools, [program(name, name)]],
+    config: { Entrypoint: [`/${name}`, ...args] },
+  });
+  return new Map(
+    Object.entries({
+      agnhost: { layers: [tools, agnhost], config: { Entrypoint: ['/agnhost'], Cmd: ['pause'] } },
+      busybox: shell,
+      'distroless-iptables': shell,
+      etcd: { layers: [tools, [program('usr/local/bin/etcd', 'etcd')]], config: { Cmd: ['etcd'] } },
+      'glibc-dns-testing': shell,
+      'ipc-utils': shell,
+      kitten: website('kitten'),
+      nautilus: website('nautilus'),
+      nginx: {
+        layers: [tools, [text(`${webRoot}/index.html`, '<h1>Welcome to nginx!</h1>')]],
+        // As PID 1, httpd would ignore SIGTERM.
+        config: { Cmd: ['sh', '-c', `trap 'exit 0' TERM; httpd -f -p 80 -h /${webRoot} & wait $!`] },
+      },
+      nonewprivs: { layers: [tools, [program('usr/local/bin/nnp', 'nonewprivs', 0o6755)]], config: { Cmd: ['nnp'] } },
+      nonroot: { layers: [tools], config: { Cmd: ['sh'], User: '1234' } },
+      pause: { layers: [[program('pause', 'pause')]], config: { Entrypoint: ['/pause'], User: '65535:65535' } },
+      'regression-issue-74839': server('regression-issue-74839'),
+      'resource-consumer': {
+        layers: [
+          tools,
+          [
+            program('consumer', 'resource-consumer'),
+            program('consume-cpu/consume-cpu', 'consume-cpu'),
+            program('bin/stress', 'stress'),
+          ],
+        ],
+        config: { Entrypoint: ['/consumer'] },
+      },
+      // The published image is of an older release, which does not have this plugin.
+      'sample-apiserver': server('sample-apiserver', '--disable-admission-plugins=MutatingAdmissionPolicy'),
+    }),
+  );
+}
