@@ -28,6 +28,7 @@ const providedFeatures = new Set([
   'HPA',
   'HPAConfigurableTolerance',
   'ImageVolume',
+  'Ingress',
   'InPlacePodVerticalScaling',
   'MutatingAdmissionPolicy',
   'NetworkPolicy',
@@ -41,6 +42,7 @@ const providedFeatures = new Set([
   'ServiceAccountTokenNodeBindingValidation',
   'ServiceCIDRs',
   'SupplementalGroupsPolicy',
+  'UserNamespacesSupport',
   'ValidatingAdmissionPolicy',
   'VolumeAttributesClass',
 ]);
@@ -48,13 +50,18 @@ const providedFeatures = new Set([
 const excluded = [
   // Unreliable by the suite's own account, or not part of a default cluster.
   /\[(Flaky|Alpha|Provider:[^\]]*)\]/,
+  // Dynamic resource allocation is unsupported.
+  /\[DRA\]/,
   // Restarts or cuts off nodes over SSH.
   /\[Disruptive\]/,
   // Needs the images of a CSI driver and its sidecars, or of a storage server.
-  /CSI Mock|CSI Volumes|NFS|Flexvolumes/,
+  /CSI Mock|CSI Volumes|MutableCSINodeAllocatableCount|NFS|Flexvolumes|gce-localssd/,
   /\[Driver: (?!(local|hostPath|hostPathSymlink|emptydir)\])/,
   // Patterns that these drivers do not support; such specs would only skip themselves.
   /\[Testpattern: (Dynamic|Generic Ephemeral|CSI Ephemeral|Ephemeral Snapshot|Pre-provisioned (Ephemeral )?Snapshot)/,
+  /\[Testpattern: [^\]]*\((ext3|xfs)\)/,
+  /\[Driver: local\].*\[Testpattern: Inline-volume/,
+  /\[Driver: (hostPath|hostPathSymlink|emptydir)\].*\[Testpattern: Pre-provisioned/,
 ];
 
 export interface Selection {

@@ -21,6 +21,8 @@ const kernelSettings = {
 };
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const exitMsMax = 60_000;
+/** The CPU weight of eight processes; by default, a whole cgroup weighs as much as one. */
+const cpuShares = 8 * 1024;
 const hostInterface = 'host0';
 
 /** A sandboxed machine, as seen from inside. */
@@ -104,6 +106,7 @@ function hierarchies(root = '/sys/fs/cgroup'): readonly string[] {
 
 function makeGroup(controller: string, name: string): void {
   mkdirSync(controller + name);
+  if (existsSync(join(controller, 'cpu.shares'))) writeFileSync(join(controller + name, 'cpu.shares'), String(cpuShares));
   for (const file of ['cpuset.cpus', 'cpuset.mems'])
     if (existsSync(join(controller, file))) writeFileSync(join(controller + name, file), readFileSync(join(controller, file)));
 }
