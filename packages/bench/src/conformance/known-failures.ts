@@ -10,4 +10,11 @@ export interface KnownFailure {
   readonly reason: string;
 }
 
-export const knownFailures: readonly KnownFailure[] = [];
+export const knownFailures: readonly KnownFailure[] = [
+  {
+    spec: 'should be able to pull from private registry with secret',
+    class: 'substitute',
+    reason:
+      "agnhost lacks the content of its fake registry. A local cluster also pulls through this machine's network, where localhost is not the node.",
+  },
+];

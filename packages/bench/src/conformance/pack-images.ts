@@ -10,7 +10,8 @@ export const substitutedRegistry = 'registry.k8s.io';
 export const nameAnnotation = 'io.containerd.image.name';
 export const manifestType = 'application/vnd.oci.image.manifest.v1+json';
 
-const Env = ['PATH=/usr/local/bin:/usr/bin:/bin'];
+/** Specs also run the node's programs with this PATH, through nsenter. */
+const Env = ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'];
 
 export interface Descriptor {
   readonly mediaType: string;
@@ -36,7 +37,7 @@ export function packImages(
     return substitute === undefined ? [] : [{ ...substitute, reference }];
   });
   const sources = images.flatMap(({ layers }) => layers.flat()).flatMap(({ source }) => source ?? []);
-  return suite.cached('images', [images, sources.map(fileVersion)], async (layout) => {
+  return suite.cached('images', [images, Env, sources.map(fileVersion)], async (layout) => {
     const packed = new Map<Layer, Descriptor>();
     const manifests: Descriptor[] = [];
     for (const image of images) {
