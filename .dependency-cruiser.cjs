@@ -119,7 +119,11 @@ const directoryLayers = {
     ['component-statuses', 'serving', 'subresources'],
   ],
 
-  bench: [['fuzz', 'servers'], ['api-comparison', 'comparison'], ['benchmarks', 'conformance']],
+  bench: [
+    ['fuzz', 'servers'],
+    ['api-comparison', 'comparison'],
+    ['benchmarks', 'conformance'],
+  ],
 
   cel: [['libraries'], ['estimate']],
 
