@@ -53,7 +53,7 @@ export function openAudit(
     log.warn({}, 'No audit policy file provided, no events will be recorded');
     return undefined;
   }
-  const policy = readAuditPolicy(auditPolicyFile);
+  const policy = readAuditPolicy(auditPolicyFile, (message) => log.warn({}, message));
   const counted = auditMetrics(metrics);
   const tools: AuditTools = {
     ...{ clock, random, log },

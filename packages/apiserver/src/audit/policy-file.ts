@@ -4,9 +4,10 @@ import { type AuditPolicy, type AuditRule, type Level, levels, type Stage, stage
 
 /**
  * Reads `--audit-policy-file`.
+ * @param warn receives the mistakes that Kubernetes rejects but earlier releases accepted, so that an upgraded server starts
  * @throws ConfigError with Kubernetes' message
  */
-export function readAuditPolicy(path: string): AuditPolicy {
+export function readAuditPolicy(path: string, warn: (message: string) => void): AuditPolicy {
   const document = readConfigDocument(path, 'Policy', ['audit.k8s.io/v1']);
   document.node('metadata')?.text('name');
   const policy = {
@@ -16,6 +17,8 @@ export function readAuditPolicy(path: string): AuditPolicy {
   };
   if (policy.rules.length === 0) throw document.problem('loaded illegal policy with 0 rules');
   document.end();
+  for (const [at, rule] of policy.rules.entries())
+    for (const mistake of mistakesOf(rule)) warn(`${path}: rules[${at}].${mistake}`);
   return policy;
 }
 
@@ -44,21 +47,19 @@ function ruleOf(node: ConfigNode): AuditRule {
     if (url !== '*' && !url.startsWith('/')) {
       throw node.problem(`nonResourceURLs: Invalid value: "${url}": non-resource URL rules must begin with a '/' character`);
     }
-    if (url.slice(0, -1).includes('*')) {
-      throw node.problem(
-        `nonResourceURLs: Invalid value: "${url}": non-resource URL wildcards '*' must be the final character of the rule`,
-      );
-    }
-  }
-  for (const { group, resources, resourceNames } of rule.resources) {
-    if (group !== '' && group !== '*' && dns1123SubdomainProblems(group).length > 0) {
-      throw node.problem(`resources.group: Invalid value: "${group}": want an API group without a version, such as "apps"`);
-    }
-    if (resourceNames.length > 0 && resources.length === 0) {
-      throw node.problem('resources.resourceNames: Invalid value: using resourceNames requires at least one resource');
-    }
   }
   return rule;
+}
+
+function* mistakesOf({ nonResourceURLs, resources }: AuditRule): Generator<string> {
+  for (const url of nonResourceURLs)
+    if (url.slice(0, -1).includes('*')) yield `nonResourceURLs: "${url}" matches nothing; a wildcard must be the final character`;
+  for (const { group, resources: names, resourceNames } of resources) {
+    if (group !== '' && group !== '*' && dns1123SubdomainProblems(group).length > 0)
+      yield `resources.group: "${group}" matches nothing; use an API group without a version, such as "apps"`;
+    if (resourceNames.length > 0 && names.length === 0)
+      yield 'resources.resourceNames has no effect, so the whole group matches; it requires at least one resource';
+  }
 }
 
 function stagesOf(node: ConfigNode): readonly Stage[] {

@@ -50,14 +50,14 @@ const table: readonly (readonly [UserInfo, string, string, string])[] = [
 
 for (const [user, method, target, level] of table) {
   test(`audit level of ${user.username} ${method} ${target}: ${level}`, () => {
-    const policy = readAuditPolicy(testFile('policy.yaml', rules));
+    const policy = readAuditPolicy(testFile('policy.yaml', rules), assert.fail);
     const { pathname, searchParams } = new URL(target, 'https://x');
     assert.equal(decideAudit(policy, user, parseRequestInfo(method, pathname, searchParams)).level, level);
   });
 }
 
 test("a rule's omitStages add to the policy's, and its omitManagedFields overrides the policy's", () => {
-  const policy = readAuditPolicy(testFile('policy.yaml', rules));
+  const policy = readAuditPolicy(testFile('policy.yaml', rules), assert.fail);
   const info = parseRequestInfo('GET', '/api/v1/namespaces/default/secrets/top', new URLSearchParams());
   const { omitStages, omitManagedFields } = decideAudit(policy, alice, info);
   assert.deepEqual([omitStages, omitManagedFields], [['RequestReceived', 'ResponseStarted'], false]);
@@ -78,13 +78,21 @@ const refused: readonly (readonly [string, RegExp])[] = [
     'apiVersion: audit.k8s.io/v1beta1\nkind: Policy\nrules: [{ level: None }]',
     /no kind "Policy" is registered for version "audit.k8s.io\/v1beta1"/,
   ],
-  [`${head}rules: [{ level: None, nonResourceURLs: ["/*/x"] }]`, /must be the final character/],
-  [`${head}rules: [{ level: None, resources: [{ group: apps/v1 }] }]`, /want an API group without a version/],
-  [`${head}rules: [{ level: None, resources: [{ resourceNames: [a] }] }]`, /requires at least one resource/],
   [`${head}rules: [`, /policy\.yaml/],
 ];
 for (const [text, message] of refused) {
   test(`rejects an invalid audit policy: ${message.source}`, () => {
-    assert.throws(() => readAuditPolicy(testFile('policy.yaml', text)), message);
+    assert.throws(() => readAuditPolicy(testFile('policy.yaml', text), assert.fail), message);
   });
 }
+
+for (const [rule, message] of [
+  ['nonResourceURLs: ["/*/x"]', /must be the final character/],
+  ['resources: [{ group: apps/v1 }]', /an API group without a version/],
+  ['resources: [{ resourceNames: [a] }]', /requires at least one resource/],
+] as const)
+  test(`loads a rule with ${rule}, with a warning`, () => {
+    const warnings: string[] = [];
+    readAuditPolicy(testFile('policy.yaml', `${head}rules: [{ level: None, ${rule} }]`), (text) => warnings.push(text));
+    assert.match(warnings.join(), message);
+  });
