@@ -6,6 +6,7 @@ import { integerOption } from '../options.js';
 import { access } from './access/compare-access.js';
 import type { Comparison } from './comparison.js';
 import { definitions } from './definitions/compare-definitions.js';
+import { deletions } from './deletions/compare-deletions.js';
 import { edits } from './edits/compare-random-edits.js';
 import { objects } from './objects/compare-objects.js';
 import { rules } from './rules/compare-rules.js';
@@ -52,6 +53,7 @@ await new Command('pnpm compare')
   )
   .addCommand(commandOf('objects', objects))
   .addCommand(commandOf('edits', edits))
+  .addCommand(commandOf('deletions', deletions))
   .addCommand(commandOf('definitions', definitions))
   .addCommand(commandOf('rules', rules))
   .addCommand(commandOf('access', access))

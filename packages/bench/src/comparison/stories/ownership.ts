@@ -40,6 +40,18 @@ export const ownership = {
     await story.delete(kinds.configMaps, 'owner');
     await story.look('the owner is gone', 4_000);
   },
+  'owner-replaced': async (story: Teller) => {
+    const { metadata } = await story.create(kinds.configMaps, 'owner', {});
+    const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'owner', uid: metadata.uid }];
+    await story.delete(kinds.configMaps, 'owner');
+    await story.create(kinds.configMaps, 'owner', {});
+    await story.create(kinds.secrets, 'of-the-old-one', { metadata: { ownerReferences } });
+    const unknown = [
+      { apiVersion: 'unknown.example.com/v1', kind: 'Thing', name: 'thing', uid: metadata.uid.replace(/^.{8}/, '00000000') },
+    ];
+    await story.create(kinds.secrets, 'of-an-unknown-kind', { metadata: { ownerReferences: unknown } });
+    await story.look('only the first dependent is collected', 5_000);
+  },
   'namespace-deleted': async (story: Teller) => {
     await story.create(kinds.deployments, 'web', deployment);
     await story.create(kinds.configMaps, 'held', { metadata: { finalizers: ['example.com/hold'] } });
