@@ -52,7 +52,7 @@ const deleteOptions = [
 
 function randomStep(random: Random): Step {
   if (random.next() < 0.35) return { method: 'PATCH', body: { metadata: { finalizers: pick(random, finalizerLists) } } };
-  const gracePeriodSeconds = pick(random, [undefined, undefined, 0, 20, 60, -1]);
+  const gracePeriodSeconds = pick(random, [null, null, 0, 20, 60, -1]);
   return { method: 'DELETE', body: { ...pick(random, deleteOptions), gracePeriodSeconds } };
 }
 
