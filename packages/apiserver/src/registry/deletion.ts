@@ -29,6 +29,10 @@ export function checkPreconditions(definition: Definition, object: KubernetesObj
   const { uid, resourceVersion } = options.preconditions ?? {};
   const { metadata } = object;
   const fail = (what: string, wanted: string, found = '', guess: string) => {
+    if (definition.storagePath === 'namespaces') {
+      const cause = `Precondition failed: ${what} in precondition: ${wanted}, ${what} in object meta: ${found}`;
+      throw statusErrors.conflict({ group: '', resource: 'namespaces' }, metadata.name ?? '', cause);
+    }
     const why = `the ${what} in the precondition (${wanted}) does not match the ${what} in record (${found}). The object might have been ${guess}`;
     // Kubernetes names the kind here, not the resource.
     throw statusErrors.conflict({ group: definition.group, resource: definition.kind }, metadata.name ?? '', why);
@@ -54,7 +58,6 @@ export function planDeletion(definition: Definition, object: KubernetesObject, o
   // Shallow copies are enough: fields are replaced, never mutated in place.
   const metadata = { ...object.metadata } as Mutable<KubernetesObject['metadata']>;
   const marked = { ...object, metadata } as Mutable<KubernetesObject>;
-  metadata.finalizers = finalizersAfter(definition, object.metadata.finalizers ?? [], options);
   if (metadata.deletionTimestamp === undefined) {
     const graceSeconds = definition.gracePeriodSeconds?.(object, options.gracePeriodSeconds) ?? 0;
     metadata.deletionTimestamp = timeText(nowMs + durationMs(graceSeconds));
@@ -62,9 +65,22 @@ export function planDeletion(definition: Definition, object: KubernetesObject, o
     if (metadata.generation !== undefined) metadata.generation = increment(metadata.generation);
     definition.beginDeletion?.(marked as Draft<KubernetesObject>, timeText(nowMs)); // a copy has the type of its original
   } else shortenGrace(metadata, options.gracePeriodSeconds, nowMs);
+  if (!isRepeated(definition, object, metadata))
+    metadata.finalizers = finalizersAfter(definition, object.metadata.finalizers ?? [], options);
   if (metadata.finalizers?.length === 0) delete metadata.finalizers;
   if (definition.storagePath === 'namespaces') markTerminating(marked);
   return { vanishes: readyToVanish(marked), marked };
+}
+
+/**
+ * Whether the delete ignores its propagation policy: that of a terminating namespace, and that of a
+ * terminating pod unless it shortens the grace period.
+ */
+function isRepeated({ storagePath }: Definition, before: KubernetesObject, after: KubernetesObject['metadata']): boolean {
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = before.metadata;
+  if (deletionTimestamp === undefined) return false;
+  const isPending = deletionGracePeriodSeconds > 0 && after.deletionGracePeriodSeconds === deletionGracePeriodSeconds;
+  return isPending || storagePath === 'namespaces';
 }
 
 /**
