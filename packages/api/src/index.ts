@@ -122,6 +122,7 @@ export { claimNameOf, claimNamesOf } from './pods/claim-names.js';
 export { defaultPodTemplate } from './pods/default-pod-spec.js';
 export { isMirror, mirrorAnnotation } from './pods/mirror.js';
 export { type Amounts, addAmounts, podAmounts } from './pods/pod-amounts.js';
+export { hasRestartAllRule, mayRunAgain, restartAction } from './pods/restart-rules.js';
 export { chargeQuotas, type QuotaRequest } from './quota/charge.js';
 export { type CountedObjects, recountQuota } from './quota/recount.js';
 export { quotaNamesOf } from './quota/tracked.js';

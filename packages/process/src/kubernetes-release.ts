@@ -126,10 +126,6 @@ export const missingFeatures = names(`
   StructuredAuthenticationConfigurationEgressSelector
   StructuredAuthenticationConfigurationJWKSMetrics UnknownVersionInteroperabilityProxy
 
-  # Container restarts and resizing
-  ContainerRestartRules InPlacePodLevelResourcesVerticalScaling
-  InPlacePodVerticalScalingInitContainers RestartAllContainersOnContainerExits
-
   # Other parts of the kubelet
   CPUManagerPolicyBetaOptions CPUManagerPolicyOptions ContainerCheckpoint CustomCPUCFSQuotaPeriod
   DisableCPUQuotaWithExclusiveCPUs

@@ -4,7 +4,6 @@ import { kinds } from '../kinds/kinds.js';
 import { created, updated } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1' };
-const rules = [{ action: 'Restart', exitCodes: { operator: 'In', values: [1] } }];
 
 /** Returns the stored values of the given spec fields, for a pod and for a pod template. */
 function stored(members: object): readonly unknown[] {
@@ -25,26 +24,6 @@ const defaults = {
 };
 
 const cases: readonly [string, object, object][] = [
-  [
-    'restarts of single containers',
-    { containers: [{ ...container, restartPolicy: 'Never', restartPolicyRules: rules }] },
-    { containers: [{ ...container, ...defaults }] },
-  ],
-  [
-    'restarts of init containers, but for sidecars',
-    {
-      initContainers: [
-        { ...container, name: 'a', restartPolicy: 'OnFailure', restartPolicyRules: rules },
-        { ...container, name: 'b', restartPolicy: 'Always', restartPolicyRules: rules },
-      ],
-    },
-    {
-      initContainers: [
-        { ...container, ...defaults, name: 'a' },
-        { ...container, ...defaults, name: 'b', restartPolicy: 'Always' },
-      ],
-    },
-  ],
   [
     'signals to stop by',
     { containers: [{ ...container, lifecycle: { stopSignal: 'SIGUSR1' } }] },
@@ -79,14 +58,6 @@ for (const [name, members, wanted] of cases) {
     for (const found of stored(members)) assert.deepEqual(found, wanted);
   });
 }
-
-test('drops restartPolicy and restartPolicyRules from ephemeral containers', () => {
-  const pod = created(kinds.pods, { spec: { containers: [container] } });
-  const debug = { name: 'd', image: 'i:1', restartPolicy: 'Always', restartPolicyRules: rules };
-  const spec = { containers: [container], ephemeralContainers: [debug] };
-  const { ephemeralContainers } = Reflect.get(updated(kinds.pods, pod, { spec }, 'ephemeralcontainers'), 'spec');
-  assert.deepEqual(ephemeralContainers, [{ name: 'd', image: 'i:1', ...defaults }]);
-});
 
 test('drops the pod status fields of disabled feature gates', () => {
   const pod = created(kinds.pods, { spec: { containers: [container] } });

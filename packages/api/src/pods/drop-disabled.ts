@@ -14,15 +14,10 @@ export function dropDisabledFields(spec: Draft<PodSpec>): void {
     }
   }
   delete spec.schedulingGroup;
-  const sidecars = new Set((spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always'));
-  for (const container of containersOf(spec)) {
-    if (!sidecars.has(container)) delete container.restartPolicy;
-    dropFromContainer(container);
-  }
+  for (const container of containersOf(spec)) dropFromContainer(container);
 }
 
 function dropFromContainer(container: Draft<Container>): void {
-  delete container.restartPolicyRules;
   const { lifecycle } = container;
   if (lifecycle?.stopSignal === undefined) return;
   delete lifecycle.stopSignal;

@@ -76,13 +76,30 @@ test('/resize changes the resources and ignores a changed image', () => {
 const sidecar = { name: 's', image: 'i:1', restartPolicy: 'Always', resources: { requests: { cpu: '1' } } };
 const init = { name: 's', image: 'i:1', resources: { requests: { cpu: '1' } } };
 const more = { ...init, resources: { requests: { cpu: '2' } } };
+const resizePolicy = [{ resourceName: 'cpu', restartPolicy: 'RestartContainer' }];
+const podLevel = (requests: object) => spec({ resources: { requests } });
 const resizes: readonly [string, object, object, string][] = [
   ['a sidecar', spec({ initContainers: [sidecar] }), spec({ initContainers: [{ ...sidecar, resources: more.resources }] }), ''],
+  ['an init container', spec({ initContainers: [init] }), spec({ initContainers: [more] }), ''],
   [
-    'an init container',
+    'an init container that would need a restart',
+    spec({ initContainers: [{ ...init, resizePolicy }] }),
+    spec({ initContainers: [{ ...more, resizePolicy }] }),
+    'spec.initContainers[0]: Forbidden: non-sidecar init containers with a resize policy of RestartContainer cannot be resized',
+  ],
+  [
+    "an init container's request removed",
     spec({ initContainers: [init] }),
-    spec({ initContainers: [more] }),
-    'spec: Forbidden: resources for non-sidecar init containers are immutable',
+    spec({ initContainers: [{ ...init, resources: { requests: { memory: '1Mi' } } }] }),
+    'spec.initContainers[0].resources.requests: Forbidden: resource requests cannot be removed',
+  ],
+  ['pod-level resources', podLevel({ cpu: '4' }), podLevel({ cpu: '2', memory: '2Gi' }), ''],
+  ['pod-level resources added', pod, podLevel({ cpu: '2' }), ''],
+  [
+    'a pod-level request removed',
+    podLevel({ cpu: '4', memory: '2Gi' }),
+    podLevel({ cpu: '4' }),
+    'spec.resources.requests: Forbidden: pod-level resource requests cannot be removed',
   ],
   [
     'another quality of service',
@@ -136,16 +153,26 @@ const resizes: readonly [string, object, object, string][] = [
     ': Forbidden: windows pods cannot be resized',
   ],
   [
-    'a pod with resources of its own',
+    'pod-level resources removed',
     spec({ resources: { requests: { cpu: '4', memory: '4Gi' } } }),
     pod,
-    ': Forbidden: pods with pod-level resources cannot be resized',
+    'spec.resources: Forbidden: pod-level resources cannot be removed',
   ],
 ];
 
 for (const [name, body, change, wanted] of resizes) {
   test(`validates a /resize request: ${name}`, () => assert.equal(complaint(kinds.pods, body, change, 'resize'), wanted));
 }
+
+test('/resize changes pod-level CPU and memory, but not huge pages', () => {
+  const now = updated(kinds.pods, created(kinds.pods, podLevel({ cpu: '4' })), podLevel({ cpu: '2' }), 'resize');
+  assert.deepEqual([Reflect.get(now, 'spec').resources, now.metadata.generation], [{ requests: { cpu: '2' } }, 2]);
+  const pages = (amount: string) => spec({ resources: { limits: { cpu: '2', 'hugepages-2Mi': amount } } });
+  assert.match(
+    complaint(kinds.pods, pages('2Mi'), pages('4Mi'), 'resize'),
+    /only cpu and memory resources are mutable at pod-level/,
+  );
+});
 
 test('/resize is rejected if the status of a running container has no resources', () => {
   const status = {

@@ -32,12 +32,13 @@ export const ephemeralContainers: PartUpdate<Pod> = {
   },
 };
 
-/** The `/resize` subresource, which changes the CPU and memory of containers in place. */
+/** The `/resize` subresource, which changes the CPU and memory of a pod and its containers in place. */
 export const resize: PartUpdate<Pod> = {
   merge: (old, { spec = {} }) => ({
     ...old,
     spec: {
       ...old.spec,
+      resources: spec.resources,
       containers: resized(spec.containers, old.spec?.containers),
       ...(old.spec?.initContainers === undefined && spec.initContainers === undefined
         ? {}
@@ -46,11 +47,10 @@ export const resize: PartUpdate<Pod> = {
   }),
 
   validate(pod, old) {
-    if (hasPodResources(old.spec)) return [forbidden('', 'pods with pod-level resources cannot be resized')];
     if (isMirror(old)) return [forbidden('', 'static pods cannot be resized')];
     if (old.spec.os?.name === 'windows') return [forbidden('', 'windows pods cannot be resized')];
     const spec = pod.spec ?? {};
-    const errors = [...validatePod(pod), ...validateWhole(spec, old)];
+    const errors = [...validatePod(pod), ...validateWhole(spec, old), ...validatePodLevel(spec.resources, old.spec.resources)];
     const moved = [
       ...validateOrder(spec.containers, old.spec.containers, 'containers'),
       ...validateOrder(spec.initContainers, old.spec.initContainers, 'initContainers'),
@@ -100,31 +100,51 @@ function validateOrder(now: Containers = [], before: readonly Container[] = [], 
 
 function validateRemovals(now: Draft<PodSpec>, before: PodSpec): FieldError[] {
   return (['initContainers', 'containers'] as const).flatMap((list) =>
-    (before[list] ?? []).flatMap((container, index) => {
-      if (list === 'initContainers' && container.restartPolicy !== 'Always') return [];
-      return validateRemoval(now[list]?.[index]?.resources, container.resources, `spec.${list}[${index}].resources`);
-    }),
+    (before[list] ?? []).flatMap((container, index) =>
+      validateRemoval(now[list]?.[index]?.resources, container.resources, `spec.${list}[${index}].resources`, 'resource'),
+    ),
   );
+}
+
+function validatePodLevel(now: Draft<ResourceRequirements> | undefined, before: ResourceRequirements | undefined): FieldError[] {
+  if (now === undefined)
+    return before === undefined ? [] : [forbidden('spec.resources', 'pod-level resources cannot be removed')];
+  const fixed = ({ limits, requests }: Draft<ResourceRequirements> | ResourceRequirements = {}) => [
+    unresizable(limits),
+    unresizable(requests),
+  ];
+  const isResize = equalButEmptyLists(fixed(now), fixed(before));
+  return [
+    ...validateRemoval(now, before, 'spec.resources', 'pod-level resource'),
+    ...(isResize ? [] : [forbidden('spec', 'only cpu and memory resources are mutable at pod-level')]),
+  ];
 }
 
 function validateContainers(now: Draft<PodSpec>, before: PodSpec): FieldError[] {
-  const init = (before.initContainers ?? []).map((container, index) => {
-    const wanted = now.initContainers?.[index];
-    if (container.restartPolicy !== 'Always') {
-      return equalButEmptyLists(wanted, container) ? undefined : 'resources for non-sidecar init containers are immutable';
-    }
-    return resizesOnly(wanted, container) ? undefined : 'only cpu and memory resources for sidecar containers are mutable';
-  });
-  const regular = before.containers.map((container, index) =>
-    resizesOnly(now.containers?.[index], container) ? undefined : 'only cpu and memory resources are mutable',
+  const regular = before.containers.flatMap((container, index) =>
+    resizesOnly(now.containers?.[index], container) ? [] : [forbidden('spec', 'only cpu and memory resources are mutable')],
   );
-  return [...regular, ...init].flatMap((why) => (why === undefined ? [] : [forbidden('spec', why)]));
+  const init = (before.initContainers ?? []).flatMap((container, index) => {
+    const wanted = now.initContainers?.[index];
+    const at = `spec.initContainers[${index}]`;
+    if (!resizesOnly(wanted, container))
+      return [forbidden(at, 'only cpu and memory resources for init or sidecar containers are mutable')];
+    const needsRestart = container.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer') === true;
+    if (container.restartPolicy === 'Always' || !needsRestart || equalButEmptyLists(wanted, container)) return [];
+    return [forbidden(at, 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized')];
+  });
+  return [...regular, ...init];
 }
 
-function validateRemoval(now: Draft<ResourceRequirements> = {}, before: ResourceRequirements = {}, at: string): FieldError[] {
+function validateRemoval(
+  now: Draft<ResourceRequirements> = {},
+  before: ResourceRequirements = {},
+  at: string,
+  subject: string,
+): FieldError[] {
   return (['requests', 'limits'] as const).flatMap((name) => {
     const kept = Object.keys(before[name] ?? {}).every((resource) => Object.hasOwn(now[name] ?? {}, resource));
-    return kept ? [] : [forbidden(`${at}.${name}`, `resource ${name} cannot be removed`)];
+    return kept ? [] : [forbidden(`${at}.${name}`, `${subject} ${name} cannot be removed`)];
   });
 }
 
@@ -149,8 +169,4 @@ function only(amounts: Amounts, names: readonly string[]): Amounts {
 
 function unresizable(amounts: Amounts = {}): Amounts {
   return Object.fromEntries(Object.entries(amounts).filter(([name]) => !resizable.includes(name)));
-}
-
-function hasPodResources({ resources }: PodSpec): boolean {
-  return Object.keys({ ...resources?.limits, ...resources?.requests }).length > 0;
 }

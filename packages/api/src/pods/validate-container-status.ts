@@ -1,7 +1,8 @@
 import { type FieldError, forbidden } from '../errors/field-error.js';
-import type { ContainerStatus, PodSpec, PodStatus } from '../generated/types.js';
+import type { Container, ContainerStatus, PodSpec, PodStatus } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { between } from '../validation/check.js';
+import { mayRunAgain } from './restart-rules.js';
 import { statusLists } from './visit-containers.js';
 
 const idMax = 2_147_483_647;
@@ -32,12 +33,11 @@ export function validateAllUsers(status: Draft<PodStatus>, spec: PodSpec): Field
 
 /** Rejects a transition out of `terminated` for a container that will not be restarted. */
 export function validateEnds(now: Draft<PodStatus>, before: PodStatus, spec: PodSpec): FieldError[] {
-  const sidecars = new Set(
-    (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always').map(({ name }) => name),
-  );
+  const restarts = (containers: readonly Container[], { name, state }: ContainerStatus) =>
+    mayRunAgain(spec, containers.find((container) => container.name === name) ?? { name }, state?.terminated?.exitCode ?? 0);
   const mayRun: Readonly<Record<StatusList, (old: ContainerStatus) => boolean>> = {
-    containerStatuses: (old) => restarts(old, spec.restartPolicy),
-    initContainerStatuses: (old) => restarts(old, spec.restartPolicy) || sidecars.has(old.name),
+    containerStatuses: (old) => restarts(spec.containers, old),
+    initContainerStatuses: (old) => restarts(spec.initContainers ?? [], old),
     ephemeralContainerStatuses: () => false,
   };
   return statusLists.flatMap((name) => {
@@ -47,8 +47,4 @@ export function validateEnds(now: Draft<PodStatus>, before: PodStatus, spec: Pod
       return [forbidden(`status.${name}[${index}].state`, 'may not be transitioned to non-terminated state')];
     });
   });
-}
-
-function restarts({ state }: ContainerStatus, restartPolicy: string | undefined): boolean {
-  return restartPolicy === 'Always' || (restartPolicy === 'OnFailure' && state?.terminated?.exitCode !== 0);
 }

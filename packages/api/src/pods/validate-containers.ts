@@ -9,6 +9,7 @@ import { type Volumes, validateDevices, validateMounts } from './validate-mounts
 import { hostPortConflicts, validateContainerPorts } from './validate-ports.js';
 import { validateHandler, validateProbe } from './validate-probe.js';
 import { validateResources } from './validate-resources.js';
+import { validateRestartRules } from './validate-restart-rules.js';
 import { validateSecurityContext } from './validate-security-context.js';
 
 const pullPolicies = ['Always', 'IfNotPresent', 'Never'];
@@ -44,7 +45,7 @@ function validateRegular(containers: readonly Draft<Container>[], field: string,
     const all = validateCommon(container, at, context);
     if (names.has(name)) all.push(duplicate(`${at}.name`, name));
     names.add(name);
-    return [...all, ...validateRunning(container, at, context)];
+    return [...all, ...validateRunning(container, at, context), ...validateRestartRules(container, at)];
   });
   return [...errors, ...hostPortConflicts(containers, field)];
 }
@@ -58,7 +59,7 @@ function validateInit(
   return containers.flatMap((container, index) => {
     const at = `${field}[${index}]`;
     const { name = '', restartPolicy } = container;
-    const errors = validateCommon(container, at, context);
+    const errors = [...validateCommon(container, at, context), ...validateRestartRules(container, at)];
     if (names.has(name)) errors.push(duplicate(`${at}.name`, name));
     else if (name !== '') names.add(name);
     errors.push(...hostPortConflicts([container], field));

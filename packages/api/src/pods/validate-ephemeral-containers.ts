@@ -7,7 +7,17 @@ import { type ContainerContext, validateCommon, validateImageSpace } from './val
  * Fields that ephemeral containers may not set, because they are never awaited, restarted or sent
  * traffic.
  */
-const foreign = ['ports', 'resources', 'resizePolicy', 'livenessProbe', 'readinessProbe', 'startupProbe', 'lifecycle'] as const;
+const foreign = [
+  'ports',
+  'resources',
+  'resizePolicy',
+  'restartPolicy',
+  'restartPolicyRules',
+  'livenessProbe',
+  'readinessProbe',
+  'startupProbe',
+  'lifecycle',
+] as const;
 const why = 'cannot be set for an Ephemeral Container';
 
 export function validateEphemeralContainers(spec: Draft<PodSpec>, field: string, context: ContainerContext): FieldError[] {

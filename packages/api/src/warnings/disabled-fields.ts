@@ -29,9 +29,6 @@ export function warnOfDisabledFields(model: string, object: unknown): string[] {
     }
   }
   for (const [container, path] of containersWithPaths(spec, at)) {
-    const isSidecar = container.restartPolicy === 'Always' && spec.initContainers?.includes(container);
-    if (!isSidecar) check(container.restartPolicy, `${path}.restartPolicy`, 'ContainerRestartRules');
-    check(container.restartPolicyRules, `${path}.restartPolicyRules`, 'ContainerRestartRules');
     check(container.lifecycle?.stopSignal, `${path}.lifecycle.stopSignal`, 'ContainerStopSignals');
   }
   check(spec.schedulingGroup, `${at}.schedulingGroup`, 'GenericWorkload');

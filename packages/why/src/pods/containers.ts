@@ -31,7 +31,14 @@ export function containerProblems(view: View, pod: Persisted<Pod>): readonly Fin
     const isSidecar = isInit && container.restartPolicy === 'Always';
     if (isSidecar && pod.status?.phase === 'Failed') return []; // stopped with the pod
     const title = `${isInit ? 'Init container' : 'Container'} ${container.name} of pod ${pod.metadata.name}`;
-    const subject = { view, pod, container, status, title, mayFinish: isInit ? !isSidecar : restartPolicy !== 'Always' };
+    const subject = {
+      view,
+      pod,
+      container,
+      status,
+      title,
+      mayFinish: isInit ? !isSidecar : (container.restartPolicy ?? restartPolicy) !== 'Always',
+    };
     const cause =
       notCreated(subject) ?? crashed(subject) ?? notReady(subject) ?? (isInit && !isSidecar ? blocking(subject) : undefined);
     if (cause === undefined) return [];
@@ -41,7 +48,12 @@ export function containerProblems(view: View, pod: Persisted<Pod>): readonly Fin
 
 function notCreated({ pod, status, title }: Subject): Cause | undefined {
   const { reason = '', message = '' } = status.state?.waiting ?? {};
-  if (['', 'ContainerCreating', 'PodInitializing', 'CrashLoopBackOff', 'RunContainerError'].includes(reason)) return undefined;
+  if (
+    ['', 'ContainerCreating', 'PodInitializing', 'RestartingAllContainers', 'CrashLoopBackOff', 'RunContainerError'].includes(
+      reason,
+    )
+  )
+    return undefined;
   const [, key, kind = '', name = ''] = /couldn't find key (\S+) in (Secret|ConfigMap) \S+\/(\S+)/.exec(message) ?? [];
   if (key !== undefined) {
     const patch = { [kind === 'Secret' ? 'stringData' : 'data']: { [key]: 'VALUE' } };
