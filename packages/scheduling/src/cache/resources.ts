@@ -1,4 +1,4 @@
-import { type Container, type Pod, quantityMilliValue, quantityValue } from '@flotilla/api';
+import { type Container, type Pod, type PodStatus, quantityMilliValue, quantityValue } from '@flotilla/api';
 import { podCondition } from '@flotilla/controller-kit';
 
 /**
@@ -56,19 +56,26 @@ export function podRequests(pod: Pod, nonZero = false): Resources {
   // Requests of the pod as a whole replace the sum over its containers (KEP-2837).
   for (const [name, amount] of parseResources(pod.spec.resources?.requests)) running.set(name, amount);
   accumulate(running, parseResources(pod.spec.overhead));
+  if (pod.spec.resources?.requests === undefined || pod.status?.resources === undefined) return running;
+  // Pod-level requests are resized like a container's. The status includes the overhead.
+  const occupied = occupiedRequests(pod, running, pod.status);
+  for (const name of Object.keys(pod.spec.resources.requests)) running.set(name, occupied.get(name) ?? 0);
   return running;
 }
 
-/**
- * During an in-place resize, a container occupies the largest of its desired, allocated and actual
- * requests. A resize that the kubelet found infeasible will never happen, and does not count.
- */
 function containerRequests(pod: Pod, { name, resources }: Container): Resources {
   const desired = parseResources(resources?.requests);
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   const status = [...containerStatuses, ...initContainerStatuses].find((one) => one.name === name);
-  if (status?.resources === undefined) return desired;
-  const occupied = new Map(parseResources(status.resources.requests));
+  return status?.resources === undefined ? desired : occupiedRequests(pod, desired, status);
+}
+
+/**
+ * During an in-place resize, a pod or container occupies the largest of its desired, allocated and
+ * actual requests. A resize that the kubelet found infeasible will never happen, and does not count.
+ */
+function occupiedRequests(pod: Pod, desired: Resources, status: Pick<PodStatus, 'resources' | 'allocatedResources'>): Resources {
+  const occupied = new Map(parseResources(status.resources?.requests));
   raise(occupied, parseResources(status.allocatedResources));
   if (podCondition(pod, 'PodResizePending')?.reason !== 'Infeasible') raise(occupied, desired);
   return occupied;

@@ -25,6 +25,20 @@ test('a resizing pod occupies the larger request, unless the resize is infeasibl
   assert.deepEqual(results, { shrinking: 'Insufficient cpu', deferred: 'Insufficient cpu', infeasible: 'ok' });
 });
 
+test('pod-level requests count like those of a container during a resize', () => {
+  const podLevel = (desired: string, actual: string, reason?: string) => {
+    const pod = resizing('100m', '100m', reason);
+    const spec = { ...pod.spec, resources: { requests: { cpu: desired } } };
+    return { ...pod, spec, status: { ...pod.status, resources: { requests: { cpu: actual } } } };
+  };
+  const results = runFilter(plugin, makePod('p', { cpu: '2' }), [
+    [makeNode('shrinking'), [podLevel('1', '3')]],
+    [makeNode('deferred'), [podLevel('3', '1', 'Deferred')]],
+    [makeNode('infeasible'), [podLevel('100', '1', 'Infeasible')]],
+  ]);
+  assert.deepEqual(results, { shrinking: 'Insufficient cpu', deferred: 'Insufficient cpu', infeasible: 'ok' });
+});
+
 test('pending pods are retried when a downsize has been applied', () => {
   const pending = podInfo(makePod('p', { cpu: '2' }));
   const before = resizing('1', '3');
