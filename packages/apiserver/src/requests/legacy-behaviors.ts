@@ -32,8 +32,19 @@ export const nominateBoundPod: LegacyBehavior = {
   effect: 'status.nominatedNodeName may be set on a pod that is already bound',
 };
 
+export const infeasibleResize: LegacyBehavior = {
+  name: 'infeasible-resize',
+  effect: "a pod resize that exceeds the node's allocatable resources is accepted, and stays pending as Infeasible",
+};
+
 /** To make a behavior stricter, list it here and in "Stricter defaults" of docs/backup.md. */
-export const legacyBehaviors: readonly LegacyBehavior[] = [execWithGet, looseDateTimes, ambiguousIps, nominateBoundPod];
+export const legacyBehaviors: readonly LegacyBehavior[] = [
+  execWithGet,
+  looseDateTimes,
+  ambiguousIps,
+  nominateBoundPod,
+  infeasibleResize,
+];
 
 /** The Namespace whose annotations list the behaviors that a cluster keeps. It cannot be deleted. */
 export const legacyNamespace = 'kube-system';

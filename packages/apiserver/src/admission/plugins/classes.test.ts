@@ -35,6 +35,26 @@ describe('classes', () => {
     assert.equal(await classOf('without', { storageClassName: '' }), '');
   });
 
+  test('a resize beyond the allocatable resources of the node is rejected, except in an upgraded cluster', async () => {
+    await client.create(kinds.nodes, { metadata: { name: 'small' }, status: { allocatable: { cpu: '2', memory: '1Gi' } } });
+    const spec = (cpu: string) => ({
+      nodeName: 'small',
+      containers: [{ name: 'c', image: 'i', resources: { requests: { cpu } } }],
+    });
+    await client.create(kinds.pods, { metadata: { name: 'resized' }, spec: spec('1') });
+    const resize = (cpu: string) => client.patch(kinds.pods, 'resized', { spec: spec(cpu) }, { subresource: 'resize' });
+    await resize('2');
+    await assert.rejects(resize('3'), {
+      code: 403,
+      message: `pods "resized" is forbidden: node didn't have enough allocatable resources: cpu, requested: 3000, allocatable: 2000`,
+      details: { name: 'resized', kind: 'pods', causes: [{ reason: 'NodeCapacity' }] },
+    });
+    const annotations = { 'legacy.flotilla.local/infeasible-resize': 'true' };
+    await client.create(kinds.namespaces, { metadata: { name: 'kube-system', annotations } });
+    await client.list(kinds.namespaces);
+    assert.equal((await resize('3')).spec.containers[0].resources.requests.cpu, '3');
+  });
+
   test('new PVCs and PVs get the protection finalizer', async () => {
     const made = await client.create(kinds.persistentVolumeClaims, claim('guarded'));
     assert.deepEqual(made.metadata.finalizers, ['kubernetes.io/pvc-protection']);

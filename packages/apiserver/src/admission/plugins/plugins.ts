@@ -28,6 +28,7 @@ import { namespaceLifecycle } from './namespace-lifecycle/index.js';
 import { nodeRestriction } from './node-restriction/index.js';
 import { ownerReferencesPermissionEnforcement } from './owner-references/index.js';
 import { podNodeSelector } from './pod-node-selector/index.js';
+import { podResizeValidator } from './pod-resize/index.js';
 import { podSecurity } from './pod-security/index.js';
 import { podTopologyLabels } from './pod-topology-labels/index.js';
 import { priority } from './priority/index.js';
@@ -92,6 +93,7 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
     defaultIngressClass(),
     podTopologyLabels(),
     nodeDeclaredFeatureValidator(),
+    podResizeValidator(),
     mutatingWebhooks(webhooks),
     validatingPolicies(access),
     validatingWebhooks(webhooks),
@@ -122,6 +124,7 @@ export const onByDefault: ReadonlySet<string> = new Set([
   'DefaultIngressClass',
   'PodTopologyLabels',
   'NodeDeclaredFeatureValidator',
+  'PodResizeValidator',
   'MutatingAdmissionWebhook',
   'ValidatingAdmissionPolicy',
   'ValidatingAdmissionWebhook',

@@ -1,0 +1,64 @@
+import {
+  addAmounts,
+  type Draft,
+  type Node,
+  type Pod,
+  podAmounts,
+  quantityMilliValue,
+  quantityValue,
+  StatusError,
+} from '@flotilla/api';
+import { infeasibleResize, legacyAnnotation, legacyNamespace, legacyWarning } from '../../../requests/legacy-behaviors.js';
+import type { AdmissionPlugin } from '../../admission.js';
+import { refused } from '../rejection.js';
+
+const nodes = { group: '', plural: 'nodes' } as const;
+const namespaces = { group: '', plural: 'namespaces' } as const;
+
+interface Problem {
+  readonly message: string;
+  /** The type of the status cause, by which autoscalers recognize the rejection. */
+  readonly cause?: 'NodeCapacity' | 'UnsupportedPlatform';
+}
+
+/** Rejects an in-place resize that the pod's node can never apply. */
+export function podResizeValidator(): AdmissionPlugin {
+  return {
+    name: 'PodResizeValidator',
+    handles: ({ operation, definition, subresource }) =>
+      operation === 'UPDATE' && subresource === 'resize' && definition.storagePath === 'pods',
+
+    async validate(request, reads) {
+      const pod = request.object as Draft<Pod>; // handles() lets only pods through
+      const name = pod.spec?.nodeName ?? '';
+      if (name === '' || pod.metadata?.generation === request.old?.metadata.generation) return;
+      const node = (await reads.cached(nodes)).get('', name) ?? (await reads.live(nodes, '', name));
+      // The queried resource determines the type.
+      const problem: Problem | undefined =
+        node === undefined ? { message: `node "${name}" not found` } : problemOf(pod, node as Node);
+      if (problem === undefined) return;
+      const marks = (await reads.cached(namespaces)).get('', legacyNamespace)?.metadata.annotations;
+      if (marks?.[legacyAnnotation(infeasibleResize)] === 'true') return request.notes?.warn(legacyWarning(infeasibleResize));
+      const { code, reason, message, details } = refused(request, problem.message);
+      throw new StatusError(code, reason, message, { ...details, ...(problem.cause && { causes: [{ reason: problem.cause }] }) });
+    },
+  };
+}
+
+function problemOf({ spec = {} }: Draft<Pod>, { metadata, status }: Node): Problem | undefined {
+  const system = metadata.labels?.['kubernetes.io/os'] ?? 'linux';
+  if (system !== 'linux')
+    return {
+      cause: 'UnsupportedPlatform',
+      message: `pod resize is only supported on linux nodes, node "${metadata.name}" is "${system}"`,
+    };
+  const requests = addAmounts(podAmounts(spec, 'requests'), (spec.overhead ?? {}) as Record<string, string>); // decoded as quantities
+  const shortages = ['cpu', 'memory'].flatMap((resource) => {
+    const amountOf = resource === 'cpu' ? quantityMilliValue : quantityValue;
+    const requested = amountOf(requests[resource] ?? '0');
+    const allocatable = amountOf(status?.allocatable?.[resource] ?? '0');
+    return requested > allocatable ? [`${resource}, requested: ${requested}, allocatable: ${allocatable}`] : [];
+  });
+  if (shortages.length === 0) return undefined;
+  return { cause: 'NodeCapacity', message: `node didn't have enough allocatable resources: ${shortages.join('; ')}` };
+}
