@@ -369,6 +369,7 @@ export class Kubelet {
       traces: this.#traces,
       resyncMs: settings.syncFrequency,
       node: () => this.#node,
+      fetchNode: () => client.resource(resourceTypes.nodes).get(this.#config.nodeName),
       ruleRefusal: (pod) =>
         (this.#deps.hostShutdown.aborted ? shutdownRefusal : undefined) ??
         pressureRefusal(pod, this.#eviction.conditions) ??

@@ -2,7 +2,7 @@
  * The kubelet's limits and intervals. Values are Kubernetes' unless marked as Flotilla's. Each name
  * gives its unit.
  */
-export const crashLoopBackoff = { initialMs: 10_000, maxMs: 300_000 } as const;
+export const crashLoopBackoff = { initialMs: 10_000, maxMs: 300_000, resetMs: 600_000 } as const;
 export const imagePullBackoff = { initialMs: 10_000, maxMs: 300_000 } as const;
 
 /** How long the node's image list is cached, and the maximum names reported per image. */
@@ -22,6 +22,12 @@ export const podRetry = { baseMs: 500, maxMs: 10_000 } as const;
  * this, usually because of an image pull. Most pods skip that write.
  */
 export const slowStartMs = 300;
+/** Flotilla's: how often a pod's status is refreshed while a pull or a `postStart` hook is running. */
+export const slowStartReportMs = 2_000;
+/** The shortest grace period of a pod's termination, so that `preStop` hooks always start. */
+export const terminationGraceMsMin = 1_000;
+/** A critical pod waits for its victims for 1.5 times their grace period, but at least this long. */
+export const preemptionWaitMsMin = 10_000;
 /** Flotilla's: backoff for a failed pod status update. */
 export const statusRetry = { baseMs: 1_000, maxMs: 10_000 } as const;
 /** Termination grace period of orphaned pods, which are not in the API. */

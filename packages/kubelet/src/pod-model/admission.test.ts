@@ -42,6 +42,18 @@ test("rejects pods that do not fit the node, with Kubernetes' reasons and messag
       ['OutOfpods', "Node didn't have enough resource: pods, requested: 1, used: 2, capacity: 2"],
     ],
     ['a resource of the cluster', asking({ 'example.com/license': '1' }), [], undefined],
+    [
+      'huge pages that the node lacks',
+      asking({ 'hugepages-2Mi': '2Mi' }),
+      [],
+      ['OutOfhugepages-2Mi', "Node didn't have enough resource: hugepages-2Mi, requested: 2097152, used: 0, capacity: 0"],
+    ],
+    [
+      'the label of another operating system',
+      { ...pod({}), metadata: { labels: { 'kubernetes.io/os': 'windows' } } },
+      [],
+      ['PodOSSelectorNodeLabelDoesNotMatch', "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label"],
+    ],
     ['another port', listening(80), [listening(81)], undefined],
     ['another address', listening(80, '10.0.0.1'), [listening(80, '10.0.0.2')], undefined],
     [

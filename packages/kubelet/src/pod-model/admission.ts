@@ -1,15 +1,6 @@
-import {
-  type Amounts,
-  addAmounts,
-  type Draft,
-  type Node,
-  type Pod,
-  type PodSpec,
-  podAmounts,
-  quantityMilliValue,
-  quantityValue,
-} from '@flotilla/api';
+import { type Amounts, addAmounts, type Node, type Pod, quantityMilliValue, quantityValue } from '@flotilla/api';
 import { hostPortsCollide, hostPortsOf, matchesRequiredNodes, untoleratedTaint } from '@flotilla/controller-kit';
+import { podRequests } from './resources.js';
 
 /** The reason and message of an admission rejection, as shown in the pod's status. */
 export interface Refusal {
@@ -23,6 +14,11 @@ export interface Refusal {
  * @param others the node's other active pods
  */
 export function refusalOf(pod: Pod, node: Node, others: readonly Pod[]): Refusal | undefined {
+  if ((pod.metadata.labels?.['kubernetes.io/os'] ?? 'linux') !== 'linux')
+    return {
+      reason: 'PodOSSelectorNodeLabelDoesNotMatch',
+      message: "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label",
+    };
   if (pod.spec.os !== undefined && pod.spec.os.name !== 'linux')
     return { reason: 'PodOSNotSupported', message: "Failed to admit pod as the OS field doesn't match node OS" };
   const shortage = shortageOf(pod, node, others);
@@ -72,7 +68,7 @@ function shortages(pod: Pod, node: Node, others: readonly Pod[]): readonly Short
   const allocatable = node.status?.allocatable ?? {};
   const used = others.map(requestsOf).reduce(addAmounts, {});
   return Object.entries(requestsOf(pod)).flatMap(([name, amount]) => {
-    const most = allocatable[name];
+    const most = allocatable[name] ?? (name.startsWith('hugepages-') ? '0' : undefined);
     if (most === undefined) return []; // a cluster-level resource
     const [requested, taken, capacity] = [amount, used[name] ?? '0', most].map((text) => amountOf(name, text)) as [
       number,
@@ -84,8 +80,7 @@ function shortages(pod: Pod, node: Node, others: readonly Pod[]): readonly Short
 }
 
 function requestsOf({ spec }: Pod): Amounts {
-  // podAmounts only reads the draft.
-  return addAmounts({ pods: '1', ...podAmounts(spec as Draft<PodSpec>, 'requests') }, spec.overhead ?? {});
+  return { pods: '1', ...podRequests(spec) };
 }
 
 function amountOf(name: string, amount: string): number {

@@ -5,9 +5,13 @@ export const criticalPriority = 2_000_000_000;
 
 const sourceAnnotation = 'kubernetes.io/config.source';
 
+export function isStatic(pod: Pod): boolean {
+  return pod.metadata.annotations?.[sourceAnnotation] === 'file';
+}
+
 /** Critical pods are never evicted, and may preempt others: static pods and those of a system priority class. */
 export function isCritical(pod: Pod): boolean {
-  return pod.metadata.annotations?.[sourceAnnotation] === 'file' || (pod.spec.priority ?? 0) >= criticalPriority;
+  return isStatic(pod) || (pod.spec.priority ?? 0) >= criticalPriority;
 }
 
 export function isNodeCritical(pod: Pod): boolean {

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Container, Pod, PodSpec } from '@flotilla/api';
 import type { ContainerStatus, PodSandbox } from '@flotilla/runtimes';
-import { goDuration, isInitialized, type Plan, type PlanInput, plan } from './plan.js';
+import { goDuration, type Plan, type PlanInput, plan } from './plan.js';
 import { specHashOf } from './pod-state.js';
+import { isInitialized } from './progress.js';
 
 const sandbox: PodSandbox = {
   id: 's',
@@ -115,6 +116,14 @@ test('plans container starts, kills and the final phase from the spec and the ru
       '=Succeeded',
     ],
     ['the image changed', {}, [status(app, 'running', { specHash: 'old' })], '-app'],
+    ['a running init container keeps its old image', withInit, [status(init, 'running', { specHash: 'old' })], ''],
+    ['a created container with an old image is replaced', {}, [status(app, 'created', { specHash: 'old' })], '+app#1'],
+    ['an OOM kill fails an init container', { ...withInit, ...never }, [status(init, 0, { reason: 'OOMKilled' })], '=Failed'],
+    ['a crashed sidecar does not block later containers', withSide, [status(sidecar, 1), status(init, 0)], '+side#1 +app#0'],
+    ['a removed init container is not repeated', { initContainers: [init, other] }, [status(other, 0)], '+app#0'],
+    ["a container's Never overrides the pod's Always", { containers: [{ ...app, ...never }] }, [status(app, 1)], '=Failed'],
+    ["a container's OnFailure overrides Never", { ...never, containers: [{ ...app, ...onFailure }] }, [status(app, 1)], '+app#1'],
+    ["an init container's Never fails the pod", { initContainers: [{ ...init, ...never }] }, [status(init, 1)], '=Failed'],
     ['the latest attempt counts', {}, [status(app, 'running', { attempt: 1 }), status(app, 1)], ''],
   ];
   for (const [name, spec, containers, expected] of table) assert.equal(summary(decide(spec, containers)), expected, name);

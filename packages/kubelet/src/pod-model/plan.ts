@@ -1,9 +1,11 @@
 import { type Container, durationMs, type Pod } from '@flotilla/api';
 import type { ContainerStatus } from '@flotilla/runtimes';
-import { isSidecar, latestOf, podText, type RuntimePod, shouldRestart, specHashOf } from './pod-state.js';
+import { type Attempt, containersOf, isSidecar, latestOf, podText, type RuntimePod, specHashOf } from './pod-state.js';
+import { currentRound, type Finish, finishOf, hasCompleted, hasPassed, restartsAll, runsAgain } from './progress.js';
 
 export interface PlanInput {
   readonly pod: Pod;
+  /** As returned by `withHistory`. */
   readonly runtime: RuntimePod;
   readonly nowMs: number;
   /** When the pod was first seen by a kubelet, for `activeDeadlineSeconds`. */
@@ -12,7 +14,7 @@ export interface PlanInput {
    * The remaining and the total restart backoff after an attempt that exited at `finishedAtMs`. The
    * total appears in the status message.
    */
-  backoff(containerName: string, finishedAtMs: number): { readonly remainingMs: number; readonly currentMs: number };
+  backoff(container: Container, finishedAtMs: number): { readonly remainingMs: number; readonly currentMs: number };
   /** The probe that reached its failure threshold for this container, if any. */
   failedProbe(containerId: string): 'liveness' | 'startup' | undefined;
   /** Whether the container's startup probe, if it has one, has succeeded. */
@@ -28,9 +30,11 @@ export interface Start {
   readonly previousFinishedAtMs: number | undefined;
 }
 
-interface Kill {
+export interface Kill {
   readonly status: ContainerStatus;
   readonly message: string;
+  /** The container runs again whatever its exit code. */
+  readonly restarts: boolean;
   /** Overrides the pod's termination grace period. */
   readonly graceSeconds?: number | bigint | undefined;
 }
@@ -39,6 +43,8 @@ interface Kill {
 export interface Plan {
   readonly createSandbox: boolean;
   readonly kill: readonly Kill[];
+  /** After the kills, the pod starts over in its sandbox, from its first init container. */
+  readonly restartAll: boolean;
   readonly start: readonly Start[];
   /** Containers that wait, with the reason that their status shows. */
   readonly waiting: ReadonlyMap<string, { readonly reason: string; readonly message: string }>;
@@ -48,16 +54,6 @@ export interface Plan {
   readonly wakeInMs: number | undefined;
 }
 
-export interface Finish {
-  readonly phase: 'Succeeded' | 'Failed';
-  readonly reason?: string;
-  readonly message?: string;
-  /** The node terminated the pod, which therefore gets a `DisruptionTarget` condition. */
-  readonly disrupted?: boolean;
-  /** The pod was rejected at admission. */
-  readonly refused?: boolean;
-}
-
 interface Draft {
   readonly kill: Kill[];
   readonly start: Start[];
@@ -65,142 +61,123 @@ interface Draft {
   wakeInMs: number | undefined;
 }
 
+export const deadlineExceeded: Finish = {
+  phase: 'Failed',
+  reason: 'DeadlineExceeded',
+  message: 'Pod was active on the node longer than the specified deadline',
+};
+
+/** The time until `activeDeadlineSeconds` ends the pod; infinite if it has none. */
+export function activeMsLeft({ spec: { activeDeadlineSeconds } }: Pod, startTimeMs: number, nowMs: number): number {
+  return activeDeadlineSeconds === undefined ? Number.POSITIVE_INFINITY : startTimeMs + durationMs(activeDeadlineSeconds) - nowMs;
+}
+
 /**
  * Compares the pod's spec with its runtime state. Init containers run in sequence, then all app
  * containers start together.
  */
 export function plan(input: PlanInput): Plan {
+  const { pod, runtime } = input;
   const draft: Draft = { kill: [], start: [], waiting: new Map(), wakeInMs: undefined };
-  const finished = finish(input, draft);
-  if (finished !== undefined)
-    return { createSandbox: false, kill: [], start: [], waiting: new Map(), finished, wakeInMs: undefined };
-  const left = leftBehind(input.runtime);
-  if (left.length > 0) return { createSandbox: false, finished: undefined, ...draft, kill: left };
-  if (planInit(input, draft))
-    for (const container of input.pod.spec.containers) planContainer(input, container, input.pod.spec.restartPolicy, draft);
+  const idle = { ...draft, createSandbox: false, restartAll: false, finished: undefined };
+  const leftMs = activeMsLeft(pod, input.startTimeMs, input.nowMs);
+  if (leftMs <= 0) return { ...idle, finished: deadlineExceeded };
+  if (restartsAll(pod, runtime)) return { ...idle, restartAll: true, kill: killsOfRestartAll(input) };
+  const finished = finishOf(pod, runtime);
+  if (finished !== undefined) return { ...idle, finished };
+  const left = leftBehind(input);
+  if (left.length > 0) return { ...idle, kill: left };
+  if (Number.isFinite(leftMs)) wakeIn(draft, leftMs);
+  if (planInit(input, draft)) for (const container of pod.spec.containers) planContainer(input, container, 'app', draft);
+  const hasSandbox = runtime.sandbox?.state === 'SANDBOX_READY';
   // Ephemeral containers need a ready sandbox, never restart, and do not affect the pod's phase.
-  if (input.runtime.sandbox?.state === 'SANDBOX_READY')
-    for (const container of input.pod.spec.ephemeralContainers ?? []) planContainer(input, container, 'Never', draft);
-  const { sandbox } = input.runtime;
-  const createSandbox = draft.start.length > 0 && sandbox?.state !== 'SANDBOX_READY';
-  return { createSandbox, finished: undefined, ...draft };
+  if (hasSandbox) for (const container of pod.spec.ephemeralContainers ?? []) planContainer(input, container, 'ephemeral', draft);
+  return { ...idle, ...draft, createSandbox: draft.start.length > 0 && !hasSandbox };
+}
+
+/** `RestartAllContainers` skips `preStop` hooks and the grace period, and spares ephemeral containers. */
+function killsOfRestartAll({ pod, runtime }: PlanInput): readonly Kill[] {
+  return containersOf(pod.spec).flatMap(({ name }) => {
+    const status = latestOf(runtime, name);
+    if (status?.state !== 'CONTAINER_RUNNING') return [];
+    return [{ status, message: `Stopping container ${name} to restart all containers`, restarts: false, graceSeconds: 0 }];
+  });
 }
 
 /**
  * Containers that outlived their sandbox. They must restart in the new sandbox, which has a
  * different network namespace.
  */
-function leftBehind({ sandbox, containers }: RuntimePod): readonly Kill[] {
-  if (sandbox?.state !== 'SANDBOX_NOTREADY') return [];
-  const message = 'Pod sandbox changed, it will be killed and re-created.';
-  return containers.filter(({ state }) => state === 'CONTAINER_RUNNING').map((status) => ({ status, message }));
+function leftBehind({ pod, runtime: { sandbox, containers } }: PlanInput): readonly Kill[] {
+  const readyId = sandbox?.state === 'SANDBOX_READY' ? sandbox.id : undefined;
+  return containers
+    .filter(({ state, podSandboxId }) => state === 'CONTAINER_RUNNING' && podSandboxId !== readyId)
+    .map((status) => {
+      const container = containersOf(pod.spec).find(({ name }) => name === status.name);
+      const restarts = container !== undefined && restartsOnFailure(pod, container);
+      return { status, message: `Stopping container ${status.name}`, restarts };
+    });
 }
 
-/**
- * The containers of the pod's ready sandbox. Whatever init containers prepared in an earlier
- * sandbox (network, tmpfs) may be lost.
- */
-function inReadySandbox({ sandbox, containers }: RuntimePod): RuntimePod {
-  const id = sandbox?.state === 'SANDBOX_READY' ? sandbox.id : undefined;
-  return { sandbox, containers: containers.filter(({ podSandboxId }) => podSandboxId === id) };
+function restartsOnFailure({ spec }: Pod, container: Container): boolean {
+  return (container.restartPolicy ?? spec.restartPolicy) !== 'Never';
 }
 
-/**
- * Whether the init containers have completed. The existence of an app container proves this even if
- * they were garbage-collected.
- */
-export function isInitialized(pod: Pod, runtime: RuntimePod, isStarted: (containerId: string) => boolean): boolean {
-  if (pod.spec.containers.some((container) => latestOf(runtime, container.name) !== undefined)) return true;
-  return (pod.spec.initContainers ?? []).every((container) => {
-    const status = latestOf(runtime, container.name);
-    if (isSidecar(container)) return status?.state === 'CONTAINER_RUNNING' && isStarted(status.id);
-    return status?.state === 'CONTAINER_EXITED' && status.exitCode === 0;
-  });
-}
-
-function finish(input: PlanInput, draft: Draft): Finish | undefined {
-  const { pod, runtime } = input;
-  const deadlineSeconds = pod.spec.activeDeadlineSeconds;
-  if (deadlineSeconds !== undefined) {
-    const remainingMs = input.startTimeMs + durationMs(deadlineSeconds) - input.nowMs;
-    if (remainingMs <= 0)
-      return {
-        phase: 'Failed',
-        reason: 'DeadlineExceeded',
-        message: 'Pod was active on the node longer than the specified deadline',
-      };
-    wakeIn(draft, remainingMs);
-  }
-  const policy = pod.spec.restartPolicy;
-  const failedInit = (pod.spec.initContainers ?? []).some((container) => {
-    const status = latestOf(runtime, container.name);
-    return !isSidecar(container) && status?.state === 'CONTAINER_EXITED' && status.exitCode !== 0 && policy === 'Never';
-  });
-  if (failedInit && !isInitialized(pod, inReadySandbox(runtime), input.isStarted)) return { phase: 'Failed' };
-  const ends = pod.spec.containers.map((container) => latestOf(runtime, container.name));
-  const over = ends.every((status) => status?.state === 'CONTAINER_EXITED' && !shouldRestart(policy, status.exitCode ?? 0));
-  if (!over || ends.length === 0) return undefined;
-  return { phase: ends.every((status) => status?.exitCode === 0) ? 'Succeeded' : 'Failed' };
-}
-
-/** @returns whether the pod's main containers may run */
+/** @returns whether the pod's app containers may run */
 function planInit(input: PlanInput, draft: Draft): boolean {
   const { pod } = input;
-  const runtime = inReadySandbox(input.runtime);
-  const initContainers = pod.spec.initContainers ?? [];
-  const initialized = isInitialized(pod, runtime, input.isStarted);
-  for (const container of initContainers) {
-    const status = latestOf(runtime, container.name);
+  const round = currentRound(input.runtime);
+  for (const container of pod.spec.initContainers ?? []) {
+    const status = latestOf(round, container.name);
+    const isPassed = hasPassed(pod, round, container);
     if (isSidecar(container)) {
-      planContainer(input, container, 'Always', draft);
-      if (initialized || (status?.state === 'CONTAINER_RUNNING' && input.isStarted(status.id))) continue;
+      planContainer(input, container, 'sidecar', draft);
+      if (!isPassed && !(status?.state === 'CONTAINER_RUNNING' && input.isStarted(status.id))) return false;
+    } else if (!isPassed && !hasCompleted(status)) {
+      planContainer(input, container, 'init', draft);
       return false;
     }
-    if (initialized || (status?.state === 'CONTAINER_EXITED' && status.exitCode === 0)) continue;
-    // `finish` has already failed the pod if its restart policy forbids another attempt.
-    planContainer(input, container, status === undefined ? 'Always' : pod.spec.restartPolicy, draft);
-    return false;
   }
   return true;
 }
 
-function planContainer(input: PlanInput, container: Container, restartPolicy: string | undefined, draft: Draft): void {
+type Role = 'init' | 'sidecar' | 'app' | 'ephemeral';
+
+function planContainer(input: PlanInput, container: Container, role: Role, draft: Draft): void {
   const status = latestOf(input.runtime, container.name);
   if (status === undefined) {
     draft.start.push({ container, attempt: 0, createdId: undefined, previousFinishedAtMs: undefined });
   } else if (status.state === 'CONTAINER_CREATED') {
-    const isUsable = inReadySandbox(input.runtime).containers.includes(status);
+    const isUsable = currentRound(input.runtime).containers.includes(status) && status.specHash === specHashOf(container);
     const start = isUsable
       ? { attempt: status.attempt, createdId: status.id }
       : { attempt: status.attempt + 1, createdId: undefined };
     draft.start.push({ container, ...start, previousFinishedAtMs: undefined });
   } else if (status.state === 'CONTAINER_RUNNING') {
-    planRunning(input, container, status, restartPolicy, draft);
-  } else if (shouldRestart(restartPolicy, status.exitCode ?? 0)) {
+    const kill = role === 'app' || role === 'sidecar' ? killOf(input, container, status, role) : undefined;
+    if (kill !== undefined) draft.kill.push(kill);
+  } else if (role === 'app' ? runsAgain(input.pod, container, status) : role !== 'ephemeral') {
+    // `finishOf` has already failed the pod if an init container may not run again.
     planRestart(input, container, status, draft);
   }
 }
 
-function planRunning(
-  input: PlanInput,
-  container: Container,
-  status: ContainerStatus,
-  restartPolicy: string | undefined,
-  draft: Draft,
-): void {
+function killOf(input: PlanInput, container: Container, status: Attempt, role: 'app' | 'sidecar'): Kill | undefined {
+  const kill = (what: string, restarts: boolean) => {
+    const intent = restarts ? ', will be restarted' : '';
+    const message = role === 'app' ? `Container ${container.name} ${what}${intent}` : `Init container ${container.name} ${what}`;
+    return { status, message, restarts };
+  };
+  if (status.specHash !== specHashOf(container)) return kill('definition changed', true);
   const probe = input.failedProbe(status.id);
-  if (probe !== undefined) {
-    const graceSeconds = container[`${probe}Probe`]?.terminationGracePeriodSeconds;
-    const intent = restartPolicy === 'Never' ? '' : ', will be restarted';
-    draft.kill.push({ status, message: `Container ${container.name} failed ${probe} probe${intent}`, graceSeconds });
-  } else if (status.specHash !== specHashOf(container)) {
-    draft.kill.push({ status, message: `Container ${container.name} definition changed, will be restarted` });
-  }
+  if (probe === undefined) return undefined;
+  const graceSeconds = container[`${probe}Probe`]?.terminationGracePeriodSeconds;
+  return { ...kill(`failed ${probe} probe`, restartsOnFailure(input.pod, container)), graceSeconds };
 }
 
 function planRestart(input: PlanInput, container: Container, status: ContainerStatus, draft: Draft): void {
   const finishedAtMs = status.finishedAtMs ?? status.createdAtMs;
-  const { remainingMs, currentMs } = input.backoff(container.name, finishedAtMs);
+  const { remainingMs, currentMs } = input.backoff(container, finishedAtMs);
   if (remainingMs === 0) {
     draft.start.push({ container, attempt: status.attempt + 1, createdId: undefined, previousFinishedAtMs: finishedAtMs });
     return;

@@ -1,13 +1,24 @@
 import { createHash } from 'node:crypto';
-import { type Container, durationMs, type Pod } from '@flotilla/api';
+import { type Container, type ContainerStateTerminated, durationMs, jsonText, type Pod, type PodSpec } from '@flotilla/api';
 import type { ContainerStatus, PodSandbox } from '@flotilla/runtimes';
 import { gracePeriodSecondsDefault } from '../limits.js';
+
+/** One run of a container. The optional fields are added by `withHistory`. */
+export interface Attempt extends ContainerStatus {
+  /**
+   * The container runs again whatever its exit code: alone, because the kubelet killed it for a
+   * restart, or with all others, because of a `RestartAllContainers` rule.
+   */
+  readonly restart?: 'container' | 'all' | undefined;
+  /** The runtime has no record of this attempt, so this is all that is known about its end. */
+  readonly lost?: ContainerStateTerminated;
+}
 
 /** A pod's state in the container runtime. */
 export interface RuntimePod {
   readonly sandbox: PodSandbox | undefined;
   /** All containers, including earlier attempts. */
-  readonly containers: readonly ContainerStatus[];
+  readonly containers: readonly Attempt[];
 }
 
 export function podUid(pod: Pod): string {
@@ -25,24 +36,29 @@ export function podText(pod: Pod): string {
 }
 
 /** All attempts of one container, latest first. */
-export function attemptsOf(runtime: RuntimePod, name: string): readonly ContainerStatus[] {
+export function attemptsOf(runtime: RuntimePod, name: string): readonly Attempt[] {
   return runtime.containers
     .filter((status) => status.name === name)
     .sort((a, b) => b.attempt - a.attempt || b.createdAtMs - a.createdAtMs);
 }
 
-export function latestOf(runtime: RuntimePod, name: string): ContainerStatus | undefined {
+export function latestOf(runtime: RuntimePod, name: string): Attempt | undefined {
   return attemptsOf(runtime, name)[0];
 }
 
-/** A sidecar is an init container with `restartPolicy: Always`. */
+/** Whether an init container is a sidecar. Not for app containers, which may have the same policy. */
 export function isSidecar(container: Container): boolean {
   return container.restartPolicy === 'Always';
 }
 
-export function shouldRestart(restartPolicy: string | undefined, exitCode: number): boolean {
-  if (restartPolicy === 'Never') return false;
-  return restartPolicy === 'OnFailure' ? exitCode !== 0 : true;
+/** The init containers and the app containers, in start order. */
+export function containersOf({ initContainers = [], containers }: PodSpec): readonly Container[] {
+  return [...initContainers, ...containers];
+}
+
+/** A new image or new resources may fix a crash, so they start a new restart backoff. */
+export function backoffKey(pod: Pod, { name, image, resources = {} }: Container): string {
+  return `${podUid(pod)}/${name}/${image}/${jsonText(resources)}`;
 }
 
 /**

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { totalmem } from 'node:os';
 import { test } from 'node:test';
 import type { Pod, PodSpec } from '@flotilla/api';
 import { containerResources, podResources } from './resources.js';
@@ -37,4 +38,12 @@ test('only system-node-critical pods are protected from the OOM killer by their 
   };
   assert.equal(adjustment('system-node-critical', 2_000_001_000), -997);
   assert.equal(adjustment('system-cluster-critical', 2_000_000_000), 1_000);
+});
+
+test("a sidecar's OOM score is no worse than an app container's, and a pod-level request is shared", () => {
+  const tenths = (count: number) => ({ requests: { memory: String(Math.ceil((totalmem() * count) / 10) + 10) } });
+  const sidecar = { name: 's', restartPolicy: 'Always' };
+  const app = { name: 'a', resources: tenths(2) };
+  assert.equal(containerResources(podOf({ containers: [app], initContainers: [sidecar] }), sidecar).oomScoreAdj, 800);
+  assert.equal(containerResources(podOf({ containers: [unlimited, sidecar], resources: tenths(6) }), unlimited).oomScoreAdj, 700);
 });

@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import {
+  type Amounts,
   addAmounts,
   type Container,
   type Draft,
@@ -8,27 +9,47 @@ import {
   podAmounts,
   quantityMilliValue,
   quantityValue,
+  type ResourceRequirements,
 } from '@flotilla/api';
 import type { ContainerResources, PodResources } from '@flotilla/runtimes';
 import type { KubeletSettings } from '../configuration/kubelet-configuration.js';
 import { isNodeCritical } from './critical.js';
+import { containersOf, isSidecar } from './pod-state.js';
 
 export type CgroupSettings = Partial<Pick<KubeletSettings, 'podPidsLimit' | 'singleProcessOOMKill'>>;
 
-/** The pod's cgroup has a limit only if `spec.resources` or every container has one. The RuntimeClass overhead is added. */
-export function podResources({ spec }: Pod, { podPidsLimit = -1 }: CgroupSettings = {}): PodResources {
+/** A pod's effective requests, with the RuntimeClass overhead. */
+export function podRequests(spec: PodSpec): Amounts {
   // podAmounts only reads the draft.
-  const total = (kind: 'requests' | 'limits') => addAmounts(podAmounts(spec as Draft<PodSpec>, kind), spec.overhead ?? {});
-  const limit = (name: 'cpu' | 'memory') => {
+  return addAmounts(podAmounts(spec as Draft<PodSpec>, 'requests'), spec.overhead ?? {});
+}
+
+/**
+ * The requests and limits of the pod's cgroup, with the RuntimeClass overhead. It has a limit only
+ * if `spec.resources` or every container has one.
+ */
+export function podRequirements(spec: PodSpec): ResourceRequirements {
+  const isCgroupResource = (name: string) => name === 'cpu' || name === 'memory' || name.startsWith('hugepages-');
+  const isLimited = (name: string) => {
     const hasLimit = ({ resources }: Pick<Container, 'resources'>) => millis(resources?.limits?.[name]) !== undefined;
-    return hasLimit(spec) || [...spec.containers, ...(spec.initContainers ?? [])].every(hasLimit)
-      ? total('limits')[name]
-      : undefined;
+    return isCgroupResource(name) && (hasLimit(spec) || containersOf(spec).every(hasLimit));
   };
+  // podAmounts only reads the draft.
+  const allLimits = addAmounts(podAmounts(spec as Draft<PodSpec>, 'limits'), spec.overhead ?? {});
+  const limits = Object.entries(allLimits).filter(([name]) => isLimited(name));
+  const requests = Object.entries(podRequests(spec)).filter(([name]) => isCgroupResource(name));
   return {
-    memoryBytes: bytes(limit('memory')),
-    cpuMillis: millis(limit('cpu')),
-    cpuRequestMillis: millis(total('requests')['cpu']),
+    ...(limits.length > 0 && { limits: Object.fromEntries(limits) }),
+    ...(requests.length > 0 && { requests: Object.fromEntries(requests) }),
+  };
+}
+
+export function podResources({ spec }: Pick<Pod, 'spec'>, { podPidsLimit = -1 }: CgroupSettings = {}): PodResources {
+  const { limits = {}, requests = {} } = podRequirements(spec);
+  return {
+    memoryBytes: bytes(limits['memory']),
+    cpuMillis: millis(limits['cpu']),
+    cpuRequestMillis: millis(requests['cpu']),
     pids: podPidsLimit > 0 ? podPidsLimit : undefined,
   };
 }
@@ -42,7 +63,7 @@ export function containerResources(pod: Pod, container: Container, settings: Cgr
     memoryBytes: bytes(limits['memory']) ?? bytes(podLimits['memory']),
     cpuMillis,
     cpuRequestMillis: requests['cpu'] === undefined ? cpuMillis : millis(requests['cpu']),
-    oomScoreAdj: oomScoreAdj(pod, bytes(requests['memory']) ?? 0, totalmem()),
+    oomScoreAdj: oomScoreAdj(pod, protectedBytes(pod, container), totalmem()),
     singleProcessOomKill: settings.singleProcessOOMKill,
   };
 }
@@ -54,6 +75,20 @@ function bytes(quantity = '0'): number | undefined {
 
 function millis(quantity = '0'): number | undefined {
   return quantityMilliValue(quantity) || undefined;
+}
+
+/**
+ * The memory request that counts for a container's OOM score. A pod-level request that the
+ * containers do not use up is shared equally. A sidecar counts at least as much as the smallest app
+ * container, so that it is not killed before all of them.
+ */
+function protectedBytes({ spec }: Pod, container: Container): number {
+  const requested = ({ resources }: Pick<Container, 'resources'>) => bytes(resources?.requests?.['memory']) ?? 0;
+  // podAmounts only reads the draft.
+  const ofContainers = () => bytes(podAmounts({ ...spec, resources: {} } as Draft<PodSpec>, 'requests')['memory']) ?? 0;
+  const share = requested(spec) === 0 ? 0 : Math.floor((requested(spec) - ofContainers()) / containersOf(spec).length);
+  const isOfSidecar = spec.initContainers?.some((init) => init.name === container.name && isSidecar(init)) === true;
+  return share + Math.max(requested(container), isOfSidecar ? Math.min(...spec.containers.map(requested)) : 0);
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Pod } from '@flotilla/api';
-import type { Clock, Logger } from '@flotilla/base';
+import type { Cancel, Clock, Logger } from '@flotilla/base';
 import type { ContainerRuntime, ContainerStatus } from '@flotilla/runtimes';
 import { StopDeadline } from '@flotilla/runtimes';
 import type { EventSink } from '../pod-model/event-sink.js';
@@ -12,7 +12,7 @@ import { runHook } from './lifecycle-hooks.js';
  */
 const graceMsMin = 2_000;
 
-export interface Stop {
+interface Stop {
   readonly status: ContainerStatus;
   /** The message of the `Killing` event. */
   readonly message: string;
@@ -27,28 +27,50 @@ interface StopperDeps {
 }
 
 /**
- * Stops containers: `preStop` hook, SIGTERM, then SIGKILL at the deadline. They stop concurrently,
- * except that a sidecar gets SIGTERM only after the containers that started after it have exited.
+ * Containers that are being stopped: `preStop` hook, SIGTERM, then SIGKILL at the deadline. They
+ * stop concurrently, except that a sidecar gets SIGTERM only after the containers that started
+ * after it have exited. The deadlines end with this object, so a retry gets a new grace period.
  */
-export async function stopContainers(deps: StopperDeps, pod: Pod, runtime: RuntimePod, stops: readonly Stop[]): Promise<void> {
-  const sidecars = (pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
-  const others = stops.filter(({ status }) => !sidecars.includes(status.name));
-  const ending = others.map((stop) => stopOne(deps, pod, runtime, stop, []));
-  for (const name of sidecars.reverse()) {
-    const stop = stops.find(({ status }) => status.name === name);
-    if (stop !== undefined) ending.push(stopOne(deps, pod, runtime, stop, [...ending]));
+export class ContainerStop {
+  /** Settles only when no stop is in progress any more, also if one of them has failed. */
+  readonly done: Promise<void>;
+  readonly #stops: readonly Stop[];
+
+  constructor(deps: StopperDeps, pod: Pod, runtime: RuntimePod, stops: readonly Stop[]) {
+    this.#stops = stops;
+    const sidecars = (pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
+    const others = stops.filter(({ status }) => !sidecars.includes(status.name));
+    const ending = others.map((stop) => stopOne(deps, pod, runtime, stop, []));
+    for (const name of sidecars.reverse()) {
+      const before = [...ending];
+      for (const stop of stops) if (stop.status.name === name) ending.push(stopOne(deps, pod, runtime, stop, before));
+    }
+    this.done = allEnded(ending);
   }
-  await Promise.all(ending);
+
+  /** Stops all containers of a pod within one grace period. */
+  static ofPod(deps: StopperDeps, pod: Pod, runtime: RuntimePod, graceMs: number): ContainerStop {
+    const deadline = new StopDeadline(deps.clock.monotonicMs() + graceMs);
+    const stops = runtime.containers
+      .filter(({ state }) => state !== 'CONTAINER_EXITED')
+      .map((status) => ({ status, message: `Stopping container ${status.name}`, deadline }));
+    return new ContainerStop(deps, pod, runtime, stops);
+  }
+
+  /** @param atMs an instant of the monotonic clock; earlier deadlines stay */
+  bringForward(atMs: number): void {
+    for (const { deadline } of this.#stops) deadline.bringForward(atMs);
+  }
 }
 
 /** Stops all containers of a pod within one grace period, then its sandbox. */
 export async function stopPod(deps: StopperDeps, pod: Pod, runtime: RuntimePod, graceMs: number): Promise<void> {
-  const deadline = new StopDeadline(deps.clock.monotonicMs() + graceMs);
-  const stops = runtime.containers
-    .filter(({ state }) => state === 'CONTAINER_RUNNING')
-    .map((status) => ({ status, message: `Stopping container ${status.name}`, deadline }));
-  await stopContainers(deps, pod, runtime, stops);
+  await ContainerStop.ofPod(deps, pod, runtime, graceMs).done;
   if (runtime.sandbox !== undefined) await deps.runtime.stopPodSandbox(runtime.sandbox.id);
+}
+
+async function allEnded(stops: readonly Promise<void>[]): Promise<void> {
+  for (const result of await Promise.allSettled(stops)) if (result.status === 'rejected') throw result.reason;
 }
 
 async function stopOne(
@@ -61,7 +83,7 @@ async function stopOne(
   const { events, clock } = deps;
   events.record(pod, 'Normal', 'Killing', message, status.name);
   if (status.state === 'CONTAINER_RUNNING') await runPreStop(deps, pod, runtime, status, deadline);
-  await Promise.all(before);
+  await allEnded(before);
   const leastMs = clock.monotonicMs() + graceMsMin;
   await deps.runtime.stopContainer(status.id, deadline.atMs < leastMs ? new StopDeadline(leastMs) : deadline);
 }
@@ -78,9 +100,24 @@ async function runPreStop(
   const leftMs = deadline.atMs - clock.monotonicMs();
   if (container === undefined || handler === undefined || leftMs <= 0) return;
   const target = { runtime, clock, container, containerId: status.id, podIp: sandbox?.ip ?? '' };
-  await runHook(handler, target, leftMs).catch((error: unknown) => {
+  await unlessCutShort(runHook(handler, target, leftMs), deadline, clock).catch((error: unknown) => {
     log.warn({ err: error, pod: podKey(pod), container: status.name }, 'the preStop hook failed');
     // A hook's output may contain secrets, and events have more readers than pods.
     events.record(pod, 'Warning', 'FailedPreStopHook', 'PreStopHook failed', status.name);
+  });
+}
+
+/** Abandons a hook at its deadline if that is brought forward, as by a second deletion. */
+function unlessCutShort(hook: Promise<void>, deadline: StopDeadline, clock: Clock): Promise<void> {
+  let cancel: Cancel | undefined;
+  return new Promise((resolve, reject) => {
+    const stopListening = deadline.onChange(() => {
+      cancel?.();
+      cancel = clock.after(deadline.atMs - clock.monotonicMs(), resolve);
+    });
+    void hook.then(resolve, reject).finally(() => {
+      stopListening();
+      cancel?.();
+    });
   });
 }

@@ -10,7 +10,7 @@ export async function removeOldContainers(
   for (const name of new Set(pod.containers.map((status) => status.name))) {
     const old = attemptsOf(pod, name).slice(2);
     for (const { id, state, logPath } of old) {
-      if (state !== 'CONTAINER_EXITED') continue;
+      if (state === 'CONTAINER_RUNNING') continue;
       await keepLog(logPath);
       await runtime.removeContainer(id);
     }

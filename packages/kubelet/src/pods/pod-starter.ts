@@ -5,7 +5,7 @@ import { attachLookMs, postStartTimeoutMs } from '../limits.js';
 import type { PodLogs } from '../logs/pod-logs.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { Plan, Start } from '../pod-model/plan.js';
-import { graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
+import { backoffKey, graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { type CgroupSettings, podResources } from '../pod-model/resources.js';
 import { type NodeFeatures, nodeFeatures, sandboxProblem } from '../pod-model/unsupported-fields.js';
 import { VolumeError, type VolumeManager, VolumePending } from '../volumes/volume-manager.js';
@@ -125,7 +125,7 @@ export class PodStarter {
   ): Promise<StartFailure | undefined> {
     const { containers, backoff, log } = this.#deps;
     const { container, attempt, previousFinishedAtMs } = start;
-    if (previousFinishedAtMs !== undefined) backoff.next(`${podUid(pod)}/${container.name}`, previousFinishedAtMs);
+    if (previousFinishedAtMs !== undefined) backoff.next(backoffKey(pod, container), previousFinishedAtMs);
     try {
       // Pulls and hooks can be slow, so they do not block other pods.
       if (start.createdId === undefined) await unlessAborted(containers.pull(pod, container), signal);

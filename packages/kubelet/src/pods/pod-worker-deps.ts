@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import type { Node, Pod } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { EndedLogs } from '../logs/ended-logs.js';
@@ -13,6 +13,13 @@ import type { PodTraces } from '../tracing/pod-traces.js';
 import type { VolumeManager } from '../volumes/volume-manager.js';
 import type { PodStarter } from './pod-starter.js';
 import type { RestartBackoff } from './restart-backoff.js';
+
+/** The pods that were preempted to admit a critical pod. */
+export interface Preemption {
+  readonly stopped: Promise<unknown>;
+  /** When the critical pod starts even if they still run, on the monotonic clock. */
+  readonly untilMs: number;
+}
 
 export interface PodWorkerDeps {
   readonly runtime: ContainerRuntime;
@@ -34,8 +41,12 @@ export interface PodWorkerDeps {
   /** Maximum time between two syncs of a pod. */
   readonly resyncMs: number;
   readonly shutdown: AbortSignal;
-  /** Pod admission. Returns the rejection, if any. */
-  refusal(pod: Pod): Refusal | undefined;
+  /** The Node to admit the pod against; undefined if it is not registered. */
+  nodeFor(pod: Pod): Promise<Node | undefined>;
+  /** Pod admission. Synchronous, so that no two pods are admitted to the same resources. */
+  admit(pod: Pod, node: Node | undefined): { readonly refusal?: Refusal; readonly preemption?: Preemption };
+  /** Called when a pod may hold fewer resources than before. */
+  released(): void;
   /** Resize admission. Returns the rejection, if any. */
   resizeRefusal(pod: Pod): Refusal | undefined;
   /** Deletes the pod from the API, with a zero grace period and a UID precondition. */

@@ -302,7 +302,7 @@ test('resizes a container in place or by restart, and reports an infeasible resi
   const after = await subject.untilPod('web', (pod) => statusOf(pod, 'main')?.resources?.limits?.['cpu'] === '200m');
   assert.equal(statusOf(after, 'main')?.containerID, statusOf(before, 'main')?.containerID);
   assert.deepEqual(statusOf(after, 'main')?.allocatedResources, { cpu: '200m' });
-  const told = `{"containers":[{"name":"main","resources":{"limits":{"cpu":"200m"},"requests":{"cpu":"200m"}}}]}`;
+  const told = `{"containers":[{"name":"main","resources":{"limits":{"cpu":"200m"},"requests":{"cpu":"200m"}}}],"generation":${after.metadata.generation}}`;
   assert.equal((await eventOf(subject, 'ResizeCompleted')).message, `Pod resize completed: ${told}`);
   resize(resources('9000'));
   const refused = pending(await subject.untilPod('web', (pod) => pending(pod) !== undefined));

@@ -1,6 +1,8 @@
 import type { Node, Pod } from '@flotilla/api';
+import { compareText } from '@flotilla/base';
+import { matchesRequiredNodes, podCondition } from '@flotilla/controller-kit';
 import type { ContainerRuntime, PodSandbox } from '@flotilla/runtimes';
-import { orphanGraceSeconds, podSyncsMax } from '../limits.js';
+import { orphanGraceSeconds, podSyncsMax, preemptionWaitMsMin } from '../limits.js';
 import { type Refusal, refusalOf, resizeRefusalOf } from '../pod-model/admission.js';
 import { graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { stopPod } from './container-stopper.js';
@@ -10,9 +12,13 @@ import type { PodWorkerDeps } from './pod-worker-deps.js';
 import { preempted, victimsOf } from './preemption.js';
 import type { TerminatingPod } from './termination-progress.js';
 
-export interface PodWorkersDeps extends Omit<PodWorkerDeps, 'limit' | 'finished' | 'runtimePod' | 'refusal' | 'resizeRefusal'> {
+type Provided = 'limit' | 'finished' | 'runtimePod' | 'nodeFor' | 'admit' | 'resizeRefusal' | 'released';
+
+export interface PodWorkersDeps extends Omit<PodWorkerDeps, Provided> {
   /** This node, as the API shows it. */
   node(): Node | undefined;
+  /** Reads this node from the API, bypassing the cache. */
+  fetchNode(): Promise<Node>;
   /** Admission checks other than the scheduler's: node shutdown, node pressure and sysctls. */
   ruleRefusal(pod: Pod): Refusal | undefined;
   /** Whether a pod without a worker is about to get one, and so is not an orphan. */
@@ -30,7 +36,7 @@ export class PodWorkers {
   readonly #workers = new Map<string, PodWorker>();
   readonly #waiting: (() => void)[] = [];
   /** Callbacks that wait for a pod's cleanup, by UID. */
-  readonly #ends = new Map<string, () => void>();
+  readonly #ends = new Map<string, (() => void)[]>();
   #active = 0;
   #halted = false;
 
@@ -61,9 +67,9 @@ export class PodWorkers {
     await Promise.all([...this.#workers.values()].map((worker) => worker.reclaim()));
   }
 
-  /** The pods that currently hold resources and host ports on this node. */
+  /** The pods that currently hold resources and host ports on this node, with their allocated resources. */
   active(): readonly Pod[] {
-    return [...this.#workers.values()].filter((worker) => worker.occupiesNode).map((worker) => worker.pod);
+    return [...this.#workers.values()].flatMap((worker) => worker.allocatedPod ?? []);
   }
 
   wake(uid: string): void {
@@ -95,9 +101,15 @@ export class PodWorkers {
   async removeNamesakes({ metadata }: Pod): Promise<void> {
     const others = (await this.#deps.runtime.listPodSandboxes()).filter(
       ({ podUid: uid, namespace, name }) =>
-        uid !== metadata.uid && namespace === metadata.namespace && name === metadata.name && !this.#workers.has(uid),
+        uid !== metadata.uid &&
+        namespace === metadata.namespace &&
+        name === metadata.name &&
+        this.#workers.get(uid)?.gone !== false,
     );
-    const ends = others.map(({ podUid: uid }) => new Promise<void>((resolve) => this.#ends.set(uid, resolve)));
+    // A pod may have several sandboxes.
+    const ends = others.map(
+      ({ podUid: uid }) => new Promise<void>((resolve) => this.#ends.set(uid, [...(this.#ends.get(uid) ?? []), resolve])),
+    );
     for (const sandbox of others) this.#removeOrphan(sandbox, 'removing a pod that was replaced by another');
     await Promise.all(ends);
   }
@@ -123,7 +135,7 @@ export class PodWorkers {
     for (const { podUid: uid, namespace, name } of await runtime.listPodSandboxes()) {
       if (pods.has(uid)) continue;
       const named: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: { uid, namespace, name }, spec: { containers: [] } };
-      const pod = { ...named, spec: await readCheckpoint(volumes.podDir(named)) };
+      const pod = { ...named, spec: readCheckpoint(volumes.podDir(named), log) ?? named.spec };
       add(
         pod,
         runtimePodOf(runtime, uid).then((found) => stopPod(this.#deps, pod, found, graceMs(pod))),
@@ -136,19 +148,39 @@ export class PodWorkers {
     for (const worker of this.#workers.values()) worker.stop();
   }
 
-  #refusal(pod: Pod): Refusal | undefined {
-    const forbidden = this.#deps.ruleRefusal(pod);
-    if (forbidden !== undefined) return forbidden;
-    const node = this.#deps.node();
-    if (node === undefined) return undefined;
-    const refusal = refusalOf(pod, node, this.active());
-    const victims = refusal?.reason.startsWith('OutOf') !== true ? undefined : victimsOf(pod, node, this.active());
-    if (victims === undefined) return refusal;
-    for (const victim of victims) {
-      this.#deps.events.record(victim, 'Warning', preempted.reason, preempted.message);
-      void this.terminate(victim, preempted);
-    }
-    return undefined;
+  /** The scheduler may have seen a new node label before the kubelet's watch did. */
+  async #nodeFor(pod: Pod): Promise<Node | undefined> {
+    const { node, fetchNode, log } = this.#deps;
+    const cached = node();
+    if (cached === undefined || matchesRequiredNodes(pod, cached)) return cached;
+    return fetchNode().catch((error: unknown) => {
+      log.warn({ err: error, pod: podKey(pod) }, 'failed to read the node; admitting the pod against the cached one');
+      return cached;
+    });
+  }
+
+  #admit(pod: Pod, node: Node | undefined): ReturnType<PodWorkerDeps['admit']> {
+    const { ruleRefusal, events, clock } = this.#deps;
+    const forbidden = ruleRefusal(pod);
+    if (forbidden !== undefined) return { refusal: forbidden };
+    const refusal = node && refusalOf(pod, node, this.active());
+    if (node === undefined || refusal === undefined) return {};
+    const victims = refusal.reason.startsWith('OutOf') ? victimsOf(pod, node, this.active()) : undefined;
+    if (victims === undefined) return { refusal };
+    for (const victim of victims) events.record(victim, 'Warning', preempted.reason, preempted.message);
+    const stopped = Promise.all(victims.map((victim) => this.terminate(victim, preempted)));
+    const waitMs = Math.max(preemptionWaitMsMin, ...victims.map((victim) => 1.5 * graceMs(victim)));
+    return { preemption: { stopped, untilMs: clock.monotonicMs() + waitMs } };
+  }
+
+  /** Retries deferred resizes: by priority, then Guaranteed pods, then the longest waiting. */
+  #retryResizes(): void {
+    const priority = ({ pod }: PodWorker) => pod.spec.priority ?? 0;
+    const guaranteed = ({ pod }: PodWorker) => Number(pod.status?.qosClass === 'Guaranteed');
+    const since = ({ pod }: PodWorker) => podCondition(pod, 'PodResizePending')?.lastTransitionTime ?? '9';
+    const deferred = [...this.#workers.values()].filter((worker) => worker.hasDeferredResize);
+    deferred.sort((a, b) => priority(b) - priority(a) || guaranteed(b) - guaranteed(a) || compareText(since(a), since(b)));
+    for (const worker of deferred) worker.wake();
   }
 
   #resizeRefusal(pod: Pod): Refusal | undefined {
@@ -160,13 +192,15 @@ export class PodWorkers {
   #workerDeps(): PodWorkerDeps {
     return {
       ...this.#deps,
-      refusal: (pod) => this.#refusal(pod),
+      nodeFor: (pod) => this.#nodeFor(pod),
+      admit: (pod, node) => this.#admit(pod, node),
+      released: () => this.#retryResizes(),
       resizeRefusal: (pod) => this.#resizeRefusal(pod),
       runtimePod: (uid) => runtimePodOf(this.#deps.runtime, uid),
       limit: (work) => this.#limit(work),
       finished: (uid) => {
         this.#workers.delete(uid);
-        this.#ends.get(uid)?.();
+        for (const resolve of this.#ends.get(uid) ?? []) resolve();
         this.#ends.delete(uid);
         this.#deps.finished(uid);
       },

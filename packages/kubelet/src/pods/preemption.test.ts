@@ -19,5 +19,6 @@ test('a critical pod preempts a minimal set of non-critical pods, lowest priorit
   assert.deepEqual(names('2'), ['large']);
   assert.deepEqual(names('3'), ['large', 'important']);
   assert.equal(names('3800m'), undefined, 'not for another critical one');
+  assert.deepEqual(names('3800m', system + 1_000), ['small', 'large', 'important', 'dns']);
   assert.equal(names('500m', 100), undefined);
 });

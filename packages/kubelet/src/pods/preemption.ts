@@ -3,22 +3,23 @@ import { refusalOf } from '../pod-model/admission.js';
 import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from './pod-worker.js';
 
-/** The termination of a preempted pod, with Kubernetes' reason and message. */
+/** The termination of a preempted pod, with Kubernetes' reason and messages. It keeps its own grace period. */
 export const preempted: Termination = {
   reason: 'Preempting',
   message: 'Preempted in order to admit critical pod',
-  graceSeconds: 1,
+  disruption: 'Pod was preempted by Kubelet to accommodate a critical pod.',
+  graceSeconds: Number.POSITIVE_INFINITY,
 };
 
 /**
  * Selects a minimal set of pods to preempt for a critical pod, by lowest priority and then by QoS
- * class.
+ * class. Another critical pod is a candidate only if it has a lower priority.
  * @returns undefined if the pod is not critical, or would not fit even after preemption
  */
 export function victimsOf(pod: Pod, node: Node, others: readonly Pod[]): readonly Pod[] | undefined {
   if (!isCritical(pod)) return undefined;
   const candidates = others
-    .filter((other) => !isCritical(other))
+    .filter((other) => !isCritical(other) || hasLowerPriority(other, pod))
     .sort((a, b) => (a.spec.priority ?? 0) - (b.spec.priority ?? 0) || qualityOf(a) - qualityOf(b));
   const fitsWithout = (victims: readonly Pod[]) =>
     refusalOf(
@@ -35,6 +36,10 @@ export function victimsOf(pod: Pod, node: Node, others: readonly Pod[]): readonl
     if (fitsWithout(fewer)) victims = fewer;
   }
   return victims;
+}
+
+function hasLowerPriority({ spec: { priority } }: Pod, than: Pod): boolean {
+  return priority !== undefined && than.spec.priority !== undefined && priority < than.spec.priority;
 }
 
 function qualityOf({ status }: Pod): number {

@@ -41,3 +41,11 @@ test('a maximum below the initial delay limits the first delay too', () => {
   backoff.next('pod/app', clock.wallMs());
   assert.equal(backoff.remainingMs('pod/app', clock.wallMs()), 2_000);
 });
+
+test('a low maximum does not shorten the time after which the crash loop backoff resets', () => {
+  const clock = new ManualClock();
+  const backoff = new RestartBackoff(clock, { ...crashLoopBackoff, maxMs: 5_000 });
+  backoff.next('a', clock.wallMs());
+  clock.advance(60_000);
+  assert.equal(backoff.remainingMs('a', clock.wallMs()), 5_000);
+});

@@ -1,5 +1,12 @@
 import type { Clock } from '@flotilla/base';
 
+interface Limits {
+  readonly initialMs: number;
+  readonly maxMs: number;
+  /** How long without a failure resets the backoff. Twice `maxMs` by default. */
+  readonly resetMs?: number;
+}
+
 interface Entry {
   backoffMs: number;
   lastUpdateMs: number;
@@ -7,15 +14,14 @@ interface Entry {
 
 /**
  * Exponential backoff per key: no delay for the first retry, then `initialMs`, doubling up to
- * `maxMs`. It resets after twice `maxMs` without a failure. As in Kubernetes it is kept in memory
- * only, so a restarted kubelet retries immediately.
+ * `maxMs`. As in Kubernetes it is kept in memory only, so a restarted kubelet retries immediately.
  */
 export class RestartBackoff {
   readonly #entries = new Map<string, Entry>();
   readonly #clock: Clock;
-  readonly #limits: { readonly initialMs: number; readonly maxMs: number };
+  readonly #limits: Limits;
 
-  constructor(clock: Clock, limits: { readonly initialMs: number; readonly maxMs: number }) {
+  constructor(clock: Clock, limits: Limits) {
     this.#clock = clock;
     this.#limits = limits;
   }
@@ -49,6 +55,6 @@ export class RestartBackoff {
   }
 
   #expired(entry: Entry, failedAtMs: number): boolean {
-    return failedAtMs - entry.lastUpdateMs > 2 * this.#limits.maxMs;
+    return failedAtMs - entry.lastUpdateMs > (this.#limits.resetMs ?? 2 * this.#limits.maxMs);
   }
 }

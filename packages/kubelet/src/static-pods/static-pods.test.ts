@@ -3,9 +3,11 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { kinds, type Pod } from '@flotilla/api';
+import { ManualClock, silentLogger } from '@flotilla/base';
 import { pidsWithEnvironment } from '@flotilla/runtimes/testing';
 import { until } from '@flotilla/testing';
 import { loseStore, type TestNode, testNode } from '../testing/test-node.js';
+import { StaticPods, type StaticPodsDeps } from './static-pods.js';
 
 const timeout = 30_000;
 
@@ -98,4 +100,27 @@ test('static pods survive a kubelet restart, and start and stop during an API ou
   process.kill(pid, 'SIGKILL');
   await subject.start();
   await until(() => processes().some((other) => other !== pid));
+});
+
+test('a mirror pod does not start its static pod before the node can run it', async () => {
+  const pod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', uid: 'u' }, spec: { containers: [] } };
+  let updates = 0;
+  let becomeReady = () => {};
+  const staticPods = new StaticPods({
+    pods: {} as StaticPodsDeps['pods'], // mirror pods are not reconciled here
+    workers: { update: () => void updates++, remove: () => true },
+    clock: new ManualClock(),
+    log: silentLogger,
+    node: () => undefined,
+    deletePod: async () => {},
+    ready: () =>
+      new Promise((resolve) => {
+        becomeReady = resolve;
+      }),
+  });
+  staticPods.set([pod]);
+  staticPods.seen(pod);
+  assert.equal(updates, 0);
+  becomeReady();
+  await until(() => updates === 1);
 });

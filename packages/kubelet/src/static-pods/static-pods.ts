@@ -32,6 +32,8 @@ export class StaticPods {
   /** By namespace and name. */
   #wanted = new Map<string, Pod>();
   readonly #running = new Map<string, RunningPod>();
+  /** Pods of `#running` that wait until the node can run them. */
+  readonly #waiting = new WeakSet<RunningPod>();
   readonly #mirrors = new Map<string, Pod>();
   readonly #queue: WorkQueue;
 
@@ -57,7 +59,8 @@ export class StaticPods {
     this.#mirrors.set(key, mirror);
     this.#queue.add(key);
     const running = this.#running.get(key);
-    if (running !== undefined && !running.ending) this.#deps.workers.update(withMirror(running.pod, mirror));
+    if (running === undefined || running.ending || this.#waiting.has(running)) return;
+    this.#deps.workers.update(withMirror(running.pod, mirror));
   }
 
   gone(mirror: Pod): void {
@@ -106,8 +109,10 @@ export class StaticPods {
     log.info({ pod: key, uid: podUid(pod) }, 'starting a static pod');
     const running = { pod, ending: false };
     this.#running.set(key, running);
+    this.#waiting.add(running);
     this.#queue.add(key);
     const begin = () => {
+      this.#waiting.delete(running);
       if (this.#running.get(key) === running) workers.update(withMirror(pod, this.#mirrors.get(key)));
     };
     ready(pod).then(begin, () => {}); // rejects only when the kubelet stops

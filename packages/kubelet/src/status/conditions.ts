@@ -1,6 +1,7 @@
-import type { ContainerStatus as ApiContainerStatus, Pod, PodCondition } from '@flotilla/api';
+import { type ContainerStatus as ApiContainerStatus, hasRestartAllRule, type Pod, type PodCondition } from '@flotilla/api';
 import { isSidecar, type RuntimePod } from '../pod-model/pod-state.js';
-import type { ResizeState } from '../pod-model/resize.js';
+import { restartsAll } from '../pod-model/progress.js';
+import type { ResizeCondition } from '../pod-model/resize.js';
 import { apiTime } from './api-time.js';
 
 export interface ConditionsInput {
@@ -13,11 +14,11 @@ export interface ConditionsInput {
   readonly nowMs: number;
   /** The message of the `DisruptionTarget` condition, if the node terminated the pod. */
   readonly disruption: string | undefined;
-  readonly resize: ResizeState | undefined;
+  readonly resizes: readonly ResizeCondition[];
 }
 
 /** Conditions that are removed, rather than set to False, when they no longer apply. */
-export const passingConditionTypes = ['PodResizePending', 'PodResizeInProgress'] as const;
+export const passingConditionTypes: readonly string[] = ['PodResizePending', 'PodResizeInProgress'];
 
 interface Verdict {
   readonly status: 'True' | 'False';
@@ -26,13 +27,14 @@ interface Verdict {
 }
 
 /** The conditions that the kubelet sets on every pod. */
-export const ownConditionTypes = [
-  'PodReadyToStartContainers',
-  'Initialized',
-  'Ready',
-  'ContainersReady',
-  'PodScheduled',
-] as const;
+const ownConditionTypes = ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'] as const;
+
+const kubeletTypes = new Set([...ownConditionTypes, ...passingConditionTypes, 'AllContainersRestarting']);
+
+/** Whether the kubelet writes this condition. `DisruptionTarget` also has other writers. */
+export function isKubeletCondition({ type, reason }: PodCondition): boolean {
+  return kubeletTypes.has(type) || (type === 'DisruptionTarget' && reason === 'TerminationByKubelet');
+}
 
 const met: Verdict = { status: 'True' };
 
@@ -56,14 +58,22 @@ export function podConditions(input: ConditionsInput): PodCondition[] {
     const verdict: Verdict = { status: 'True', reason: 'TerminationByKubelet', message };
     own.push(withTransition('DisruptionTarget', verdict, old, input.nowMs));
   }
-  if (input.resize !== undefined) {
-    const { type, reason, message: why } = input.resize;
-    own.push(withTransition(type, { status: 'True', reason, message: why }, old, input.nowMs));
-  }
-  const { generation } = input.pod.metadata;
-  const seen = generation === undefined ? own : own.map((condition) => ({ ...condition, observedGeneration: generation }));
-  const types = new Set<string>([...own.map(({ type }) => type), ...passingConditionTypes]);
-  return [...seen, ...old.filter(({ type }) => !types.has(type))];
+  if (hasRestartAllRule(input.pod.spec))
+    own.push(withTransition('AllContainersRestarting', restartingVerdict(input), old, input.nowMs));
+  const observed = (condition: PodCondition, observedGeneration = input.pod.metadata.generation) =>
+    observedGeneration === undefined ? condition : { ...condition, observedGeneration };
+  const resizes = input.resizes.map(({ type, generation, ...why }) =>
+    observed(withTransition(type, { status: 'True', ...why }, old, input.nowMs), generation),
+  );
+  const types = new Set([...own.map(({ type }) => type), ...passingConditionTypes]);
+  return [...own.map((condition) => observed(condition)), ...resizes, ...old.filter(({ type }) => !types.has(type))];
+}
+
+function restartingVerdict({ pod, runtime, phase }: ConditionsInput): Verdict {
+  if (phase === 'Succeeded') return { status: 'False', reason: 'PodCompleted' };
+  if (phase === 'Failed') return { status: 'False', reason: 'PodFailed' };
+  if (!restartsAll(pod, runtime)) return { status: 'False' };
+  return { status: 'True', reason: 'RestartAllContainersStarted', message: 'container exited with restart policy rule' };
 }
 
 function initializedVerdict({ pod, phase, initialized, initContainerStatuses }: ConditionsInput): Verdict {

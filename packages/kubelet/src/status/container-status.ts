@@ -1,25 +1,30 @@
-import type {
-  ContainerStatus as ApiContainerStatus,
-  Container,
-  ContainerState,
-  ContainerStateTerminated,
-  ResourceRequirements,
-  VolumeMount,
-  VolumeMountStatus,
+import {
+  type ContainerStatus as ApiContainerStatus,
+  type Container,
+  type ContainerState,
+  type ContainerStateTerminated,
+  mayRunAgain,
+  type Pod,
+  type ResourceRequirements,
+  type VolumeMount,
+  type VolumeMountStatus,
 } from '@flotilla/api';
-import type { ContainerStatus } from '@flotilla/runtimes';
-import { attemptsOf, type RuntimePod } from '../pod-model/pod-state.js';
+import { lastEndOf } from '../pod-model/history.js';
+import { type Attempt, attemptsOf, type RuntimePod, specHashOf } from '../pod-model/pod-state.js';
 import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import { apiTime } from './api-time.js';
 
 /** The inputs for computing a container's status. */
 export interface StatusFacts {
+  /** The pod with its allocated resources and its previous status. */
+  readonly pod: Pod;
+  /** As returned by `withHistory`. */
   readonly runtime: RuntimePod;
   readonly runtimeName: string;
   /** Undefined if an earlier kubelet started the containers. */
   readonly features?: NodeFeatures | undefined;
   readonly waiting: ReadonlyMap<string, { readonly reason: string; readonly message: string }>;
-  /** A container's actual resources. */
+  /** A running container's actual resources. */
   resourcesOf(containerId: string, container: Container): ResourceRequirements;
   isReady(containerId: string): boolean;
   isStarted(containerId: string): boolean;
@@ -29,33 +34,42 @@ export function containerStatusOf(
   facts: StatusFacts,
   container: Container,
   old: readonly ApiContainerStatus[] | undefined,
-  waitingReason: string,
 ): ApiContainerStatus {
   const [latest, previous] = attemptsOf(facts.runtime, container.name);
-  const waiting = facts.waiting.get(container.name);
-  const running = latest?.state === 'CONTAINER_RUNNING';
-  const started = running && facts.isStarted(latest.id);
-  const state = stateOf(facts, latest, waiting, waitingReason);
-  const lastEnded = state.waiting !== undefined && latest?.state === 'CONTAINER_EXITED' ? latest : previous;
   const before = old?.find(({ name }) => name === container.name);
-  // Keep a terminated status after the container was removed from the runtime.
-  if (latest === undefined && waiting === undefined && before?.state?.terminated !== undefined) return before;
+  const state = stateOf(facts, container, latest);
+  if (before?.state?.terminated !== undefined) {
+    const isFrozen = state.terminated === undefined && !mayRunAgain(facts.pod.spec, container, before.state.terminated.exitCode);
+    // The API would reject the whole status, for example while an init container runs again in a new sandbox.
+    if (isFrozen || state.terminated === before.state.terminated) return before;
+  }
+  const started = latest?.state === 'CONTAINER_RUNNING' && facts.isStarted(latest.id);
+  const lastEnded = state.waiting !== undefined && latest?.state === 'CONTAINER_EXITED' ? latest : previous;
   const { volumeMounts = [] } = container;
   return {
     name: container.name,
     state,
-    lastState: lastEnded?.state === 'CONTAINER_EXITED' ? { terminated: terminated(facts, lastEnded) } : {},
-    ready: isReady(facts, latest, started),
+    lastState:
+      lastEnded?.state === 'CONTAINER_EXITED' ? { terminated: terminated(facts, lastEnded) } : lastStateOf(before, latest),
+    ready: started && facts.isReady(latest.id),
     restartCount: latest?.attempt ?? before?.restartCount ?? 0,
-    image: container.image ?? '',
+    // After an image update, the status shows the old image until the container is replaced.
+    image: latest === undefined || latest.specHash === specHashOf(container) ? (container.image ?? '') : latest.image,
     imageID: latest?.imageRef ?? '',
     ...(latest !== undefined && { containerID: containerId(facts, latest) }),
     started,
     ...(volumeMounts.length > 0 && {
       volumeMounts: volumeMounts.map((mount, i) => volumeMountOf(mount, facts.features, before?.volumeMounts?.[i])),
     }),
-    ...(latest !== undefined && resources(facts.resourcesOf(latest.id, container))),
+    ...(latest !== undefined && resources(facts, container, latest)),
   };
+}
+
+/** The `lastState` of a container whose previous attempt is not in the runtime. */
+function lastStateOf(before: ApiContainerStatus | undefined, latest: Attempt | undefined): ContainerState {
+  const isReplaced = before !== undefined && latest !== undefined && latest.attempt > before.restartCount;
+  const end = isReplaced ? lastEndOf(before) : before?.lastState?.terminated;
+  return end === undefined ? {} : { terminated: end };
 }
 
 function volumeMountOf(
@@ -68,27 +82,38 @@ function volumeMountOf(
   return { name, mountPath, ...(readOnly === true && { readOnly, recursiveReadOnly: isRecursive ? 'Enabled' : 'Disabled' }) };
 }
 
-function resources(has: ResourceRequirements): Pick<ApiContainerStatus, 'resources' | 'allocatedResources'> {
-  return { resources: has, ...(has.requests !== undefined && { allocatedResources: has.requests }) };
-}
-
-function isReady(facts: StatusFacts, latest: ContainerStatus | undefined, started: boolean): boolean {
-  return latest !== undefined && started && facts.isReady(latest.id);
-}
-
-function stateOf(
+function resources(
   facts: StatusFacts,
-  latest: ContainerStatus | undefined,
-  waiting: { readonly reason: string; readonly message: string } | undefined,
-  waitingReason: string,
-): ContainerState {
-  if (latest?.state === 'CONTAINER_RUNNING') return { running: { startedAt: apiTime(latest.startedAtMs ?? latest.createdAtMs) } };
-  if (waiting !== undefined) return { waiting: { ...waiting } };
-  if (latest?.state === 'CONTAINER_EXITED') return { terminated: terminated(facts, latest) };
-  return { waiting: { reason: waitingReason } };
+  container: Container,
+  latest: Attempt,
+): Pick<ApiContainerStatus, 'resources' | 'allocatedResources'> {
+  const allocated = container.resources ?? {};
+  return {
+    resources: latest.state === 'CONTAINER_RUNNING' ? facts.resourcesOf(latest.id, container) : allocated,
+    ...(allocated.requests !== undefined && { allocatedResources: allocated.requests }),
+  };
 }
 
-function terminated(facts: StatusFacts, status: ContainerStatus): ContainerStateTerminated {
+function stateOf(facts: StatusFacts, container: Container, latest: Attempt | undefined): ContainerState {
+  if (latest?.state === 'CONTAINER_RUNNING') return { running: { startedAt: apiTime(latest.startedAtMs ?? latest.createdAtMs) } };
+  const { spec } = facts.pod;
+  const waiting = facts.waiting.get(container.name);
+  const creating = { reason: (spec.initContainers ?? []).length > 0 ? 'PodInitializing' : 'ContainerCreating' };
+  if (latest?.state !== 'CONTAINER_EXITED') return { waiting: waiting ?? creating };
+  if (latest.restart === 'all') return { waiting: waiting ?? restartingAll };
+  const isFinal = !mayRunAgain(spec, container, latest.exitCode ?? 0);
+  // Once this container is reported as terminated, the API accepts no other state.
+  if (isFinal && latest.restart !== undefined) return { waiting: waiting ?? creating };
+  return isFinal || waiting === undefined ? { terminated: terminated(facts, latest) } : { waiting };
+}
+
+const restartingAll = {
+  reason: 'RestartingAllContainers',
+  message: 'The container waits for its turn after a RestartAllContainers rule matched',
+};
+
+function terminated(facts: StatusFacts, status: Attempt): ContainerStateTerminated {
+  if (status.lost !== undefined) return status.lost;
   const finishedAtMs = status.finishedAtMs ?? status.createdAtMs;
   return {
     exitCode: status.exitCode ?? 0,
@@ -101,6 +126,6 @@ function terminated(facts: StatusFacts, status: ContainerStatus): ContainerState
   };
 }
 
-function containerId(facts: StatusFacts, status: ContainerStatus): string {
-  return `${facts.runtimeName}://${status.id}`;
+function containerId(facts: StatusFacts, status: Attempt): string {
+  return status.lost?.containerID ?? `${facts.runtimeName}://${status.id}`;
 }

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod, PodStatus } from '@flotilla/api';
 import type { PodSandbox } from '@flotilla/runtimes';
-import type { Finish } from '../pod-model/plan.js';
+import { withHistory } from '../pod-model/history.js';
+import type { Finish } from '../pod-model/progress.js';
 import { podStatus } from './pod-status.js';
 
 /** Computes the status of a pod that has no containers in the runtime. */
@@ -12,8 +13,10 @@ function statusOf(status: PodStatus, finished?: Finish, sandbox?: PodSandbox): P
     spec: { containers: [{ name: 'main', image: 'a' }], restartPolicy: 'Never' },
   };
   return podStatus({
-    ...{ pod, finished, runtime: { sandbox, containers: [] }, runtimeName: 'test', waiting: new Map() },
-    ...{ hostIp: '192.0.2.1', startTimeMs: 0, nowMs: 0, terminated: false, resize: undefined },
+    ...{ pod, finished, runtime: withHistory(pod, { sandbox, containers: [] }), runtimeName: 'test', waiting: new Map() },
+    ...{ hostIp: '192.0.2.1', startTimeMs: 0, nowMs: 0, terminated: finished !== undefined },
+    resizes: [],
+    actuatedSpec: pod.spec,
     resourcesOf: () => ({}),
     isReady: () => false,
     isStarted: () => false,
@@ -40,6 +43,12 @@ test('sets observedGeneration on every kubelet-owned condition', () => {
   const scheduled = conditions.find(({ type }) => type === 'PodScheduled');
   assert.deepEqual([scheduled?.status, scheduled?.reason], ['True', undefined]);
   for (const { type, observedGeneration } of conditions) assert.equal(observedGeneration, 3, type);
+});
+
+test('a terminated pod has no waiting container, and its status is stable', () => {
+  const once = statusOf({ phase: 'Pending' }, { phase: 'Failed', reason: 'Evicted' });
+  assert.equal(once.containerStatuses?.[0]?.state?.terminated?.reason, 'ContainerStatusUnknown');
+  assert.deepEqual(statusOf(once, { phase: 'Failed' }), once);
 });
 
 test('a stopped sandbox without an IP leaves the last known one, because the API rejects an empty IP', () => {

@@ -1,57 +1,59 @@
-import type { ContainerStatus as ApiContainerStatus, Container, Pod, PodStatus } from '@flotilla/api';
-import { type Finish, isInitialized } from '../pod-model/plan.js';
-import { isFinished, isSidecar, type RuntimePod } from '../pod-model/pod-state.js';
-import type { ResizeState } from '../pod-model/resize.js';
+import type { ContainerStatus as ApiContainerStatus, Container, PodSpec, PodStatus } from '@flotilla/api';
+import { compareText } from '@flotilla/base';
+import { unknownEnd } from '../pod-model/history.js';
+import { isSidecar } from '../pod-model/pod-state.js';
+import { type Finish, isInitialized, recordedFinish } from '../pod-model/progress.js';
+import type { ResizeCondition } from '../pod-model/resize.js';
+import { podRequests, podRequirements } from '../pod-model/resources.js';
 import { apiTime } from './api-time.js';
 import { podConditions } from './conditions.js';
 import { containerStatusOf, type StatusFacts } from './container-status.js';
 
 export interface PodStatusInput extends StatusFacts {
-  readonly pod: Pod;
-  readonly runtime: RuntimePod;
   readonly hostIp: string;
   /** When the kubelet first saw the pod. Used unless `status.startTime` is already set. */
   readonly startTimeMs: number;
   readonly nowMs: number;
-  readonly finished: Finish | undefined;
-  /** The pod is being deleted, and its containers have stopped for good. */
+  /** The pod's containers have stopped for good. */
   readonly terminated: boolean;
-  /** Why a resize is pending or has failed. */
-  readonly resize: ResizeState | undefined;
+  /** The outcome of a terminated pod. Undefined for a deleted one, whose exit codes decide. */
+  readonly finished: Finish | undefined;
+  readonly resizes: readonly ResizeCondition[];
+  /** The spec as of the last complete resize. */
+  readonly actuatedSpec: PodSpec;
 }
 
 /** Computes the pod's full status from its runtime state. Keeps conditions set by other writers. */
 export function podStatus(input: PodStatusInput): PodStatus {
   const { pod, runtime, hostIp } = input;
   const old = pod.status ?? {};
-  const { generation } = pod.metadata;
-  const { reason, message } = input.finished ?? old;
-  const common = {
-    ...(generation !== undefined && { observedGeneration: generation }),
-    ...(reason !== undefined && { reason }),
-    ...(message !== undefined && { message }),
-    startTime: old.startTime ?? apiTime(input.startTimeMs),
-    ...(old.qosClass !== undefined && { qosClass: old.qosClass }),
-  };
-  if (hasNeverBegun(input)) return { ...common, phase: 'Failed' };
-  // The containers of a finished pod may have been deleted.
-  const wasInitialized =
-    isFinished(pod) && old.conditions?.some(({ type, status }) => type === 'Initialized' && status === 'True');
-  const initialized = wasInitialized === true || isInitialized(pod, runtime, input.isStarted);
-  const containerStatuses = pod.spec.containers.map((container) =>
-    containerStatusOf(input, container, old.containerStatuses, initialized ? 'ContainerCreating' : waitingReason(pod)),
-  );
-  const initContainerStatuses = (pod.spec.initContainers ?? []).map((container) => {
-    const status = containerStatusOf(input, container, old.initContainerStatuses, 'PodInitializing');
+  if (hasNeverBegun(input)) return summaryOf(input, 'Failed');
+  // The condition stays True when init containers run again, or are deleted.
+  const wasInitialized = old.conditions?.some(({ type, status }) => type === 'Initialized' && status === 'True') === true;
+  const initialized = wasInitialized || isInitialized(pod, runtime, input.isStarted);
+  let containerStatuses = pod.spec.containers.map((container) => containerStatusOf(input, container, old.containerStatuses));
+  let initContainerStatuses = (pod.spec.initContainers ?? []).map((container) => {
+    const status = containerStatusOf(input, container, old.initContainerStatuses);
     // A regular init container is ready once it has exited successfully.
     return isSidecar(container) ? status : { ...status, ready: status.state?.terminated?.exitCode === 0 };
   });
   const ephemeralContainerStatuses = (pod.spec.ephemeralContainers ?? []).map((container) => {
-    const { started: _, ...status } = containerStatusOf(input, container, old.ephemeralContainerStatuses, 'ContainerCreating');
+    const { started: _, ...status } = containerStatusOf(
+      input,
+      { ...container, restartPolicy: 'Never' },
+      old.ephemeralContainerStatuses,
+    );
     return status; // ephemeral containers have no probes
   });
   const phase = phaseOf(input, initialized, containerStatuses, initContainerStatuses);
-  const podIp = runtime.sandbox?.ip || old.podIP; // containerd reports no IP for a stopped sandbox
+  if (input.terminated) {
+    // Containers that the pod had not reached keep waiting, which shows where it stopped.
+    const reached = Math.max(0, initContainerStatuses.findLastIndex(hasRun));
+    initContainerStatuses = initContainerStatuses.map((status, index) => (index <= reached ? asTerminated(status) : status));
+    if (initialized) containerStatuses = containerStatuses.map(asTerminated);
+  }
+  // containerd reports no IP for a stopped sandbox.
+  const podIp = runtime.sandbox?.ip || (pod.spec.hostNetwork === true ? hostIp : old.podIP);
   const conditions = podConditions({
     pod,
     runtime,
@@ -60,58 +62,69 @@ export function podStatus(input: PodStatusInput): PodStatus {
     containerStatuses,
     initContainerStatuses,
     nowMs: input.nowMs,
-    resize: input.resize,
-    disruption: input.finished?.disrupted === true ? input.finished.message : undefined,
+    resizes: input.terminated ? [] : input.resizes,
+    disruption: input.finished?.disruption,
   });
+  const allocatedResources = podRequests(pod.spec);
   return {
-    ...common,
-    phase,
+    ...summaryOf(input, phase),
     conditions,
     hostIP: hostIp,
     hostIPs: [{ ip: hostIp }],
     ...(podIp !== undefined && { podIP: podIp, podIPs: [{ ip: podIp }] }),
     ...(initContainerStatuses.length > 0 && { initContainerStatuses }),
-    containerStatuses,
-    ...(ephemeralContainerStatuses.length > 0 && { ephemeralContainerStatuses }),
+    containerStatuses: byName(containerStatuses),
+    ...(ephemeralContainerStatuses.length > 0 && { ephemeralContainerStatuses: byName(ephemeralContainerStatuses) }),
+    ...(Object.keys(allocatedResources).length > 0 && { allocatedResources }),
+    resources: podRequirements(input.actuatedSpec),
+  };
+}
+
+/** The fields that every status has. A reason and a message last as long as their phase. */
+function summaryOf({ pod, finished, startTimeMs }: PodStatusInput, phase: string): PodStatus {
+  const old = pod.status ?? {};
+  const { generation } = pod.metadata;
+  const { reason, message } = recordedFinish(pod) ?? finished ?? (phase === old.phase ? old : {});
+  return {
+    ...(generation !== undefined && { observedGeneration: generation }),
+    phase,
+    ...(reason !== undefined && { reason }),
+    ...(message !== undefined && { message }),
+    startTime: old.startTime ?? apiTime(startTimeMs),
+    ...(old.qosClass !== undefined && { qosClass: old.qosClass }),
   };
 }
 
 /** A rejected pod gets no container statuses, or clients would show `ContainerCreating` forever. */
 function hasNeverBegun({ pod, runtime, finished }: PodStatusInput): boolean {
-  const { phase, containerStatuses } = pod.status ?? {};
-  return finished?.refused === true || (phase === 'Failed' && containerStatuses === undefined && runtime.sandbox === undefined);
+  if (finished?.refused === true) return true;
+  return recordedFinish(pod)?.phase === 'Failed' && pod.status?.containerStatuses === undefined && runtime.sandbox === undefined;
 }
 
-function waitingReason(pod: Pod): string {
-  return (pod.spec.initContainers ?? []).length > 0 ? 'PodInitializing' : 'ContainerCreating';
-}
-
-/**
- * Follows "Pod phase" in Kubernetes' Pod Lifecycle documentation. A terminal phase never changes.
- */
+/** Follows "Pod phase" in Kubernetes' Pod Lifecycle documentation. */
 function phaseOf(
-  input: PodStatusInput,
+  { pod, finished, terminated }: PodStatusInput,
   initialized: boolean,
   statuses: readonly ApiContainerStatus[],
   initStatuses: readonly ApiContainerStatus[],
 ): string {
-  const { pod, finished } = input;
-  const old = pod.status?.phase;
-  if (old === 'Succeeded' || old === 'Failed') return old;
-  if (finished !== undefined) return finished.phase;
-  const ended = statuses.filter(({ state, lastState }) => state?.terminated ?? (state?.waiting && lastState?.terminated));
-  const running = statuses.some(({ state }) => state?.running);
-  if (input.terminated) return terminalPhase(statuses, initStatuses, pod.spec.initContainers ?? []);
-  if (!initialized || statuses.length > ended.length + statuses.filter(({ state }) => state?.running).length) return 'Pending';
-  return running || ended.length > 0 ? 'Running' : 'Pending';
+  const finish = recordedFinish(pod) ?? finished;
+  if (finish !== undefined) return finish.phase;
+  if (terminated) return statuses.every(({ state }) => state?.terminated?.exitCode === 0) ? 'Succeeded' : 'Failed';
+  const isInitRunning = (container: Container, index: number) =>
+    !isSidecar(container) && initStatuses[index]?.state?.running !== undefined;
+  return initialized && statuses.every(hasRun) && !pod.spec.initContainers?.some(isInitRunning) ? 'Running' : 'Pending';
 }
 
-function terminalPhase(
-  statuses: readonly ApiContainerStatus[],
-  initStatuses: readonly ApiContainerStatus[],
-  initContainers: readonly Container[],
-): string {
-  const regularInit = initStatuses.filter((_, i) => !isSidecar(initContainers[i] ?? { name: '' }));
-  const succeeded = (status: ApiContainerStatus) => status.state?.terminated?.exitCode === 0;
-  return statuses.every(succeeded) && regularInit.every(succeeded) ? 'Succeeded' : 'Failed';
+function hasRun({ state, lastState }: ApiContainerStatus): boolean {
+  return state?.waiting === undefined || lastState?.terminated !== undefined;
+}
+
+function asTerminated(status: ApiContainerStatus): ApiContainerStatus {
+  return status.state?.terminated === undefined ? { ...status, state: { terminated: unknownEnd } } : status;
+}
+
+/** Kubernetes lists all but init containers by name. */
+function byName(statuses: readonly ApiContainerStatus[]): readonly ApiContainerStatus[] {
+  return statuses.toSorted((a, b) => compareText(a.name, b.name));
 }

@@ -1,7 +1,9 @@
-import { hasReason, isRecord, jsonText, type Pod, type PodStatus } from '@flotilla/api';
+import { hasReason, type Pod, type PodStatus } from '@flotilla/api';
 import { type BackoffLimits, backoffMs, type Cancel, type Clock, type Logger, type Random } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
-import { ownConditionTypes, passingConditionTypes } from './conditions.js';
+import { isFinished } from '../pod-model/pod-state.js';
+import { isKubeletCondition, passingConditionTypes } from './conditions.js';
+import { ownStatusText, statusPatch } from './status-patch.js';
 
 export interface StatusWriterOptions {
   readonly pods: ResourceClient<Pod>;
@@ -24,14 +26,14 @@ interface Entry {
   /** The UID of the API object that the status is written to. */
   apiUid: string | undefined;
   wanted: PodStatus;
-  /** Cached, like `unchanged`: admitting a pod reads the status of every other pod on the node. */
+  /** `ownStatusText` of `wanted`. */
   wantedText: string;
-  /** Whether the pod already had the wanted status before anything was sent. */
-  unchanged: boolean;
-  /** The status that the API has accepted, as JSON. */
-  sent: string | undefined;
-  /** The `resourceVersion` returned by the last write. */
-  sentVersion: number;
+  /** `ownStatusText` of what the API is known to have; undefined during and after a failed write. */
+  stored: string | undefined;
+  /** The `resourceVersion` at which the API had `stored`. */
+  storedVersion: number;
+  /** Resize conditions that were sent, and so may be stored although the watch does not show them. */
+  readonly sentConditions: Set<string>;
   writing: Promise<void> | undefined;
   cancelRetry: Cancel | undefined;
   failures: number;
@@ -63,19 +65,27 @@ export class StatusWriter {
       apiUid,
       wanted,
       wantedText: '',
-      unchanged: false,
-      sent: undefined,
-      sentVersion: 0,
+      stored: undefined,
+      storedVersion: -1,
+      sentConditions: new Set(),
       writing: undefined,
       cancelRetry: undefined,
       failures: 0,
     };
     entry.pod = pod;
     entry.wanted = wanted;
-    if (entry.apiUid !== apiUid) entry.sent = undefined; // a new mirror pod has no status yet
+    if (entry.apiUid !== apiUid) {
+      entry.stored = undefined; // a new mirror pod has no status yet
+      entry.storedVersion = -1;
+    }
     entry.apiUid = apiUid;
-    entry.wantedText = jsonText(wanted);
-    entry.unchanged = entry.sent === undefined && sameStatus(pod.status, wanted);
+    entry.wantedText = ownStatusText(wanted);
+    // Another writer may have changed the kubelet's fields; they are then written again.
+    const version = Number(pod.metadata.resourceVersion ?? 0);
+    if (version > entry.storedVersion && entry.writing === undefined && entry.failures === 0) {
+      entry.stored = ownStatusText(pod.status ?? {});
+      entry.storedVersion = version;
+    }
     this.#entries.set(uid, entry);
     this.#write(uid, entry);
   }
@@ -90,8 +100,8 @@ export class StatusWriter {
     if (entry === undefined) return pod;
     if (this.#options.apiUid(pod) !== entry.apiUid)
       return pod.status?.startTime === undefined ? { ...pod, status: entry.wanted } : pod;
-    const seen = isSent(entry) && Number(pod.metadata.resourceVersion) >= entry.sentVersion;
-    return seen ? pod : { ...pod, status: entry.wanted };
+    if (entry.apiUid !== undefined && isSent(entry) && Number(pod.metadata.resourceVersion) >= entry.storedVersion) return pod;
+    return { ...pod, status: withOthersChanges(entry, pod) };
   }
 
   /**
@@ -102,7 +112,7 @@ export class StatusWriter {
     const entry = this.#entries.get(uid);
     if (entry === undefined) return true;
     this.#write(uid, entry);
-    await entry.writing;
+    while (entry.writing !== undefined) await entry.writing; // an older status may be written first
     return isSent(entry);
   }
 
@@ -137,21 +147,23 @@ export class StatusWriter {
   async #send(entry: Entry): Promise<'now' | 'later'> {
     const { pod, apiUid: uid, wanted, wantedText } = entry;
     const { namespace, name = '' } = pod.metadata;
+    for (const { type } of wanted.conditions ?? []) if (passingConditionTypes.includes(type)) entry.sentConditions.add(type);
+    entry.stored = undefined; // a write that fails may still have been applied
     try {
       // The UID keeps the patch from applying to a newer pod of the same name.
       const answer = await this.#options.pods.patchStatus(
         name,
-        { metadata: { uid }, status: statusPatch(pod.status ?? {}, wanted) },
+        { metadata: { uid }, status: statusPatch(pod.status ?? {}, wanted, entry.sentConditions) },
         { namespace },
       );
       entry.failures = 0;
       if (entry.apiUid !== uid) return 'now';
-      entry.sent = wantedText;
-      entry.sentVersion = Number(answer.metadata.resourceVersion);
+      entry.stored = wantedText;
+      entry.storedVersion = Number(answer.metadata.resourceVersion);
       return 'now';
     } catch (error) {
       if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) {
-        entry.sent = wantedText; // deleted or replaced, so do not retry
+        if (entry.apiUid === uid) entry.stored = wantedText; // deleted or replaced, so do not retry
         return 'now';
       }
       this.#options.log.warn({ err: error, pod: `${namespace}/${name}` }, 'failed to patch the status of a pod');
@@ -161,66 +173,15 @@ export class StatusWriter {
 }
 
 function isSent(entry: Entry): boolean {
-  return entry.sent === undefined ? entry.unchanged : entry.sent === entry.wantedText;
+  return entry.stored === entry.wantedText;
 }
 
-/**
- * Builds a strategic merge patch. Container statuses are replaced, and conditions merge by type.
- * Removed fields must be null, such as the reason and message of a condition that became True. IP
- * lists would merge too, so they are replaced; otherwise a pod would keep its IP from before a node
- * restart.
- */
-export function statusPatch(old: PodStatus, wanted: PodStatus): Record<string, unknown> {
-  const removed = Object.keys(old).filter((key) => !(key in wanted) && kubeletFields.has(key));
-  const conditions = (wanted.conditions ?? []).map((condition) =>
-    kubeletConditions.has(condition.type) ? { reason: null, message: null, ...condition } : condition,
-  );
-  const passed = (old.conditions ?? []).filter(
-    ({ type }) => passing.has(type) && !conditions.some((condition) => condition.type === type),
-  );
-  const { podIPs, hostIPs } = wanted;
-  const changedConditions = [...conditions, ...passed.map(({ type }) => ({ type, $patch: 'delete' }))];
-  return {
-    ...wanted,
-    ...(changedConditions.length > 0 && { conditions: changedConditions }),
-    ...(podIPs !== undefined && { podIPs: [...podIPs, { $patch: 'replace' }] }),
-    ...(hostIPs !== undefined && { hostIPs: [...hostIPs, { $patch: 'replace' }] }),
-    ...Object.fromEntries(removed.map((key) => [key, null])),
-  };
-}
-
-const kubeletConditions = new Set<string>(ownConditionTypes);
-const passing = new Set<string>(passingConditionTypes);
-const kubeletFields = new Set([
-  'reason',
-  'message',
-  'podIP',
-  'podIPs',
-  'hostIP',
-  'hostIPs',
-  'initContainerStatuses',
-  'containerStatuses',
-]);
-
-function sameStatus(old: PodStatus | undefined, wanted: PodStatus): boolean {
-  return old !== undefined && canonical({ ...old, qosClass: undefined }) === canonical({ ...wanted, qosClass: undefined });
-}
-
-/**
- * JSON with sorted keys and without null or empty-object fields, so that equivalent statuses
- * compare equal.
- */
-function canonical(value: unknown): string {
-  return jsonText(withoutEmpty(value));
-}
-
-function withoutEmpty(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutEmpty);
-  if (!isRecord(value)) return value;
-  const entries = Object.entries(value).filter(([, inner]) => inner !== undefined && inner !== null && !isEmptyObject(inner));
-  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, inner]) => [name, withoutEmpty(inner)]));
-}
-
-function isEmptyObject(value: unknown): boolean {
-  return isRecord(value) && Object.keys(value).length === 0;
+/** The local status, with the API's conditions of other writers and the API's terminal phase. */
+function withOthersChanges({ wanted, apiUid }: Entry, pod: Pod): PodStatus {
+  const { phase, reason, message, conditions: stored = [] } = pod.status ?? {};
+  const own = (wanted.conditions ?? []).filter(isKubeletCondition);
+  const others = stored.filter((one) => !isKubeletCondition(one) && !own.some(({ type }) => type === one.type));
+  const status = { ...wanted, conditions: [...own, ...others] };
+  if (phase === undefined || !isFinished(pod) || apiUid !== pod.metadata.uid) return status;
+  return { ...status, phase, ...(reason !== undefined && { reason }), ...(message !== undefined && { message }) };
 }

@@ -1,0 +1,91 @@
+import { type Container, type Pod, restartAction } from '@flotilla/api';
+import { isStatic } from './critical.js';
+import { type Attempt, containersOf, isSidecar, latestOf, type RuntimePod } from './pod-state.js';
+
+/** A pod's terminal phase, and why it has it. */
+export interface Finish {
+  readonly phase: 'Succeeded' | 'Failed';
+  readonly reason?: string | undefined;
+  readonly message?: string | undefined;
+  /** The message of the `DisruptionTarget` condition, if the node terminated the pod. */
+  readonly disruption?: string | undefined;
+  /** The pod was rejected at admission. */
+  readonly refused?: boolean;
+}
+
+/**
+ * The terminal phase in the pod's status, which never changes. A mirror pod's does not bind its
+ * static pod, which must run again after a node shutdown.
+ */
+export function recordedFinish(pod: Pod): Finish | undefined {
+  const { phase, reason, message } = pod.status ?? {};
+  return (phase === 'Succeeded' || phase === 'Failed') && !isStatic(pod) ? { phase, reason, message } : undefined;
+}
+
+/**
+ * The containers that were started in the ready sandbox since the last restart of all containers.
+ * Init containers run once per round: what they prepared in an earlier sandbox may be lost.
+ */
+export function currentRound({ sandbox, containers }: RuntimePod): RuntimePod {
+  const id = sandbox?.state === 'SANDBOX_READY' ? sandbox.id : undefined;
+  return { sandbox, containers: containers.filter(({ podSandboxId, restart }) => podSandboxId === id && restart !== 'all') };
+}
+
+/** Whether a later container exists, which proves that this init container was done. */
+export function hasPassed({ spec }: Pod, runtime: RuntimePod, initContainer: Container): boolean {
+  const all = containersOf(spec);
+  return all.slice(all.indexOf(initContainer) + 1).some(({ name }) => runtime.containers.some((status) => status.name === name));
+}
+
+/** Whether a regular init container has succeeded. */
+export function hasCompleted(status: Attempt | undefined): boolean {
+  return status?.state === 'CONTAINER_EXITED' && initExitCode(status) === 0;
+}
+
+/** An OOM kill fails an init container even if its main process survived and exited with 0. */
+function initExitCode({ exitCode = 0, reason }: Attempt): number {
+  return exitCode === 0 && reason === 'OOMKilled' ? 137 : exitCode;
+}
+
+/** Whether all init containers have completed, and all sidecars have started. */
+export function isInitialized(pod: Pod, runtime: RuntimePod, isStarted: (containerId: string) => boolean): boolean {
+  return (pod.spec.initContainers ?? []).every((container) => {
+    if (hasPassed(pod, runtime, container)) return true;
+    const status = latestOf(runtime, container.name);
+    return isSidecar(container) ? status?.state === 'CONTAINER_RUNNING' && isStarted(status.id) : hasCompleted(status);
+  });
+}
+
+/** Whether a container that has exited is restarted. */
+export function runsAgain({ spec }: Pod, container: Container, status: Attempt, exitCode = status.exitCode ?? 0): boolean {
+  return status.restart !== undefined || restartAction(container, spec.restartPolicy, exitCode) !== undefined;
+}
+
+/**
+ * Whether an exit matches a `RestartAllContainers` rule. The exit of a container that the kubelet
+ * killed for a restart does not count, or the restart would trigger itself.
+ */
+export function restartsAll({ spec }: Pod, runtime: RuntimePod): boolean {
+  return containersOf(spec).some((container) => {
+    if (container.restartPolicyRules === undefined) return false;
+    const status = latestOf(runtime, container.name);
+    if (status?.state !== 'CONTAINER_EXITED' || status.restart !== undefined) return false;
+    return restartAction(container, spec.restartPolicy, status.exitCode ?? 0) === 'RestartAllContainers';
+  });
+}
+
+/** The terminal phase that the containers' exits amount to, if any. */
+export function finishOf(pod: Pod, runtime: RuntimePod): Finish | undefined {
+  const hasFailedInit = (pod.spec.initContainers ?? []).some((container) => {
+    const status = latestOf(runtime, container.name);
+    if (status?.state !== 'CONTAINER_EXITED' || hasCompleted(status)) return false;
+    return !runsAgain(pod, container, status, initExitCode(status)) && !hasPassed(pod, currentRound(runtime), container);
+  });
+  if (hasFailedInit) return { phase: 'Failed' };
+  const exitCodes = pod.spec.containers.map((container) => {
+    const status = latestOf(runtime, container.name);
+    return status?.state === 'CONTAINER_EXITED' && !runsAgain(pod, container, status) ? (status.exitCode ?? 0) : undefined;
+  });
+  if (exitCodes.length === 0 || exitCodes.includes(undefined)) return undefined;
+  return { phase: exitCodes.every((code) => code === 0) ? 'Succeeded' : 'Failed' };
+}

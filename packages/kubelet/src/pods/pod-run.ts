@@ -1,0 +1,225 @@
+import { durationMs, equalJson, type Pod, type PodSpec } from '@flotilla/api';
+import { StopDeadline } from '@flotilla/runtimes';
+import { slowStartMs, slowStartReportMs } from '../limits.js';
+import { type Restarts, withHistory } from '../pod-model/history.js';
+import { activeMsLeft, deadlineExceeded, type Kill, type Plan, plan, type Start } from '../pod-model/plan.js';
+import { backoffKey, containersOf, graceMs, podText, podUid, type RuntimePod } from '../pod-model/pod-state.js';
+import type { Finish } from '../pod-model/progress.js';
+import { ContainerStop } from './container-stopper.js';
+import { removeOldContainers } from './old-containers.js';
+import { readCheckpoint, readRestarts, saveCheckpoint, saveRestarts } from './pod-checkpoint.js';
+import type { PodReporter } from './pod-reporter.js';
+import { PodResizer } from './pod-resizer.js';
+import type { PodWorkerDeps } from './pod-worker-deps.js';
+import type { NextSync } from './sync-loop.js';
+
+/** What a `PodRun` needs from its worker. */
+interface RunOwner {
+  readonly reporter: PodReporter;
+  /** The newest desired state. */
+  pod(): Pod;
+  /** Leaves the state `running`. */
+  finish(outcome: Finish): void;
+}
+
+type Activity =
+  | { readonly kind: 'idle' }
+  | { readonly kind: 'starting'; readonly starts: readonly Start[]; readonly cancel: AbortController }
+  | { readonly kind: 'killing'; readonly stop: ContainerStop };
+
+/** The data and the sync of a `PodWorker`'s state `running`: starts, restarts and resizes containers. */
+export class PodRun {
+  readonly resizer: PodResizer;
+  readonly #deps: PodWorkerDeps;
+  readonly #owner: RunOwner;
+  #activity: Activity = { kind: 'idle' };
+  #isInterrupted = false;
+  /** The pod that the latest sync acted on, with its allocated resources. */
+  #synced: Pod;
+  #restarts: Restarts;
+  #waiting: Plan['waiting'] = new Map();
+  #checkpointed: PodSpec | undefined;
+  #refreshVolumesAtMs: number;
+
+  constructor(deps: PodWorkerDeps, owner: RunOwner) {
+    const pod = owner.pod();
+    const podDir = deps.volumes.podDir(pod);
+    this.#deps = deps;
+    this.#owner = owner;
+    this.resizer = new PodResizer(deps, pod, readCheckpoint(podDir, deps.log));
+    this.#synced = this.resizer.allocated(pod);
+    this.#restarts = readRestarts(podDir, deps.log);
+    this.#refreshVolumesAtMs = deps.clock.monotonicMs() + deps.resyncMs;
+  }
+
+  get restarts(): Restarts {
+    return this.#restarts;
+  }
+
+  /** Why containers are not running, by name. */
+  get waiting(): Plan['waiting'] {
+    return this.#waiting;
+  }
+
+  /** The containers that are being killed for a restart. */
+  get stop(): ContainerStop | undefined {
+    return this.#activity.kind === 'killing' ? this.#activity.stop : undefined;
+  }
+
+  /** Cancels a start in progress. No container is started or killed from now on. */
+  interrupt(): void {
+    this.#isInterrupted = true;
+    if (this.#activity.kind === 'starting') this.#activity.cancel.abort();
+  }
+
+  /** Returns the pod with the spec of the latest sync, so that `observedGeneration` is never ahead. */
+  asLastSynced({ status }: Pod): Pod {
+    return { ...this.#synced, ...(status !== undefined && { status }) };
+  }
+
+  /** Omits new containers whose `postStart` hook may still be running: they have not started yet. */
+  visible(runtime: RuntimePod): RuntimePod {
+    if (this.#activity.kind !== 'starting') return runtime;
+    const hooked = this.#activity.starts.filter(({ container }) => container.lifecycle?.postStart !== undefined);
+    const isHidden = (name: string, attempt: number) =>
+      hooked.some((one) => one.container.name === name && one.attempt === attempt);
+    return { ...runtime, containers: runtime.containers.filter(({ name, attempt }) => !isHidden(name, attempt)) };
+  }
+
+  async sync(found: RuntimePod): Promise<NextSync> {
+    const { clock, probes, runtime: containerRuntime, runtimePod, endedLogs } = this.#deps;
+    const pod = this.#observe(found);
+    probes.sync(pod, found);
+    const runtime = withHistory(pod, found, this.#restarts);
+    const next = this.#plan(pod, runtime);
+    if (next.finished !== undefined) {
+      this.#owner.finish(next.finished);
+      return {};
+    }
+    const wakeAtMs = clock.monotonicMs() + (next.wakeInMs ?? Number.POSITIVE_INFINITY);
+    const result = await this.#carryOut(pod, next, runtime).catch((error: unknown) => {
+      this.#owner.reporter.reportInBackground();
+      throw error;
+    });
+    if (this.#isInterrupted) return {};
+    await this.#owner.reporter.report();
+    await this.#refreshVolumes(pod, found);
+    await removeOldContainers(containerRuntime, await runtimePod(podUid(pod)), (path) => endedLogs.keepRun(pod, path));
+    return { atMs: Math.min(wakeAtMs, result.atMs ?? wakeAtMs), hasFailed: result.hasFailed === true || this.resizer.hasFailed };
+  }
+
+  /** Takes the newest desired state, and returns it with the allocated resources. */
+  #observe(runtime: RuntimePod): Pod {
+    const desired = this.#deps.statuses.withNewestStatus(this.#owner.pod());
+    const isResized = this.resizer.allocate(desired, runtime);
+    // Downward API volumes expose labels, annotations and resources.
+    const exposed = ({ metadata }: Pod) => [metadata.labels, metadata.annotations];
+    if (isResized || !equalJson(exposed(desired), exposed(this.#synced))) this.#refreshVolumesAtMs = 0;
+    this.#synced = this.resizer.allocated(desired);
+    return this.#synced;
+  }
+
+  #plan(pod: Pod, runtime: RuntimePod): Plan {
+    const { clock, backoff, probes } = this.#deps;
+    return plan({
+      pod,
+      runtime,
+      nowMs: clock.wallMs(),
+      startTimeMs: this.#owner.reporter.startTimeMs,
+      backoff: (container, finishedAtMs) => ({
+        remainingMs: backoff.remainingMs(backoffKey(pod, container), finishedAtMs),
+        currentMs: backoff.currentMs(backoffKey(pod, container)),
+      }),
+      failedProbe: (id) => probes.failedProbe(id),
+      isStarted: (id) => probes.isStarted(id),
+    });
+  }
+
+  async #carryOut(pod: Pod, next: Plan, runtime: RuntimePod): Promise<NextSync> {
+    const { events, volumes, log } = this.#deps;
+    // The reason of a failed start stays visible during the next try.
+    const retried = [...this.#waiting].filter(([name]) => next.start.some(({ container }) => container.name === name));
+    this.#waiting = new Map([...retried, ...next.waiting]);
+    for (const name of next.waiting.keys())
+      events.record(pod, 'Warning', 'BackOff', `Back-off restarting failed container ${name} in pod ${podText(pod)}`, name);
+    const resizeKills = await this.resizer.actuate(pod, runtime);
+    const { actuatedSpec } = this.resizer;
+    if (this.#isInterrupted) return {};
+    if (actuatedSpec !== this.#checkpointed && saveCheckpoint(volumes.podDir(pod), actuatedSpec, log))
+      this.#checkpointed = actuatedSpec;
+    const kills = [...next.kill, ...resizeKills.filter(({ status }) => !next.kill.some((kill) => kill.status.id === status.id))];
+    if (kills.length === 0 && !next.restartAll) return next.start.length === 0 ? {} : this.#start(pod, next, runtime);
+    await this.#kill(pod, runtime, kills);
+    if (next.restartAll) {
+      const ids = runtime.containers
+        .filter(({ name }) => containersOf(pod.spec).some((one) => one.name === name))
+        .map(({ id }) => id);
+      this.#decideRestarts(pod, runtime, ids, 'all');
+    }
+    return { atMs: 0 };
+  }
+
+  async #kill(pod: Pod, runtime: RuntimePod, kills: readonly Kill[]): Promise<void> {
+    const restarted = kills.filter(({ restarts }) => restarts).map(({ status }) => status.id);
+    this.#decideRestarts(pod, runtime, restarted, 'container');
+    await this.#owner.reporter.report(); // the grace period may be long
+    if (this.#isInterrupted) return;
+    const stops = kills.map(({ status, message, graceSeconds }) => {
+      const ms = graceSeconds === undefined ? graceMs(pod) : durationMs(graceSeconds);
+      return { status, message, deadline: new StopDeadline(this.#deps.clock.monotonicMs() + ms) };
+    });
+    const stop = new ContainerStop(this.#deps, pod, runtime, stops);
+    await this.#during({ kind: 'killing', stop }, () => stop.done);
+  }
+
+  /** Decisions are stored, so that a kubelet restart does not mistake the kills for the pod's end. */
+  #decideRestarts(pod: Pod, runtime: RuntimePod, ids: readonly string[], restart: 'container' | 'all'): void {
+    if (ids.length === 0) return;
+    const kept = Object.entries(this.#restarts).filter(([id]) => runtime.containers.some((status) => status.id === id));
+    this.#restarts = Object.fromEntries([...kept, ...ids.map((id) => [id, restart] as const)]);
+    saveRestarts(this.#deps.volumes.podDir(pod), this.#restarts, this.#deps.log);
+  }
+
+  async #start(pod: Pod, next: Plan, runtime: RuntimePod): Promise<NextSync> {
+    const { clock, events, limit, starter } = this.#deps;
+    const cancel = new AbortController();
+    let cancelTimer = clock.after(slowStartMs, () => onSlowStart());
+    const onSlowStart = () => {
+      if (this.#isInterrupted || this.#deps.shutdown.aborted) return;
+      cancelTimer = clock.after(slowStartReportMs, onSlowStart);
+      const { reporter } = this.#owner;
+      if (activeMsLeft(this.#owner.pod(), reporter.startTimeMs, clock.wallMs()) <= 0) this.#owner.finish(deadlineExceeded);
+      else reporter.reportInBackground();
+    };
+    const failures = await this.#during({ kind: 'starting', starts: next.start, cancel }, async () => {
+      if (next.createSandbox && runtime.sandbox !== undefined) {
+        events.record(pod, 'Normal', 'SandboxChanged', 'Pod sandbox changed, it will be killed and re-created.');
+        await this.#deps.runtime.stopPodSandbox(runtime.sandbox.id); // releases its IP and host ports
+      }
+      return starter.start(pod, next, runtime, { signal: cancel.signal, limit });
+    }).finally(() => cancelTimer());
+    const waiting = failures.flatMap(({ container, reason, message }) =>
+      container === undefined ? [] : [[container, { reason, message }] as const],
+    );
+    this.#waiting = new Map([...next.waiting, ...waiting]);
+    const delays = failures.flatMap(({ retryMs }) => retryMs ?? []);
+    return { atMs: clock.monotonicMs() + Math.min(...delays), hasFailed: delays.length < failures.length };
+  }
+
+  async #during<T>(activity: Activity, work: () => Promise<T>): Promise<T> {
+    this.#activity = activity;
+    try {
+      return await work();
+    } finally {
+      this.#activity = { kind: 'idle' };
+    }
+  }
+
+  /** Refreshes ConfigMap, Secret and token volumes, once per resync. */
+  async #refreshVolumes(pod: Pod, { sandbox }: RuntimePod): Promise<void> {
+    const nowMs = this.#deps.clock.monotonicMs();
+    if (sandbox === undefined || nowMs < this.#refreshVolumesAtMs) return;
+    this.#refreshVolumesAtMs = nowMs + this.#deps.resyncMs;
+    await this.#deps.volumes.refresh(pod);
+  }
+}
