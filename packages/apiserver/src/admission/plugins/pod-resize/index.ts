@@ -8,12 +8,12 @@ import {
   quantityValue,
   StatusError,
 } from '@flotilla/api';
-import { infeasibleResize, legacyAnnotation, legacyNamespace, legacyWarning } from '../../../requests/legacy-behaviors.js';
+import { infeasibleResize } from '../../../requests/legacy-behaviors.js';
 import type { AdmissionPlugin } from '../../admission.js';
+import { allowsLegacy } from '../allows-legacy.js';
 import { refused } from '../rejection.js';
 
 const nodes = { group: '', plural: 'nodes' } as const;
-const namespaces = { group: '', plural: 'namespaces' } as const;
 
 interface Problem {
   readonly message: string;
@@ -36,9 +36,7 @@ export function podResizeValidator(): AdmissionPlugin {
       // The queried resource determines the type.
       const problem: Problem | undefined =
         node === undefined ? { message: `node "${name}" not found` } : problemOf(pod, node as Node);
-      if (problem === undefined) return;
-      const marks = (await reads.cached(namespaces)).get('', legacyNamespace)?.metadata.annotations;
-      if (marks?.[legacyAnnotation(infeasibleResize)] === 'true') return request.notes?.warn(legacyWarning(infeasibleResize));
+      if (problem === undefined || (await allowsLegacy(request, reads, infeasibleResize))) return;
       const { code, reason, message, details } = refused(request, problem.message);
       throw new StatusError(code, reason, message, { ...details, ...(problem.cause && { causes: [{ reason: problem.cause }] }) });
     },
