@@ -62,7 +62,7 @@ export class PodChecker {
       this.#violated(container.podUid, 'every stop runs the preStop hook', `container ${container.name} got SIGTERM without it`);
   }
 
-  #starting(machine: Machine, { id, podUid, name }: ContainerStatus): void {
+  #starting(machine: Machine, { id, podUid, name, image }: ContainerStatus): void {
     const pod = this.#pods.get(podUid);
     this.#world.trace.add(machine.name, `container ${id} starts: ${pod?.metadata.name}/${name}`);
     for (const other of this.#running()) {
@@ -73,9 +73,9 @@ export class PodChecker {
         this.#violated(podUid, 'no pod runs twice', 'an earlier pod of that name is still running');
     }
     const runsOnce = pod?.spec.restartPolicy === 'Never' && pod.spec.containers.some((container) => container.name === name);
-    if (runsOnce && this.#started.has(`${podUid}/${name}`))
+    if (runsOnce && this.#started.has(`${podUid}/${name}/${image}`))
       this.#violated(podUid, 'no pod runs twice', `container ${name} was restarted despite restartPolicy Never`);
-    this.#started.add(`${podUid}/${name}`);
+    this.#started.add(`${podUid}/${name}/${image}`);
     if (pod !== undefined && podIsTerminal(pod))
       this.#violated(podUid, 'a finished pod holds no resources', `container ${name} starts in phase ${pod.status?.phase}`);
     if (machine.disk.pods.get(podUid) !== true)
