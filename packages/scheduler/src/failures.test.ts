@@ -194,6 +194,15 @@ test('status patches name the UID of their pod', () => {
   assert.deepEqual(deps.patches[1]?.metadata, metadata);
 });
 
+test('announcing a node patches the pod, unless it is already nominated there', async () => {
+  const deps = recordingDeps();
+  const reporter = apiReporter({ ...deps, metrics: {} as SchedulerMetrics });
+  const pod = nominee('a');
+  await reporter.nominated(pod, 'a');
+  await reporter.nominated(pod, 'b');
+  assert.deepEqual(deps.patches, [{ metadata: { uid: pod.metadata.uid }, status: { nominatedNodeName: 'b' } }]);
+});
+
 test('a status patch is retried after a transient error, for an unchanged pod only', async () => {
   const deps = recordingDeps();
   const { patchStatus } = deps.pods;

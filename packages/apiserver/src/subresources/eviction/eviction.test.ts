@@ -26,6 +26,18 @@ describe('pods/eviction and disruption budgets', () => {
     return registries.at(at).create(kinds.pods, body, { name, subresource: 'eviction' });
   };
 
+  test("a rejected eviction names the budget's sync failure", async () => {
+    await running('unsynced', 'unsynced');
+    const condition = { type: 'DisruptionAllowed', status: 'False', reason: 'SyncFailed', message: 'no controller' };
+    await budget('unsynced', {
+      observedGeneration: 1,
+      conditions: [{ ...condition, lastTransitionTime: '2026-01-01T00:00:00Z' }],
+    });
+    await assert.rejects(evict('unsynced'), ({ details }: StatusError) =>
+      /because it failed sync: no controller$/.test(details?.causes?.[0]?.message ?? ''),
+    );
+  });
+
   test('concurrent evictions through two API servers each consume one allowed disruption', async () => {
     for (const name of ['a', 'b', 'c', 'd']) await running(name, 'web');
     await budget('web', { observedGeneration: 1, disruptionsAllowed: 2, currentHealthy: 4, desiredHealthy: 2, expectedPods: 4 });

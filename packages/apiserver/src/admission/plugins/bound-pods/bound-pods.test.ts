@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { legacyAnnotation, legacyNamespace, nominateBoundPod } from '../../../requests/legacy-behaviors.js';
-import { failure, pod, Registries } from '../../../testing/registries.js';
+import { failure, type Loose, pod, Registries } from '../../../testing/registries.js';
+import { nodeDeclaredFeatureValidator } from './index.js';
 
 describe('pods and their nodes', () => {
   const registries = new Registries();
@@ -42,4 +43,18 @@ describe('pods and their nodes', () => {
     await client.list(kinds.namespaces);
     await nominate('late');
   });
+});
+
+test('a pod-level resize needs a node that declares the feature', async () => {
+  const old = { metadata: { name: 'p' }, spec: { nodeName: 'n', containers: [], resources: { limits: { cpu: '1' } } } };
+  const object = { ...old, spec: { ...old.spec, resources: { limits: { cpu: '2' } } } };
+  const request: Loose = { operation: 'UPDATE', definition: kinds.pods, subresource: 'resize', name: 'p', object, old };
+  const plugin = nodeDeclaredFeatureValidator();
+  const resize = async (...declaredFeatures: string[]) => {
+    const reads: Loose = { cached: () => ({ get: () => ({ status: { declaredFeatures } }) }) };
+    await plugin.validate?.(request, reads);
+  };
+  assert.ok(plugin.handles(request));
+  await assert.rejects(resize(), /requires features InPlacePodLevelResourcesVerticalScaling which are not available on node "n"/);
+  await resize('InPlacePodLevelResourcesVerticalScaling');
 });

@@ -4,6 +4,7 @@ import { type Definition, definitions, kinds, modelSchema, type Schema } from '@
 import { ambiguousIps, legacyAnnotation, legacyNamespace } from '../../../requests/legacy-behaviors.js';
 import { failure, type Loose, pod, Registries } from '../../../testing/registries.js';
 import { addressFields } from './address-fields.js';
+import { strictAddresses } from './index.js';
 
 test('every address field is a string field of a served kind', () => {
   for (const [storagePath, fields] of addressFields) {
@@ -72,4 +73,13 @@ describe('strict IP and CIDR validation', () => {
     await client.patch(kinds.networkPolicies, 'x', { spec: { podSelector: { matchLabels: { a: 'b' } } } });
     assert.match(await failure(client.patch(kinds.networkPolicies, 'x', policy('10.0.0.2/8'))), /^422 Invalid/);
   });
+});
+
+test('the StrictIPCIDRValidation feature gate overrides the legacy behavior', async () => {
+  const request: Loose = { operation: 'CREATE', definition: kinds.nodes, object: { spec: { podCIDRs: ['10.0.0.1/24'] } } };
+  const annotations = { [legacyAnnotation(ambiguousIps)]: 'true' };
+  const reads: Loose = { cached: () => ({ get: () => ({ metadata: { annotations } }) }) };
+  await strictAddresses(undefined).validate?.(request, reads);
+  await assert.rejects(async () => strictAddresses(true).validate?.(request, reads), /must not have bits set/);
+  assert.deepEqual([strictAddresses(true).handles(request), strictAddresses(false).handles(request)], [true, false]);
 });
