@@ -1,7 +1,17 @@
 import type { Overload } from './overload.js';
+import type { ObjectType } from './types.js';
 
 /** An AST node. `offset` is its position in the source for error messages, in UTF-16 code units. */
-export type Expression = Literal | Identifier | Select | Call | ListLiteral | MapLiteral | Comprehension | OptionalBinding;
+export type Expression =
+  | Literal
+  | Identifier
+  | Select
+  | Call
+  | ListLiteral
+  | MapLiteral
+  | ObjectLiteral
+  | Comprehension
+  | OptionalBinding;
 
 interface Located {
   readonly offset: number;
@@ -54,6 +64,22 @@ export interface MapLiteral extends Located {
   readonly entries: readonly { readonly key: Expression; readonly value: Expression; readonly optional: boolean }[];
 }
 
+/** `Object.spec{replicas: 1}`. */
+export interface ObjectLiteral extends Located {
+  readonly kind: 'object';
+  readonly typeName: string;
+  readonly fields: readonly FieldInitializer[];
+  /** The type that `typeName` refers to, set by the type checker. */
+  readonly type?: ObjectType;
+}
+
+export interface FieldInitializer extends Located {
+  readonly name: string;
+  readonly value: Expression;
+  /** `?name: value` sets the field only if the optional `value` is present. */
+  readonly optional: boolean;
+}
+
 /** `range.macro(first, second, …)`. `second` is undefined for one-variable macros. */
 export interface Comprehension extends Located {
   readonly kind: 'comprehension';
@@ -73,6 +99,7 @@ export type ComprehensionMacro =
   | 'existsOne'
   | 'filter'
   | 'map'
+  | 'sortBy'
   | 'transformList'
   | 'transformMap'
   | 'transformMapEntry';

@@ -6,10 +6,11 @@ import type {
   ListLiteral,
   Literal,
   MapLiteral,
+  ObjectLiteral,
   OptionalBinding,
   Select,
 } from './ast.js';
-import { functions } from './libraries/libraries.js';
+import type { Environment } from './environment.js';
 import { namedTypes, qualifiedName, Scope } from './scope.js';
 import type { Issue } from './source.js';
 import { isOptional, TypeRules } from './type-rules.js';
@@ -35,8 +36,9 @@ interface Checked {
 export function check(
   expression: Expression,
   variables: ReadonlyMap<string, CelType>,
+  environment: Environment,
 ): { readonly issues: readonly Issue[] } | { readonly checked: CheckedExpression } {
-  const rules = new TypeRules();
+  const rules = new TypeRules(environment);
   const checker = new Checker(rules);
   const { expression: resolved } = checker.check(expression, new Scope(variables));
   if (rules.issues.length > 0) return { issues: [...rules.issues].sort((a, b) => a.offset - b.offset) };
@@ -74,6 +76,8 @@ class Checker {
         return this.#list(expression, scope);
       case 'map':
         return this.#map(expression, scope);
+      case 'object':
+        return this.#object(expression, scope);
       case 'comprehension':
         return this.#comprehension(expression, scope);
       case 'optional-binding':
@@ -161,7 +165,7 @@ class Checker {
     const qualifier = qualifiedName(target)?.replace(/^\./, '');
     if (qualifier === undefined || scope.local(qualifier.split('.', 1)[0] ?? '') !== undefined) return undefined;
     const full = `${qualifier}.${name}`;
-    return functions.has(full) ? full : undefined;
+    return this.#rules.environment.functions.has(full) ? full : undefined;
   }
 
   #list(expression: ListLiteral, scope: Scope): Checked {
@@ -186,6 +190,17 @@ class Checker {
     });
     const type = mapOf(key ?? this.#rules.types.newParameter(), value ?? this.#rules.types.newParameter());
     return { expression: { ...expression, entries }, type };
+  }
+
+  #object(expression: ObjectLiteral, scope: Scope): Checked {
+    const type = this.#rules.environment.objectType(expression.typeName);
+    if (type === undefined) return { expression, type: this.#rules.undeclared(expression.offset, expression.typeName) };
+    const fields = expression.fields.map((field) => {
+      const checked = this.check(field.value, scope);
+      this.#rules.initializer(type, field.name, this.#entryType(checked, field.optional), field.offset);
+      return { ...field, value: checked.expression };
+    });
+    return { expression: { ...expression, fields, type }, type };
   }
 
   #entryType({ type, expression }: Checked, optional: boolean): CelType {
@@ -217,7 +232,7 @@ class Checker {
       condition: condition?.expression,
       result: result?.expression,
     };
-    return { expression: resolved, type: this.#comprehensionType(expression, of, result) };
+    return { expression: resolved, type: this.#comprehensionType(expression, range.type, of, result) };
   }
 
   #rangeTypes({ type: given, expression }: Checked) {
@@ -244,6 +259,7 @@ class Checker {
 
   #comprehensionType(
     { macro, offset }: Comprehension,
+    range: CelType,
     of: { readonly element: CelType; readonly key: CelType },
     result: Checked | undefined,
   ): CelType {
@@ -258,6 +274,8 @@ class Checker {
       case 'map':
       case 'transformList':
         return listOf(transformed);
+      case 'sortBy':
+        return this.#rules.sortedBy(range, transformed, offset);
       case 'transformMap':
         return mapOf(of.key, transformed);
       case 'transformMapEntry': {

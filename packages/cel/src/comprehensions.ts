@@ -2,6 +2,7 @@ import type { Comprehension, Expression } from './ast.js';
 import { ValueList, ValueMap } from './collections.js';
 import { callCost, listCost, mapCost, selectCost } from './cost.js';
 import { bind, type Frame, type Step, truth } from './frame.js';
+import { pairwiseCost, sortByKeys } from './libraries/list-extensions.js';
 import { CelError, type CelList, isList, isMap, noSuchOverload, type Value } from './values.js';
 
 /**
@@ -65,6 +66,7 @@ const macros: Readonly<Record<Comprehension['macro'], (loop: Loop) => Value>> = 
   existsOne,
   filter: (loop) => new ValueList([...matching(loop)].map(({ key, value }) => (isMap(loop.container) ? key : value))),
   map: transformList,
+  sortBy,
   transformList,
   transformMap,
   transformMapEntry,
@@ -111,6 +113,13 @@ function* matching({ frame, container, bound, condition }: Loop): Iterable<Eleme
 
 function transformList(loop: Loop): CelList {
   return new ValueList([...matching(loop)].map((element) => loop.result(loop.bound(element))));
+}
+
+function sortBy(loop: Loop): CelList {
+  if (!isList(loop.container)) throw noSuchOverload();
+  const keys = transformList(loop);
+  loop.frame.meter.charge(pairwiseCost(keys));
+  return sortByKeys(loop.container, keys);
 }
 
 function transformMap(loop: Loop): ValueMap {

@@ -25,6 +25,8 @@ export function partsOf(expression: Expression): readonly Expression[] {
       return expression.items.map(({ value }) => value);
     case 'map':
       return expression.entries.flatMap(({ key, value }) => [key, value]);
+    case 'object':
+      return expression.fields.map(({ value }) => value);
     case 'comprehension':
       return [expression.range, expression.condition, expression.result].filter((part) => part !== undefined);
     case 'optional-binding':

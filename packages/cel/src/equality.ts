@@ -1,9 +1,10 @@
 import { equalJson } from '@flotilla/api';
-import type { ListType } from './types.js';
+import { type ListType, typeText } from './types.js';
 import {
   CelDuration,
   type CelList,
   type CelMap,
+  type CelObject,
   CelOpaque,
   CelOptional,
   CelTimestamp,
@@ -32,7 +33,13 @@ export function equalValues(a: Value, b: Value): boolean {
   if (a instanceof CelOpaque) return b instanceof CelOpaque && a.equals(b);
   if (isList(a)) return isList(b) && equalLists(a, b);
   if (isMap(a)) return isMap(b) && equalMaps(a, b);
-  return isObject(a) && isObject(b) && equalJson(a.identity, b.identity);
+  return isObject(a) && isObject(b) && equalObjects(a, b);
+}
+
+function equalObjects(a: CelObject, b: CelObject): boolean {
+  if (a.fields === undefined && b.fields === undefined) return equalJson(a.identity, b.identity);
+  if (a.fields === undefined || b.fields === undefined) return false;
+  return typeText(a.type) === typeText(b.type) && equalMaps(a.fields, b.fields);
 }
 
 function equalOptionals(a: CelOptional, b: CelOptional): boolean {

@@ -4,6 +4,7 @@ import { planComprehension } from './comprehensions.js';
 import { callCost, listCost, mapCost, selectCost } from './cost.js';
 import { bind, type Step, truth } from './frame.js';
 import { selected } from './libraries/logic.js';
+import { planObject } from './object-literals.js';
 import { accepts, type Overload } from './overload.js';
 import { runtimeName } from './types.js';
 import { CelError, CelOptional, CelTypeValue, CelUint, noSuchOverload, type Value, valueType } from './values.js';
@@ -27,6 +28,8 @@ export function plan(expression: Expression): Step {
       return planList(expression);
     case 'map':
       return planMap(expression);
+    case 'object':
+      return planObject(expression, plan);
     case 'comprehension':
       return planComprehension(expression, plan);
     case 'optional-binding':

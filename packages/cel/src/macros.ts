@@ -30,6 +30,7 @@ const comprehensions: Readonly<
   'filter/2': { macro: 'filter', variables: 1, rest: 'c' },
   'map/2': { macro: 'map', variables: 1, rest: 'r' },
   'map/3': { macro: 'map', variables: 1, rest: 'cr' },
+  'sortBy/2': { macro: 'sortBy', variables: 1, rest: 'r' },
   'transformList/3': { macro: 'transformList', variables: 2, rest: 'r' },
   'transformList/4': { macro: 'transformList', variables: 2, rest: 'cr' },
   'transformMap/3': { macro: 'transformMap', variables: 2, rest: 'r' },

@@ -1,9 +1,10 @@
-import type { Expression, ListLiteral, MapLiteral } from './ast.js';
+import type { Expression, FieldInitializer, ListLiteral, MapLiteral, ObjectLiteral } from './ast.js';
 import { balanced } from './balanced.js';
 import { deeperThan } from './depth.js';
 import { type Token, tokenize } from './lexer.js';
 import { bytesLiteral, numberLiteral, stringLiteral } from './literals.js';
 import { expandGlobalMacro, expandMemberMacro } from './macros.js';
+import { qualifiedName } from './scope.js';
 import { nowhere } from './source.js';
 import { CelSyntaxError } from './syntax-error.js';
 
@@ -15,6 +16,9 @@ const recursionMax = 250;
 
 const startOfExpression =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
+
+/** Unlike the reserved words, these cannot name a field either. */
+const keywords: ReadonlySet<string> = new Set(['in', 'true', 'false', 'null']);
 
 const reserved: ReadonlySet<string> = new Set(
   'as break const continue else for function if import let loop package namespace return var void while'.split(' '),
@@ -158,6 +162,11 @@ class Parser {
         operand = this.#member(operand, dot.offset);
         continue;
       }
+      const typeName = this.#at('{') ? qualifiedName(operand) : undefined;
+      if (typeName !== undefined) {
+        operand = this.#objectLiteral(typeName, this.#take().offset);
+        continue;
+      }
       const bracket = this.#accept('[');
       if (bracket === undefined) return operand;
       const optional = this.#accept('?') !== undefined;
@@ -170,7 +179,7 @@ class Parser {
   #member(operand: Expression, offset: number): Expression {
     const optional = this.#accept('?') !== undefined;
     const { type, text, offset: nameOffset } = this.#next;
-    if (type !== 'identifier' || text === 'in' || text === 'true' || text === 'false' || text === 'null') {
+    if (type !== 'identifier' || keywords.has(text)) {
       throw new CelSyntaxError(nameOffset, `Syntax error: no viable alternative at input '.${text}'`);
     }
     this.#position++;
@@ -269,6 +278,22 @@ class Parser {
     }
     this.#expect('}');
     return { kind: 'map', offset, entries };
+  }
+
+  #objectLiteral(typeName: string, offset: number): ObjectLiteral {
+    const fields: FieldInitializer[] = [];
+    while (!this.#at('}')) {
+      const optional = this.#accept('?') !== undefined;
+      const { type, text, offset: nameOffset } = this.#take();
+      if (type !== 'identifier' || keywords.has(text)) {
+        throw new CelSyntaxError(nameOffset, `Syntax error: mismatched input '${text}' expecting IDENTIFIER`);
+      }
+      const colon = this.#expect(':');
+      fields.push({ offset: colon.offset, name: text.replaceAll('`', ''), value: this.#expression(), optional });
+      if (this.#accept(',') === undefined) break;
+    }
+    this.#expect('}');
+    return { kind: 'object', offset, typeName: typeName.replace(/^\./, ''), fields };
   }
 }
 

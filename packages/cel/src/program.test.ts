@@ -160,7 +160,7 @@ describe('expressions that do not compile', () => {
         '.............^',
       ],
     ],
-    ['[1].sort()', ["1:9: undeclared reference to 'sort' (in container '')", '[1].sort()', '........^']],
+    ['[1].tidy()', ["1:9: undeclared reference to 'tidy' (in container '')", '[1].tidy()', '........^']],
     ['[1, "a"]', ["1:5: expected type 'int' but found 'string'", '[1, "a"]', '....^']],
     ['true &&', [`1:8: Syntax error: mismatched input '<EOF>' expecting ${start}`, 'true &&', '.......^']],
     ['1 + é', ["1:5: Syntax error: token recognition error at: 'é'", '1 + é', '....\uff3e']],

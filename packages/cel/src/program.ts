@@ -1,6 +1,7 @@
 import { type CheckedExpression, check } from './checker.js';
 import { checkConstants } from './constants.js';
 import { CostMeter, perCallCostMax } from './cost.js';
+import { baseEnvironment, type Environment } from './environment.js';
 import { estimateCost } from './estimate/estimate.js';
 import type { DeclaredSize } from './estimate/operand.js';
 import type { Activation, Step } from './frame.js';
@@ -68,8 +69,12 @@ export class Program {
  * const self = objectType('Self', { replicas: celTypes.int });
  * compile('self.replicas <= 5', new Map([['self', self]]));
  */
-export function compile(source: string, variables: ReadonlyMap<string, CelType>): Program {
-  const result = check(parsed(source), variables);
+export function compile(
+  source: string,
+  variables: ReadonlyMap<string, CelType>,
+  environment: Environment = baseEnvironment,
+): Program {
+  const result = check(parsed(source), variables, environment);
   const issues = 'issues' in result ? result.issues : literalIssues(result.checked);
   if ('issues' in result || issues.length > 0) throw new CelCompileError(source, issues);
   checkConstants(result.checked.expression);

@@ -1,8 +1,9 @@
 import { Substitution } from './assignability.js';
-import { functions } from './libraries/libraries.js';
+import type { Environment } from './environment.js';
+import { comparableTypes } from './libraries/lists.js';
 import type { Overload } from './overload.js';
 import type { Issue } from './source.js';
-import { type CelType, celTypes, typeText } from './types.js';
+import { type CelType, celTypes, isDyn, listOf, type ObjectType, typeText } from './types.js';
 
 /** The result of overload resolution: the result type and the candidate overloads. */
 interface Resolved {
@@ -14,6 +15,11 @@ interface Resolved {
 export class TypeRules {
   readonly issues: Issue[] = [];
   readonly types = new Substitution();
+  readonly environment: Environment;
+
+  constructor(environment: Environment) {
+    this.environment = environment;
+  }
 
   complain(offset: number, message: string): CelType {
     this.issues.push({ offset, message });
@@ -41,6 +47,7 @@ export class TypeRules {
   }
 
   resolve(name: string, args: readonly CelType[], member: boolean, offset: number): Resolved {
+    const { functions } = this.environment;
     if (!functions.has(name)) return { type: this.undeclared(offset, name), overloads: [] };
     const results: CelType[] = [];
     const overloads = functions.find(name, member, args.length).filter((candidate) => {
@@ -58,6 +65,25 @@ export class TypeRules {
     const texts = args.map((type) => typeText(this.types.resolve(type, celTypes.dyn)));
     const signature = member ? `${texts[0]}.(${texts.slice(1).join(', ')})` : `(${texts.join(', ')})`;
     return this.complain(offset, `found no matching overload for '${name}' applied to '${signature}'`);
+  }
+
+  /** Checks the value that an object literal gives to a field. */
+  initializer(type: ObjectType, name: string, given: CelType, offset: number): void {
+    const declared = type.field(name)?.type;
+    if (declared === undefined) this.complain(offset, `undefined field '${name}'`);
+    else if (!this.types.assign([given], [declared])) {
+      const provided = typeText(this.types.resolve(given, celTypes.dyn));
+      this.complain(offset, `expected type of field '${name}' is '${typeText(declared)}' but provided type is '${provided}'`);
+    }
+  }
+
+  /** Returns the result type of `range.sortBy(x, key)`. The error names cel-go's expansion. */
+  sortedBy(range: CelType, key: CelType, offset: number): CelType {
+    const list = this.types.resolve(range, celTypes.dyn);
+    const keyType = this.types.resolve(key, celTypes.dyn);
+    const comparable = isDyn(keyType) || comparableTypes.some((name) => name === typeText(keyType));
+    if (comparable && list.kind !== 'map') return list.kind === 'list' ? listOf(list.element) : listOf(celTypes.dyn);
+    return this.noOverload('@sortByAssociatedKeys', [list, listOf(keyType)], true, offset);
   }
 
   /** Returns the common type of a literal's elements, or `dyn` if there is none. */

@@ -78,6 +78,8 @@ export interface CelObject {
   get(field: string): Value | undefined;
   /** The underlying data that `==` compares. */
   readonly identity: unknown;
+  /** The fields that are set, if an object literal created it. */
+  readonly fields?: CelMap;
 }
 
 export class CelOptional {

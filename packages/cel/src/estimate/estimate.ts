@@ -1,9 +1,10 @@
 import type { Call, Comprehension, Expression, ListLiteral, MapLiteral, OptionalBinding, Select } from '../ast.js';
 import type { CheckedExpression } from '../checker.js';
-import { callCost, listCost, mapCost, selectCost } from '../cost.js';
+import { callCost, listCost, mapCost, selectCost, structCost } from '../cost.js';
 import { isOptional } from '../type-rules.js';
 import { type CelType, celTypes } from '../types.js';
 import { estimateCall } from './functions.js';
+import { estimatePairs } from './list-extensions.js';
 import type { DeclaredSize, Operand, Path } from './operand.js';
 import { exactly, hull, type Size, times, unknownSize, upTo } from './size.js';
 
@@ -68,6 +69,8 @@ class Estimation {
         return this.#list(expression);
       case 'map':
         return this.#map(expression);
+      case 'object':
+        return this.#costs(expression.fields.map((field) => field.value)) + structCost;
       case 'comprehension':
         return this.#comprehension(expression);
       case 'optional-binding':
@@ -168,7 +171,7 @@ class Estimation {
   }
 
   /** Returns the costs of the loop that cel-go expands the macro to. */
-  #loop({ macro, first, condition, result }: Comprehension, locals: ReadonlyMap<string, Local>): Loop {
+  #loop({ macro, range, first, condition, result }: Comprehension, locals: ReadonlyMap<string, Local>): Loop {
     const asked = condition === undefined ? 0 : this.cost(condition);
     const made = result === undefined ? selectCost : this.cost(result);
     switch (macro) {
@@ -178,6 +181,11 @@ class Estimation {
         return { before: 0, turn: 2 * resultCost + 2 * callCost + asked, after: resultCost, size: exactly(1) };
       case 'existsOne':
         return { before: 0, turn: asked + resultCost + callCost, after: resultCost + callCost, size: exactly(1) };
+      case 'sortBy': {
+        const { cost, size } = estimatePairs(this.#sizeOrUnknown(range), result && this.#checked.typeOf(result));
+        const before = 2 * (listCost + selectCost);
+        return { before, turn: resultCost + callCost + listCost + made, after: resultCost + cost, size };
+      }
       case 'transformMap':
         return { before: mapCost, turn: asked + resultCost + callCost + selectCost + made, after: resultCost };
       case 'transformMapEntry':

@@ -2,6 +2,7 @@ import { callCost, listCost, matchFactor, structCost, traversalFactor } from '..
 import { libraryTypes } from '../libraries/opaque-types.js';
 import type { Overload } from '../overload.js';
 import { type CelType, typeText } from '../types.js';
+import { estimatePairs, estimateRange, estimateSlice, estimateTraversal } from './list-extensions.js';
 import { type DeclaredSize, integerOf, type Operand, sizeOf } from './operand.js';
 import { exactly, type Size, scaled, times, together, unknownSize, upTo } from './size.js';
 
@@ -44,6 +45,12 @@ const estimators: Readonly<Record<string, Estimator>> = {
   min: perElement,
   indexOf: perElement,
   lastIndexOf: perElement,
+  slice: ({ target, args }) => target && estimateSlice(target, args),
+  flatten: ({ target, args }) => target && estimateTraversal(target, args),
+  reverse: ({ target, args }) => target && estimateTraversal(target, args),
+  distinct: ({ target }) => target && estimatePairs(sizeOf(target)),
+  sort: ({ overload, target }) => target && estimatePairs(sizeOf(target), elementType(overload.result)),
+  'lists.range': ({ args }) => estimateRange(args),
   'sets.contains': pairwise(1),
   'sets.intersects': pairwise(1),
   'sets.equivalent': pairwise(2),

@@ -4,6 +4,7 @@ import { arithmetic } from './arithmetic.js';
 import { authorizers } from './authorizer.js';
 import { conversions } from './conversions.js';
 import { formats } from './formats.js';
+import { listExtensions } from './list-extensions.js';
 import { lists } from './lists.js';
 import { logic } from './logic.js';
 import { optionals } from './optionals.js';
@@ -16,7 +17,7 @@ import { strings } from './strings.js';
 import { timeParts } from './time-parts.js';
 import { urls } from './urls.js';
 
-/** Every function of Kubernetes 1.34's CEL. This is the list to add a library to. */
+/** The functions that every expression may call. This is the list to add a library to. */
 export const functions = new FunctionTable([
   ...logic,
   ...arithmetic,
@@ -26,6 +27,7 @@ export const functions = new FunctionTable([
   ...regex,
   ...strings,
   ...lists,
+  ...listExtensions,
   ...sets,
   ...optionals,
   ...quantities,

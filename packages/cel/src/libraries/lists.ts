@@ -5,17 +5,14 @@ import { checkedDuration } from '../time.js';
 import { CelDuration, CelError, type CelList, CelUint, isList, isMap, noSuchOverload, type Value } from '../values.js';
 import { checkedInt, checkedUint } from './arithmetic.js';
 
-const comparable = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'] as const;
+export const comparableTypes = ['int', 'uint', 'double', 'bool', 'duration', 'timestamp', 'string', 'bytes'] as const;
 const summable = ['int', 'uint', 'double', 'duration'] as const;
 
 const traversed: CostFunction = ([list = null]) => treeCost(list);
 
-/**
- * Kubernetes' list library. cel-go's list extension is omitted, because Kubernetes allows it in new
- * expressions only from the next release.
- */
+/** Kubernetes' list library. */
 export const lists: readonly Overload[] = [
-  ...comparable.flatMap((type) => [
+  ...comparableTypes.flatMap((type) => [
     overload(`list(${type}).isSorted(): bool`, isSorted, traversed),
     overload(`list(${type}).max(): ${type}`, (list: CelList) => extreme(list, 'max', 1), traversed),
     overload(`list(${type}).min(): ${type}`, (list: CelList) => extreme(list, 'min', -1), traversed),

@@ -1,0 +1,33 @@
+import { jsonPatchFunctions } from './libraries/json-patch.js';
+import { functions } from './libraries/libraries.js';
+import { FunctionTable } from './overload.js';
+import { celTypes, type ObjectType, objectType } from './types.js';
+
+/** The functions that an expression may call, and the object types that it may construct. */
+export interface Environment {
+  readonly functions: FunctionTable;
+  /** Resolves the type name of an object literal. Returns undefined if it is not declared. */
+  objectType(name: string): ObjectType | undefined;
+}
+
+export const baseEnvironment: Environment = { functions, objectType: () => undefined };
+
+const { dyn, string } = celTypes;
+
+export const jsonPatchType = objectType('JSONPatch', { op: string, path: string, from: string, value: dyn });
+
+/** `Object` or `Object.spec`: any field is allowed, because the schema is unknown until run time. */
+function dynamicObjectType(name: string): ObjectType {
+  return { kind: 'object', name, field: (property) => ({ type: dyn, property }) };
+}
+
+export const applyConfigurationType = dynamicObjectType('Object');
+
+/** The environment of a MutatingAdmissionPolicy's mutations. */
+export const mutationEnvironment: Environment = {
+  functions: new FunctionTable([...functions, ...jsonPatchFunctions]),
+  objectType(name) {
+    if (name === jsonPatchType.name) return jsonPatchType;
+    return name === 'Object' || name.startsWith('Object.') ? dynamicObjectType(name) : undefined;
+  },
+};

@@ -1,0 +1,43 @@
+import { callCost, listCost, traversalFactor } from '../cost.js';
+import { type CelType, typeText } from '../types.js';
+import { integerOf, type Operand, sizeOf } from './operand.js';
+import { exactly, type Size, scaled, times, unknownSize } from './size.js';
+
+interface ListEstimate {
+  readonly cost: number;
+  readonly size: Size;
+}
+
+function allocated(size: Size, factor = 1): ListEstimate {
+  return { cost: scaled(size.max, factor) + callCost + listCost, size };
+}
+
+/** Returns a literal argument, or `otherwise` if it is computed. */
+function literalOr(operand: Operand | undefined, otherwise: number): number {
+  const value = operand === undefined ? undefined : integerOf(operand);
+  return value === undefined ? otherwise : Math.max(0, value);
+}
+
+/**
+ * Estimates a call that compares all pairs of elements. Like cel-go, takes the number of pairs as
+ * the size of the result.
+ */
+export function estimatePairs({ min, max }: Size, element?: CelType): ListEstimate {
+  const isText = element !== undefined && ['string', 'bytes', 'dyn'].includes(typeText(element));
+  return allocated({ min: times(min, min), max: times(max, max) }, isText ? 2 + traversalFactor : 2);
+}
+
+export function estimateSlice(list: Operand, [start, end]: readonly Operand[]): ListEstimate {
+  const length = literalOr(end, sizeOf(list).max) - literalOr(start, 0);
+  // cel-go's unsigned subtraction wraps around.
+  return allocated(exactly(length < 0 ? unknownSize.max : length));
+}
+
+export function estimateRange([end]: readonly Operand[]): ListEstimate {
+  return allocated(exactly(literalOr(end, unknownSize.max)));
+}
+
+/** Estimates `reverse` and `flatten`, which visit each element once per level. */
+export function estimateTraversal(list: Operand, [depth]: readonly Operand[]): ListEstimate {
+  return allocated(sizeOf(list), depth === undefined ? 1 : literalOr(depth, unknownSize.max));
+}
