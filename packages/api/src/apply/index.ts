@@ -1,8 +1,10 @@
 export { type Applied, applyConfig } from './apply-config.js';
 export type { ApplySchema } from './apply-schema.js';
+export { atomicPaths } from './atomic-paths.js';
 export { configProblems } from './check-config.js';
 export { goText } from './go-text.js';
 export { managedFieldsOf, parseManagers } from './managers.js';
+export { mergeApplied } from './merge.js';
 export { modelApplySchema as applySchemaOfModel } from './model-apply-schema.js';
 export type { OtherVersion, Ownership } from './ownership.js';
 export { applySchemaOf, emptyObjectOf, resetFieldsOf } from './reset-fields.js';

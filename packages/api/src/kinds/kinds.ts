@@ -1,5 +1,6 @@
 import type { Definition } from '../definition.js';
 import type { GroupResource } from '../objects.js';
+import { mutatingAdmissionPolicies, mutatingAdmissionPolicyBindings } from './admissionregistration/mutating-admission-policy.js';
 import { validatingAdmissionPolicies } from './admissionregistration/validating-admission-policy.js';
 import { validatingAdmissionPolicyBindings } from './admissionregistration/validating-admission-policy-binding.js';
 import {
@@ -116,6 +117,8 @@ export const kinds = {
   storageClasses,
   volumeAttachments,
   volumeAttributesClasses,
+  mutatingAdmissionPolicies,
+  mutatingAdmissionPolicyBindings,
   mutatingWebhookConfigurations,
   validatingAdmissionPolicies,
   validatingAdmissionPolicyBindings,

@@ -27,6 +27,8 @@ import type {
   Job,
   Lease,
   LimitRange,
+  MutatingAdmissionPolicy,
+  MutatingAdmissionPolicyBinding,
   MutatingWebhookConfiguration,
   Namespace,
   NetworkPolicy,
@@ -153,6 +155,15 @@ export const resourceTypes = {
     'storage.k8s.io/v1',
     'VolumeAttributesClass',
     'volumeattributesclasses',
+  ),
+  mutatingAdmissionPolicies: clusterWide<MutatingAdmissionPolicy>(
+    'admissionregistration.k8s.io/v1',
+    'MutatingAdmissionPolicy',
+    'mutatingadmissionpolicies',
+  ),
+  mutatingAdmissionPolicyBindings: clusterWide<MutatingAdmissionPolicyBinding>(
+    'admissionregistration.k8s.io/v1',
+    'MutatingAdmissionPolicyBinding',
   ),
   mutatingWebhookConfigurations: clusterWide<MutatingWebhookConfiguration>(
     'admissionregistration.k8s.io/v1',

@@ -149,7 +149,7 @@ function undecodable(value: unknown, target: string): StatusError {
 
 function failureOf({ op, path }: Operation, { message }: RangeError): Error {
   const at = path.map((part) => `/${part.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
-  if (op === 'test') return new Error(`testing value ${at} failed: test failed`);
+  if (op === 'test' && message === 'not equal') return new Error(`testing value ${at} failed: test failed`);
   return new Error(`${op} operation does not apply: doc is missing path: ${JSON.stringify(at)}: ${message}`);
 }
 

@@ -37,6 +37,11 @@ export const infeasibleResize: LegacyBehavior = {
   effect: "a pod resize that exceeds the node's allocatable resources is accepted, and stays pending as Infeasible",
 };
 
+export const lenientValidatingPolicies: LegacyBehavior = {
+  name: 'lenient-validating-policies',
+  effect: 'ValidatingAdmissionPolicies skip webhook configurations, and may use params that their author cannot read',
+};
+
 /** To make a behavior stricter, list it here and in "Stricter defaults" of docs/backup.md. */
 export const legacyBehaviors: readonly LegacyBehavior[] = [
   execWithGet,
@@ -44,6 +49,7 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   ambiguousIps,
   nominateBoundPod,
   infeasibleResize,
+  lenientValidatingPolicies,
 ];
 
 /** The Namespace whose annotations list the behaviors that a cluster keeps. It cannot be deleted. */

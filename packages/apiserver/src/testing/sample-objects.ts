@@ -44,6 +44,14 @@ export const sampleObjects: Readonly<Record<string, Loose>> = {
   '/services': { spec: { ports: [{ port: 80 }] } },
   'admissionregistration.k8s.io/mutatingwebhookconfigurations': { webhooks: [webhook] },
   'admissionregistration.k8s.io/validatingwebhookconfigurations': { webhooks: [webhook] },
+  'admissionregistration.k8s.io/mutatingadmissionpolicies': {
+    spec: {
+      matchConstraints: { resourceRules: policyRules },
+      reinvocationPolicy: 'Never',
+      mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression: 'Object{}' } }],
+    },
+  },
+  'admissionregistration.k8s.io/mutatingadmissionpolicybindings': { spec: { policyName: 'walked' } },
   'admissionregistration.k8s.io/validatingadmissionpolicies': {
     spec: { matchConstraints: { resourceRules: policyRules }, validations: [{ expression: 'true' }] },
   },

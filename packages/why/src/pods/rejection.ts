@@ -52,6 +52,20 @@ export function rejectionOf(view: View, owner: Owner): readonly Finding[] {
   const webhook = /failed calling webhook "([^"]+)"/.exec(message)?.[1];
   const dead = webhook === undefined ? [] : deadWebhook(view, webhook, detail);
   if (dead.length > 0) return via(owner, dead);
+  const [, prefix, policy] =
+    /(ValidatingAdmissionPolicy|\bpolicy) ['"]([^'"]+)['"](?: with binding '[^']+')? denied request: /.exec(message) ?? [];
+  if (policy !== undefined) {
+    const mutating = prefix === 'policy';
+    const kind = mutating ? 'MutatingAdmissionPolicy' : 'ValidatingAdmissionPolicy';
+    return report({
+      reason: 'DeniedByPolicy',
+      cause: `${kind} ${policy} rejects the pods of ${title}: ${message.replace(/^.*? denied request: /s, '')}`,
+      fix: mutating
+        ? 'The policy failed to run, and its failurePolicy is Fail. Correct its expressions, its binding or its params.'
+        : 'Change the pod template to satisfy the policy, or change the policy.',
+      command: kubectl(undefined, 'describe', kind.toLowerCase(), policy),
+    });
+  }
   const fix = /PodSecurity/.test(message)
     ? "Set these securityContext fields, or lower the namespace's pod-security.kubernetes.io/enforce label."
     : /usage per|ratio per/.test(message)

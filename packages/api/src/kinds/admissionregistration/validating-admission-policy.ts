@@ -1,9 +1,9 @@
-import { ageColumn, countColumn, nameColumn, textColumn } from '../../columns/column.js';
+import { ageColumn, countColumn, nameColumn } from '../../columns/column.js';
 import { metadataParts } from '../../definition.js';
 import type { ValidatingAdmissionPolicy } from '../../generated/types.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { defaultMatchResources } from './match-rules.js';
+import { defaultPolicy, paramKindColumn } from './policy-spec.js';
 import { validatePolicy, validatePolicyStatus } from './policy-validation.js';
 
 export const validatingAdmissionPolicies = define<ValidatingAdmissionPolicy>({
@@ -16,17 +16,11 @@ export const validatingAdmissionPolicies = define<ValidatingAdmissionPolicy>({
   columns: [
     nameColumn,
     countColumn('Validations', 'The number of validations.', ({ spec }) => (spec.validations ?? []).length),
-    textColumn('ParamKind', 'The kind of the objects that parametrize it.', ({ spec: { paramKind } }) =>
-      paramKind === undefined ? '<unset>' : `${paramKind.apiVersion ?? ''}/${paramKind.kind ?? ''}`,
-    ),
+    paramKindColumn,
     ageColumn,
   ],
 
-  defaults(draft) {
-    draft.spec ??= {};
-    draft.spec.failurePolicy ??= 'Fail';
-    defaultMatchResources(draft.spec.matchConstraints);
-  },
+  defaults: defaultPolicy,
 
   validate: validatePolicy,
   validateStatusUpdate: validatePolicyStatus,

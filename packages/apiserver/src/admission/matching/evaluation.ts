@@ -6,6 +6,7 @@ import {
   type CelType,
   type CostBudget,
   compile,
+  type Environment,
   type Program,
   type Value,
 } from '@flotilla/cel';
@@ -34,8 +35,18 @@ export function compileExpression(
   variables: ReadonlyMap<string, CelType>,
   ...results: readonly CelType[]
 ): Compiled {
+  return compileIn(undefined, source, variables, ...results);
+}
+
+/** As `compileExpression`, with the functions and types of `environment` instead of the base ones. */
+export function compileIn(
+  environment: Environment | undefined,
+  source: string,
+  variables: ReadonlyMap<string, CelType>,
+  ...results: readonly CelType[]
+): Compiled {
   try {
-    const program = compile(source, variables);
+    const program = compile(source, variables, environment);
     const problem = results.length === 0 ? undefined : program.resultProblem(...results);
     return problem === undefined ? { source, program } : { source, problem };
   } catch (error) {

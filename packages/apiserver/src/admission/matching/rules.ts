@@ -59,7 +59,7 @@ function isResource(text: string, plural: string, subresource: string): boolean 
   return (resource === '*' || resource === plural) && (sub === '*' || sub === subresource);
 }
 
-/** Webhook and policy configurations bypass webhooks and policies, so a broken one can be fixed. */
+/** Webhook and policy configurations bypass webhooks, so that a broken one can be fixed. */
 export function isExempt({ definition }: AdmissionRequest): boolean {
   return definition.group === 'admissionregistration.k8s.io';
 }

@@ -5,6 +5,8 @@ import type { AdmissionPlugin } from '../admission.js';
 import type { AdmissionConfig } from '../admission-config.js';
 import type { AdmissionMetrics } from '../admission-metrics.js';
 import { checkExpressions } from '../policies/check-expressions.js';
+import { mutatingPolicies } from '../policies/mutating-policies.js';
+import { paramAccess } from '../policies/param-access.js';
 import { validatingPolicies } from '../policies/validating-policies.js';
 import { mutatingWebhooks } from '../webhooks/mutating.js';
 import { validatingWebhooks } from '../webhooks/validating.js';
@@ -94,6 +96,7 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
     podTopologyLabels(),
     nodeDeclaredFeatureValidator(),
     podResizeValidator(),
+    mutatingPolicies(access),
     mutatingWebhooks(webhooks),
     validatingPolicies(access),
     validatingWebhooks(webhooks),
@@ -125,6 +128,7 @@ export const onByDefault: ReadonlySet<string> = new Set([
   'PodTopologyLabels',
   'NodeDeclaredFeatureValidator',
   'PodResizeValidator',
+  'MutatingAdmissionPolicy',
   'MutatingAdmissionWebhook',
   'ValidatingAdmissionPolicy',
   'ValidatingAdmissionWebhook',
@@ -135,7 +139,6 @@ export const onByDefault: ReadonlySet<string> = new Set([
 export const inactive = [
   'AlwaysAdmit',
   'ClusterTrustBundleAttest',
-  'MutatingAdmissionPolicy',
   'JobValidation',
   'PodGroupProtection',
   'PodGroupWorkloadExists',
@@ -190,6 +193,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
     ...chosen.filter((plugin) => !isQuota(plugin)),
     rbacEscalation(options.authorizer),
     checkExpressions(),
+    paramAccess(options.authorizer),
     ...devices,
     ...privileged,
     unsupportedFeatures(),

@@ -7,20 +7,20 @@ import {
   type KubernetesObject,
   type MatchCondition,
   statusErrors,
-  type ValidatingAdmissionPolicy,
-  type ValidatingAdmissionPolicySpec,
 } from '@flotilla/api';
-import { celTypes } from '@flotilla/cel';
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js';
 import { admissionVariables } from '../matching/admission-variables.js';
 import type { Compiled } from '../matching/evaluation.js';
 import { compileConditions } from '../matching/match-conditions.js';
-import { compileSpec, composeVariables } from './compiled-policy.js';
+import { compilePolicy } from './compiled-policy.js';
+import type { Composition } from './composition.js';
+import { compileMutatingPolicy } from './mutations.js';
 
 type Checker = (object: Draft<KubernetesObject>) => readonly FieldError[];
 
 const checkers: ReadonlyMap<string, Checker> = new Map([
-  ['validatingadmissionpolicies', checkPolicy],
+  ['validatingadmissionpolicies', checkValidatingPolicy],
+  ['mutatingadmissionpolicies', checkMutatingPolicy],
   ['validatingwebhookconfigurations', checkWebhooks],
   ['mutatingwebhookconfigurations', checkWebhooks],
 ]);
@@ -43,25 +43,33 @@ function checkerOf({ group, plural }: Definition): Checker | undefined {
   return group === 'admissionregistration.k8s.io' ? checkers.get(plural) : undefined;
 }
 
-function checkPolicy(object: Draft<KubernetesObject>): readonly FieldError[] {
-  // The object has passed validation.
-  const { spec = {} } = object as unknown as ValidatingAdmissionPolicy;
-  const compiled = compileSpec(spec);
+function checkValidatingPolicy(object: Draft<KubernetesObject>): readonly FieldError[] {
+  const policy = compilePolicy(object as KubernetesObject); // it has passed validation
   return [
-    ...problems(compiled.conditions, (index) => `spec.matchConditions[${index}].expression`),
-    ...checkVariables(spec),
-    ...compiled.validations.flatMap((validation, index) => [
+    ...checkComposition(policy),
+    ...policy.validations.flatMap((validation, index) => [
       ...problemOf(validation, `spec.validations[${index}].expression`),
-      ...problemOf(compiled.messages[index], `spec.validations[${index}].messageExpression`),
+      ...problemOf(policy.messages[index], `spec.validations[${index}].messageExpression`),
     ]),
-    ...problems(compiled.auditAnnotations, (index) => `spec.auditAnnotations[${index}].valueExpression`),
+    ...problems(policy.auditAnnotations, (index) => `spec.auditAnnotations[${index}].valueExpression`),
   ];
 }
 
-function checkVariables(spec: ValidatingAdmissionPolicySpec): readonly FieldError[] {
-  const params = spec.paramKind === undefined ? undefined : celTypes.dyn;
-  const { compiled } = composeVariables(spec, admissionVariables({ params, authorizer: true }));
-  return problems([...compiled.values()], (index) => `spec.variables[${index}].expression`);
+function checkMutatingPolicy(object: Draft<KubernetesObject>): readonly FieldError[] {
+  const policy = compileMutatingPolicy(object as KubernetesObject); // it has passed validation
+  return [
+    ...checkComposition(policy),
+    ...policy.mutations.flatMap(({ field, expression }, index) =>
+      problemOf(expression, `spec.mutations[${index}].${field}.expression`),
+    ),
+  ];
+}
+
+function checkComposition({ conditions, variables }: Composition): readonly FieldError[] {
+  return [
+    ...problems(conditions, (index) => `spec.matchConditions[${index}].expression`),
+    ...problems([...variables.values()], (index) => `spec.variables[${index}].expression`),
+  ];
 }
 
 function checkWebhooks(object: Draft<KubernetesObject>): readonly FieldError[] {

@@ -1,21 +1,11 @@
-import type { Definition, KubernetesObject } from '@flotilla/api';
-import {
-  type Activation,
-  CelCostError,
-  CelError,
-  CostBudget,
-  LazyObject,
-  runtimeCostBudget,
-  type Value,
-  valueTypeText,
-} from '@flotilla/cel';
-import type { AdmissionRequest } from '../admission.js';
+import { type Activation, CostBudget, runtimeCostBudget, type Value, valueTypeText } from '@flotilla/cel';
 import { type Access, AccessMemo } from '../matching/access-memo.js';
 import { admissionActivation } from '../matching/admission-variables.js';
 import { evaluate, type Outcome, OutOfBudgetError } from '../matching/evaluation.js';
 import { conditionsHold } from '../matching/match-conditions.js';
 import { shownObjects } from '../matching/review-request.js';
 import type { CompiledPolicy } from './compiled-policy.js';
+import { type Subject, withVariables } from './composition.js';
 
 /** A longer `messageExpression` result is discarded, as in Kubernetes. */
 const messageBytesMax = 5 * 1024;
@@ -38,14 +28,6 @@ export interface Findings {
   readonly annotationErrors: readonly string[];
 }
 
-export interface Subject {
-  readonly request: AdmissionRequest;
-  /** The version in which the policy sees the object. */
-  readonly shown: Definition;
-  readonly namespace: KubernetesObject | undefined;
-  readonly params: KubernetesObject | undefined;
-}
-
 const nothing: Findings = { denials: [], annotations: [], annotationErrors: [] };
 
 export async function findingsOf(policy: CompiledPolicy, subject: Subject, access: Access): Promise<Findings> {
@@ -66,24 +48,6 @@ export async function findingsOf(policy: CompiledPolicy, subject: Subject, acces
     if (!(error instanceof OutOfBudgetError)) throw error;
     return ignored ? nothing : { ...nothing, denials: [{ message: error.message, index: 0 }] };
   }
-}
-
-/** Adds `variables` to the activation. Each is evaluated on first use and charged to `budget`. */
-function withVariables(policy: CompiledPolicy, activation: Activation, budget: CostBudget): Activation {
-  const variables: LazyObject = new LazyObject(policy.variablesType, (name) => {
-    const variable = policy.variables.get(name);
-    if (variable === undefined) return undefined;
-    if ('problem' in variable)
-      throw new CelError(`composited variable ${JSON.stringify(name)} fails to compile: ${variable.problem}`);
-    try {
-      return variable.program.evaluate(composed, (units) => budget.spend(units));
-    } catch (error) {
-      if (!(error instanceof CelError || error instanceof CelCostError)) throw error;
-      throw new CelError(`composited variable ${JSON.stringify(name)} fails to evaluate: ${error.message}`);
-    }
-  });
-  const composed: Activation = (name) => (name === 'variables' ? variables : activation(name));
-  return composed;
 }
 
 async function denialsOf(

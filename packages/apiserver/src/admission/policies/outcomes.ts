@@ -71,10 +71,15 @@ export class Outcomes {
     }
     if (this.#denial === undefined) return;
     const { message, reason } = this.#denial;
-    const { definition, object } = this.#request;
-    const { name = '', generateName = '' } = object?.metadata ?? {};
-    const subject = this.#request.name || name || (generateName === '' ? 'Unknown' : `Unknown/${generateName}`);
-    const refused = statusErrors.forbidden({ group: definition.group, resource: definition.plural }, subject, message);
+    const refused = forbiddenByPolicy(this.#request, message);
     throw new StatusError(codes[reason] ?? 422, reason, refused.message, { ...refused.details, causes: [{ message }] });
   }
+}
+
+/** Returns a Forbidden error that names the request's object, even if its name is not generated yet. */
+export function forbiddenByPolicy(request: AdmissionRequest, message: string): StatusError {
+  const { definition, object } = request;
+  const { name = '', generateName = '' } = object?.metadata ?? {};
+  const subject = request.name || name || (generateName === '' ? 'Unknown' : `Unknown/${generateName}`);
+  return statusErrors.forbidden({ group: definition.group, resource: definition.plural }, subject, message);
 }

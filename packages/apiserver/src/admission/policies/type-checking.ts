@@ -10,7 +10,7 @@ import { type CelType, celTypes, modelType, structuralType } from '@flotilla/cel
 import type { Catalogue } from '../../catalogue/catalogue.js';
 import { admissionVariables } from '../matching/admission-variables.js';
 import { compileExpression } from '../matching/evaluation.js';
-import { composeVariables } from './compiled-policy.js';
+import { composeVariables } from './composition.js';
 
 /** The maximum number of kinds that a policy is type-checked against, as in Kubernetes. */
 const typesMax = 10;

@@ -1,38 +1,18 @@
-import {
-  applyDefaults,
-  applyPatch,
-  cloneJson,
-  type Definition,
-  type Draft,
-  decodeObject,
-  equalJson,
-  jsonText,
-  type KubernetesObject,
-  patchTypes,
-  setMember,
-  statusErrors,
-} from '@flotilla/api';
+import { applyPatch, cloneJson, type Definition, jsonText, type KubernetesObject, patchTypes, statusErrors } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { convertObject } from '../../catalogue/convert.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest, MutationPass } from '../admission.js';
 import { isExempt } from '../matching/rules.js';
+import { Reinvocation } from '../mutation/reinvocation.js';
+import { replaceObject } from '../mutation/replace-object.js';
 import { askHook, matchHook, type WebhookTools } from './caller.js';
 import { type Hook, HookSource } from './hook-source.js';
 import type { Verdict } from './review.js';
 
-/** Reinvocation state that the first pass hands to the second. */
-interface History {
-  /** Webhooks with `reinvocationPolicy: IfNeeded` that were called since the last mutation. */
-  readonly willing: Set<string>;
-  /** Webhooks to reinvoke, because the object changed after their call. */
-  readonly due: Set<string>;
-  lastOutput: unknown;
-}
-
 /** Calls the mutating webhooks sequentially. Each receives the previous one's output. */
 export function mutatingWebhooks(tools: WebhookTools): AdmissionPlugin {
   const source = new HookSource('mutatingwebhookconfigurations');
-  const histories = new WeakMap<AdmissionRequest, History>();
+  const histories = new WeakMap<AdmissionRequest, Reinvocation>();
   return {
     name: 'MutatingAdmissionWebhook',
     handles: (request) => !isExempt(request),
@@ -40,12 +20,11 @@ export function mutatingWebhooks(tools: WebhookTools): AdmissionPlugin {
     async mutate(request, reads, pass) {
       const hooks = await source.hooks(reads);
       if (hooks.length === 0) return;
-      const history = histories.get(request) ?? { willing: new Set(), due: new Set(), lastOutput: undefined };
+      const history = histories.get(request) ?? new Reinvocation();
       histories.set(request, history);
-      // Built-in plugins have run again since the first pass and may have changed the object.
-      if (pass.number === 1 && !equalJson(history.lastOutput, request.object)) requireAll(history);
+      history.beginPass(request, pass);
       for (const [index, hook] of hooks.entries()) await runHook(hook, index, request, reads, pass, history, tools);
-      history.lastOutput = cloneJson(request.object);
+      history.endPass(request);
     },
   };
 }
@@ -56,12 +35,12 @@ async function runHook(
   request: AdmissionRequest,
   reads: AdmissionReads,
   pass: MutationPass,
-  history: History,
+  history: Reinvocation,
   tools: WebhookTools,
 ): Promise<void> {
   const { webhook, configuration } = hook;
   const shown = await matchHook(hook, request, reads, tools);
-  if (shown === undefined || (pass.number === 1 && !history.due.has(hook.id))) return;
+  if (shown === undefined || !history.isDue(hook.id, pass)) return;
   const place = `round_${pass.number}_index_${index}`;
   const { notes } = request;
   const source = { configuration, webhook: webhook.name };
@@ -79,16 +58,8 @@ async function runHook(
   } finally {
     notes?.annotate(`mutation.webhook.admission.k8s.io/${place}`, JSON.stringify({ ...source, mutated }));
   }
-  if (mutated) {
-    requireAll(history);
-    pass.requireAnother();
-  }
-  if (webhook.reinvocationPolicy === 'IfNeeded') history.willing.add(hook.id);
-}
-
-function requireAll(history: History): void {
-  for (const id of history.willing) history.due.add(id);
-  history.willing.clear();
+  if (mutated) history.changed(pass);
+  history.invoked(hook.id, webhook.reinvocationPolicy);
 }
 
 /** @returns whether the patch changed the object */
@@ -107,25 +78,10 @@ async function patchObject(
   const before = cloneJson(object) as KubernetesObject;
   try {
     const target = request.kind === undefined ? await convertObject(before, definition, shown) : before;
-    const patched = applyPatch(shown, patchTypes.json, target, patch);
-    const own = request.kind === undefined ? shown : { ...request.kind, model: request.kind.kind };
-    // CONNECT options have no schema. Their handler validates them.
-    const decoded = request.operation === 'CONNECT' ? patched : decodeObject(own, patched, { fieldValidation: 'Ignore' }).object;
-    // `decoded` has the kind of `shown`.
-    const changed = request.kind === undefined ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded;
-    if (equalJson(changed, before)) return false;
-    replaceMembers(object, changed as Draft<KubernetesObject>); // not shared, so it may be mutated
-    if (request.kind === undefined && request.subresource === '') applyDefaults(definition, object);
-    return true;
+    return await replaceObject(request, shown, applyPatch(shown, patchTypes.json, target, patch), 'Ignore');
   } catch (error) {
     // A bad patch is not the client's fault, so return 500. The cause tells the webhook's author
     // which operation failed.
     throw statusErrors.internalError(errorMessage(error instanceof Error && error.cause !== undefined ? error.cause : error));
   }
-}
-
-/** Replaces the fields in place, because callers hold a reference to the object. */
-function replaceMembers(target: Draft<KubernetesObject>, source: object): void {
-  for (const key of Object.keys(target)) Reflect.deleteProperty(target, key);
-  for (const [key, value] of Object.entries(source)) setMember(target as Record<string, unknown>, key, value); // a JSON object
 }

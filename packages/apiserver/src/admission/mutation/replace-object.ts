@@ -1,0 +1,43 @@
+import {
+  applyDefaults,
+  type Definition,
+  type Draft,
+  decodeObject,
+  equalJson,
+  type KubernetesObject,
+  setMember,
+} from '@flotilla/api';
+import { convertObject } from '../../catalogue/convert.js';
+import type { AdmissionRequest } from '../admission.js';
+
+/**
+ * Decodes the output of a webhook or a policy, converts it to the request's version, makes it the
+ * request's object and defaults it.
+ * @param shown the version of `patched`
+ * @returns whether the object changed
+ * @throws StatusError if `patched` cannot be decoded or converted
+ */
+export async function replaceObject(
+  request: AdmissionRequest,
+  shown: Definition,
+  patched: unknown,
+  fieldValidation: 'Ignore' | 'Strict',
+): Promise<boolean> {
+  const { object, definition, kind } = request;
+  if (object === undefined) return false;
+  const own = kind === undefined ? shown : { ...kind, model: kind.kind };
+  // CONNECT options have no schema. Their handler validates them.
+  const decoded = request.operation === 'CONNECT' ? patched : decodeObject(own, patched, { fieldValidation }).object;
+  // `decoded` has the kind of `shown`.
+  const changed = kind === undefined ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded;
+  if (equalJson(changed, object)) return false;
+  replaceMembers(object, changed as Draft<KubernetesObject>); // not shared, so it may be mutated
+  if (kind === undefined && request.subresource === '') applyDefaults(definition, object);
+  return true;
+}
+
+/** Replaces the fields in place, because callers hold a reference to the object. */
+function replaceMembers(target: Draft<KubernetesObject>, source: object): void {
+  for (const key of Object.keys(target)) Reflect.deleteProperty(target, key);
+  for (const [key, value] of Object.entries(source)) setMember(target as Record<string, unknown>, key, value); // a JSON object
+}

@@ -1,0 +1,95 @@
+import type { Definition, KubernetesObject, ValidatingAdmissionPolicySpec } from '@flotilla/api';
+import {
+  type Activation,
+  CelCostError,
+  CelError,
+  type CelType,
+  type CostBudget,
+  celTypes,
+  LazyObject,
+  type ObjectType,
+} from '@flotilla/cel';
+import type { AdmissionRequest } from '../admission.js';
+import { admissionVariables } from '../matching/admission-variables.js';
+import { type Compiled, compileExpression } from '../matching/evaluation.js';
+import { type Conditions, compileConditions } from '../matching/match-conditions.js';
+
+/** The fields that validating and mutating policies share. */
+export type PolicySpec = Pick<
+  ValidatingAdmissionPolicySpec,
+  'failurePolicy' | 'matchConditions' | 'matchConstraints' | 'paramKind' | 'variables'
+>;
+
+/** The input of one evaluation of a policy. */
+export interface Subject {
+  readonly request: AdmissionRequest;
+  /** The version in which the policy sees the object. */
+  readonly shown: Definition;
+  readonly namespace: KubernetesObject | undefined;
+  readonly params: KubernetesObject | undefined;
+}
+
+/** The compiled match conditions and variables of a policy. */
+export interface Composition {
+  readonly conditions: Conditions;
+  /** By name. Each variable can refer to the earlier ones. */
+  readonly variables: ReadonlyMap<string, Compiled>;
+  readonly variablesType: CelType;
+}
+
+export function compileComposition(spec: PolicySpec): Composition {
+  const declared = declaredVariables(spec, true);
+  const { compiled, type } = composeVariables(spec, declared);
+  return { conditions: compileConditions(spec.matchConditions, declared), variables: compiled, variablesType: type };
+}
+
+/** Declares the CEL variables of a policy's validations or mutations, including `variables`. */
+export function policyScope(spec: PolicySpec, { variablesType }: Composition, authorizer: boolean): ReadonlyMap<string, CelType> {
+  return new Map([...declaredVariables(spec, authorizer), ['variables', variablesType]]);
+}
+
+function declaredVariables({ paramKind }: PolicySpec, authorizer: boolean): ReadonlyMap<string, CelType> {
+  return admissionVariables({ params: paramKind === undefined ? undefined : celTypes.dyn, authorizer });
+}
+
+/** Compiles `spec.variables` in their order: the type of `variables` grows with each. */
+export function composeVariables(
+  { variables = [] }: PolicySpec,
+  declared: ReadonlyMap<string, CelType>,
+): { readonly compiled: ReadonlyMap<string, Compiled>; readonly type: ObjectType } {
+  const compiled = new Map<string, Compiled>();
+  const types = new Map<string, CelType>();
+  const type: ObjectType = {
+    kind: 'object',
+    name: 'kubernetes.variables',
+    field(name) {
+      const found = types.get(name);
+      return found === undefined ? undefined : { type: found, property: name };
+    },
+  };
+  const scope = new Map([...declared, ['variables', type] as const]);
+  for (const { name, expression } of variables) {
+    const variable = compileExpression(expression, scope);
+    compiled.set(name, variable);
+    types.set(name, 'program' in variable ? variable.program.resultType : celTypes.dyn);
+  }
+  return { compiled, type };
+}
+
+/** Adds `variables` to the activation. Each is evaluated on first use and charged to `budget`. */
+export function withVariables(policy: Composition, activation: Activation, budget: CostBudget): Activation {
+  const variables: LazyObject = new LazyObject(policy.variablesType, (name) => {
+    const variable = policy.variables.get(name);
+    if (variable === undefined) return undefined;
+    if ('problem' in variable)
+      throw new CelError(`composited variable ${JSON.stringify(name)} fails to compile: ${variable.problem}`);
+    try {
+      return variable.program.evaluate(composed, (units) => budget.spend(units));
+    } catch (error) {
+      if (!(error instanceof CelError || error instanceof CelCostError)) throw error;
+      throw new CelError(`composited variable ${JSON.stringify(name)} fails to evaluate: ${error.message}`);
+    }
+  });
+  const composed: Activation = (name) => (name === 'variables' ? variables : activation(name));
+  return composed;
+}

@@ -1,0 +1,90 @@
+import { equalJson, forbidden, type KubernetesObject, type ParamKind, parseApiVersion, statusErrors } from '@flotilla/api';
+import { noResource } from '../../http/request-info.js';
+import { keepsLegacy, lenientValidatingPolicies } from '../../requests/legacy-behaviors.js';
+import { systemMasters } from '../../requests/user-info.js';
+import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../admission.js';
+import type { Access } from '../matching/access-memo.js';
+import { type Binding, policyResourcesOf, validatingResources } from './bound-policies.js';
+import type { PolicySpec } from './composition.js';
+
+/** A read of params that the author of a policy or binding must be allowed. */
+interface ParamRead {
+  readonly field: string;
+  readonly paramKind: ParamKind | undefined;
+  readonly verb: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** Completes the sentence `user "NAME" …` if the read is not allowed. */
+  readonly lacks: string;
+}
+
+/**
+ * Requires that a user who sets `paramKind` or `paramRef` may read those objects, because a policy
+ * can copy them into a message or into another object. Always enabled.
+ */
+export function paramAccess(access: Access): AdmissionPlugin {
+  return {
+    name: 'PolicyParamAccess',
+    handles: ({ definition, operation, subresource, user }) =>
+      operation !== 'DELETE' &&
+      subresource === '' &&
+      policyResourcesOf(definition) !== undefined &&
+      !user.groups.includes(systemMasters),
+
+    async validate(request, reads) {
+      const { definition, user } = request;
+      const resources = policyResourcesOf(definition);
+      if (resources === undefined) return;
+      const read =
+        definition.plural === resources.policies ? policyRead(request) : await bindingRead(request, resources.policies, reads);
+      if (read === undefined) return;
+      const { verb, namespace, name } = read;
+      const target = { ...paramResource(read.paramKind, reads), verb, namespace, name };
+      const { verdict } = await access.authorize({ ...noResource, ...target, user, isResourceRequest: true, path: '' });
+      if (verdict === 'allow') return;
+      const problem = `user ${JSON.stringify(user.username)} ${read.lacks}`;
+      if (resources === validatingResources && (await keepsLegacy(reads, lenientValidatingPolicies)))
+        request.notes?.warn(problem);
+      else throw statusErrors.invalid(definition, request.name, [forbidden(read.field, problem)]);
+    },
+  };
+}
+
+function specOf(object: object | undefined): PolicySpec & Omit<Binding, 'name'> {
+  // A validated policy or binding.
+  return (object as { readonly spec?: PolicySpec } | undefined)?.spec ?? {};
+}
+
+function policyRead({ object, old }: AdmissionRequest): ParamRead | undefined {
+  const { paramKind } = specOf(object);
+  if (paramKind === undefined || equalJson(paramKind, specOf(old).paramKind)) return undefined;
+  const kind = `kind=${paramKind.kind}, apiVersion=${paramKind.apiVersion}`;
+  const lacks = `must have "get" permission on all objects of the referenced paramKind (${kind})`;
+  return { field: 'spec.paramKind', paramKind, verb: 'get', namespace: '*', name: '*', lacks };
+}
+
+async function bindingRead(request: AdmissionRequest, policies: string, reads: AdmissionReads): Promise<ParamRead | undefined> {
+  const { paramRef, policyName = '' } = specOf(request.object);
+  const before = specOf(request.old);
+  if (paramRef === undefined || (equalJson(paramRef, before.paramRef) && policyName === before.policyName)) return undefined;
+  const policy: KubernetesObject | undefined = await reads.live(
+    { group: request.definition.group, plural: policies },
+    '',
+    policyName,
+  );
+  const { name = '', namespace = '' } = paramRef;
+  const verb = name === '' ? 'list' : 'get';
+  const lacks =
+    policy === undefined
+      ? `does not have "${verb}" permission for all groups, versions and resources, which is required while the policy ${policyName} does not exist`
+      : `does not have "${verb}" permission on the object referenced by paramRef`;
+  return { field: 'spec.paramRef', paramKind: specOf(policy).paramKind, verb, namespace, name, lacks };
+}
+
+/** Resolves a `paramKind`. A part that is unknown becomes a wildcard, which needs a wildcard rule. */
+function paramResource(paramKind: ParamKind | undefined, { catalogue }: AdmissionReads) {
+  if (paramKind === undefined) return { apiGroup: '*', apiVersion: '*', resource: '*' };
+  const { group, version } = parseApiVersion(paramKind.apiVersion ?? '');
+  const resource = catalogue.ofKind({ group, version, kind: paramKind.kind ?? '' })?.plural ?? '*';
+  return { apiGroup: group, apiVersion: version, resource };
+}
