@@ -87,6 +87,7 @@ test('reports causes that appear only in conditions and status', () => {
   const condition = (type: string, status: string, reason = type) => ({
     conditions: [{ type, status, reason, message: 'details' }],
   });
+  const failure = (message: string) => ({ conditions: [{ type: 'ReplicaFailure', status: 'True', message }] });
   const target = { scaleTargetRef: { kind: 'Custom', name: 'x' }, maxReplicas: 3 };
   const cases: readonly (readonly [Persisted, string])[] = [
     [
@@ -106,6 +107,14 @@ test('reports causes that appear only in conditions and status', () => {
     [
       make('HTTPRoute', 'r', { status: { parents: [condition('Accepted', 'False', 'NotAllowedByListeners')] } }),
       'The Gateway rejects HTTPRoute r (NotAllowedByListeners): details',
+    ],
+    [
+      make('ReplicaSet', 'r', { status: failure("policy 'p' with binding 'b' denied request: no such key: x") }),
+      'MutatingAdmissionPolicy p rejects the pods of ReplicaSet r: no such key: x',
+    ],
+    [
+      make('ReplicaSet', 'r', { status: failure("pods is forbidden: ValidatingAdmissionPolicy 'p' denied request: no") }),
+      'ValidatingAdmissionPolicy p rejects the pods of ReplicaSet r: no',
     ],
     [make('Deployment', 'd', { status: condition('Progressing', 'False') }), 'The rollout of Deployment d has stalled: details'],
     [
