@@ -61,8 +61,8 @@ export async function respondList(exchange: Exchange, definition: Definition, an
     if (rendering.format === 'json' && !wantsPretty(exchange)) {
       return sendPieces(exchange, 200, rendering.contentType, answer.chunks());
     }
-    const { apiVersion, kind, metadata, items } = answer;
-    return respondValue(exchange, 200, { apiVersion, kind, metadata, items: items.map((item) => item.object) }, rendering);
+    const { apiVersion, kind, metadata } = answer;
+    return respondValue(exchange, 200, { apiVersion, kind, metadata, items: answer.objects() }, rendering);
   }
   const objects = answer.items.map((item) => item.object);
   const apiVersion = `meta.k8s.io/${rendering.metaVersion}`;

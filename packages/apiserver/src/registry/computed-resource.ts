@@ -1,4 +1,4 @@
-import { apiVersionOf, type Definition, type KubernetesObject, statusErrors } from '@flotilla/api';
+import { type Definition, type KubernetesObject, statusErrors } from '@flotilla/api';
 import type { GetRequest, ListAnswer, ListRequest, ObjectAnswer } from '../requests/registry.js';
 import { encodedOnce } from '../storage/encoded-once.js';
 import { selectorsOf } from '../storage/selection.js';
@@ -30,5 +30,5 @@ export async function listComputed(
   const { matches } = selectorsOf(definition, request);
   const items = (await resource.list(request.signal)).filter((object) => matches(object)).map(encodedOnce);
   const metadata = { resourceVersion: '' };
-  return encodedList({ apiVersion: apiVersionOf(definition), kind: definition.listKind, metadata, items });
+  return encodedList(definition, { metadata, items });
 }

@@ -1,29 +1,69 @@
+import { apiVersionOf, type Definition, jsonText } from '@flotilla/api';
 import { listPieceBytes } from '../limits.js';
 import type { ListAnswer } from '../requests/registry.js';
 
 const comma = Buffer.from(',');
+const openingBrace = Buffer.from('{');
 const end = Buffer.from(']}\n');
+
+/** As in Kubernetes, only the items of a custom resource's list have a `kind` and an `apiVersion`. */
+export function hasTypedItems({ schema }: Definition): boolean {
+  return schema !== undefined;
+}
 
 /**
  * Builds a list response from its items' already encoded JSON.
  * @param texts the same JSON in larger blocks, if available
  */
 export function encodedList(
-  list: Pick<ListAnswer, 'apiVersion' | 'kind' | 'metadata' | 'items'>,
+  definition: Definition,
+  { metadata, items }: Pick<ListAnswer, 'metadata' | 'items'>,
   texts?: readonly Uint8Array[],
 ): ListAnswer {
-  const { apiVersion, kind, metadata, items } = list;
+  const apiVersion = apiVersionOf(definition);
+  const kind = definition.listKind;
+  const typed = hasTypedItems(definition);
+  const objectOf = ({ object }: ListAnswer['items'][number]): object => {
+    const { kind: _kind, apiVersion: _apiVersion, ...untyped } = object;
+    return typed ? object : untyped;
+  };
   return {
-    ...list,
+    apiVersion,
+    kind,
+    metadata,
+    items,
+    objects: () => items.map(objectOf),
     chunks() {
-      const head = JSON.stringify({ kind, apiVersion, metadata });
-      return inPieces(Buffer.from(`${head.slice(0, -1)},"items":[`), texts ?? items.map(({ bytes }) => bytes));
+      const head = Buffer.from(`${JSON.stringify({ kind, apiVersion, metadata }).slice(0, -1)},"items":[`);
+      if (typed) return inPieces(head, texts ?? items.map(({ bytes }) => bytes), []);
+      const type = Buffer.from(`${JSON.stringify({ kind: definition.kind, apiVersion }).slice(0, -1)},`);
+      return inPieces(head, membersAfter(type, items, objectOf), [openingBrace]);
     },
   };
 }
 
-/** Concatenates small buffers into chunks, and yields a large one without copying it. */
-function* inPieces(head: Uint8Array, texts: readonly Uint8Array[]): Generator<Uint8Array, undefined> {
+/** Yields each item's JSON after `type`, which stored objects start with. Others are encoded again. */
+function* membersAfter(
+  type: Buffer,
+  items: ListAnswer['items'],
+  objectOf: (item: ListAnswer['items'][number]) => object,
+): Generator<Uint8Array> {
+  for (const item of items) {
+    const { bytes } = item;
+    if (bytes.length > type.length && type.compare(bytes, 0, type.length) === 0) yield bytes.subarray(type.length);
+    else yield Buffer.from(jsonText(objectOf(item)).slice(1));
+  }
+}
+
+/**
+ * Concatenates small buffers into chunks, and yields a large one without copying it.
+ * @param prefix is written before each text
+ */
+function* inPieces(
+  head: Uint8Array,
+  texts: Iterable<Uint8Array>,
+  prefix: readonly Uint8Array[],
+): Generator<Uint8Array, undefined> {
   let piece = [head];
   let bytes = head.length;
   let first = true;
@@ -33,6 +73,7 @@ function* inPieces(head: Uint8Array, texts: readonly Uint8Array[]): Generator<Ui
       bytes += comma.length;
     }
     first = false;
+    piece.push(...prefix);
     if (bytes + text.length > listPieceBytes) {
       yield Buffer.concat(piece);
       [piece, bytes] = [[], 0];

@@ -33,6 +33,13 @@ for (const [way, open] of Registries.ways)
       assert.deepEqual(names(await client.list(kinds.configMaps, { namespace: 'none' })), []);
     });
 
+    test('the items of a built-in kind have no kind or apiVersion', async () => {
+      for (const options of [{}, { limit: 2 }, { labelSelector: 'even=true' }]) {
+        const [first] = (await client.list(kinds.configMaps, options)).items;
+        assert.deepEqual([first.kind, first.apiVersion, first.metadata.name], [undefined, undefined, 'cm-00']);
+      }
+    });
+
     test('filters by label and field selectors', async () => {
       const cases: readonly (readonly [object, readonly string[]])[] = [
         [{ labelSelector: 'even=true' }, ['cm-00', 'cm-02', 'cm-04', 'cm-06', 'cm-08']],

@@ -1,4 +1,4 @@
-import { apiVersionOf, type Definition, hasReason, statusErrors } from '@flotilla/api';
+import { type Definition, hasReason, statusErrors } from '@flotilla/api';
 import { rangePageObjectsMax } from '../limits.js';
 import type { ListAnswer, ListRequest } from '../requests/registry.js';
 import { tooLarge } from '../storage/fresh-waiters.js';
@@ -6,7 +6,7 @@ import { type Selection, selectionOf } from '../storage/selection.js';
 import type { StoredObject } from '../storage/stored-object.js';
 import type { Snapshot } from '../storage/watch-cache.js';
 import { continueToken, parseContinue } from './continue-token.js';
-import { encodedList } from './encoded-list.js';
+import { encodedList, hasTypedItems } from './encoded-list.js';
 import type { RegistryContext } from './registry-context.js';
 import { freshnessOfList, type LatestFreshness } from './resource-version.js';
 
@@ -18,7 +18,7 @@ interface Page {
   /** The number of objects after this page, if known. */
   readonly remaining?: number;
   /** The objects' JSON in a few blocks, if the watch cache has them. */
-  readonly texts?: readonly Buffer[];
+  readonly texts?: readonly Buffer[] | undefined;
 }
 
 export async function listObjects(context: RegistryContext, definition: Definition, request: ListRequest): Promise<ListAnswer> {
@@ -35,8 +35,7 @@ export async function listObjects(context: RegistryContext, definition: Definiti
     ...(page.more && page.remaining !== undefined ? { remainingItemCount: page.remaining } : {}),
   };
   const items = page.objects.map((object) => view.of(object));
-  const texts = definition.conversion === undefined ? page.texts : undefined;
-  return encodedList({ apiVersion: apiVersionOf(definition), kind: definition.listKind, metadata, items }, texts);
+  return encodedList(definition, { metadata, items }, page.texts);
 }
 
 async function readPage(
@@ -51,6 +50,9 @@ async function readPage(
     if (request.resourceVersion !== '' && request.resourceVersion !== '0') {
       throw statusErrors.badRequest('specifying resource version is not allowed when using continue');
     }
+    if (revision !== undefined && revision < ((await context.expiredRevision?.()) ?? 0)) {
+      throw expired('continue', continueToken(selection.prefix, startKey, undefined));
+    }
     const current = revision ?? (await context.caches.revision.read());
     return pageFromStore(context, selection, startKey, request.limit, current, 'continue');
   }
@@ -60,7 +62,7 @@ async function readPage(
   if (!context.caches.isCached(definition)) return pageOfPresent(context, selection, freshness, request.limit);
   // resourceVersion=0 ignores the limit, since later pages would have to be read from the store.
   const limit = freshness.kind === 'any' ? 0 : request.limit;
-  return pageFromCache(await freshSnapshot(context, definition, freshness, request.signal), selection, limit);
+  return pageFromCache(await freshSnapshot(context, definition, freshness, request.signal), selection, limit, definition);
 }
 
 /** Returns a snapshot of the watch cache once it satisfies `freshness`. */
@@ -76,11 +78,12 @@ export async function freshSnapshot(
   return cache.snapshotAt(revision, signal);
 }
 
-async function pageFromCache(snapshot: Snapshot, selection: Selection, limit: number): Promise<Page> {
+async function pageFromCache(snapshot: Snapshot, selection: Selection, limit: number, definition: Definition): Promise<Page> {
   const { revision } = snapshot;
   const { prefix, exact, filtered } = selection;
   if (limit === 0 && !filtered) {
-    const texts = snapshot.objects.textsWithPrefix(prefix);
+    const isSentAsStored = definition.conversion === undefined && hasTypedItems(definition);
+    const texts = isSentAsStored ? snapshot.objects.textsWithPrefix(prefix) : undefined;
     return { objects: [...snapshot.objects.withPrefix(prefix)], revision, more: false, texts };
   }
   const objects: StoredObject[] = [];

@@ -18,6 +18,8 @@ export interface RegistryContext {
   readonly admission: AdmissionChain;
   /** By storage path. */
   readonly hooks: ReadonlyMap<string, WriteHook>;
+  /** See `RegistryOptions`. */
+  readonly expiredRevision?: (() => Promise<number>) | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;

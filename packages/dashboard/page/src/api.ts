@@ -47,8 +47,16 @@ export interface Call {
  * Calls the API server as the signed-in user.
  * @throws ApiError
  */
-export function api<T = KubeObject>(path: string, call: Call = {}): Promise<T> {
-  return ask(`/k8s${path}`, call);
+export async function api<T = KubeObject>(path: string, call: Call = {}): Promise<T> {
+  return withTypedItems(await ask(`/k8s${path}`, call)) as T; // the caller knows the response type
+}
+
+/** Adds `kind` and `apiVersion` to a list's items, which the API server omits for built-in kinds. */
+function withTypedItems(response: { readonly kind?: unknown; readonly apiVersion?: unknown; readonly items?: unknown } | null) {
+  const { kind, apiVersion, items } = response ?? {};
+  if (typeof kind !== 'string' || !kind.endsWith('List') || !Array.isArray(items)) return response;
+  const type = { kind: kind.slice(0, -'List'.length), apiVersion };
+  return { ...response, items: items.map((item: object) => ({ ...type, ...item })) };
 }
 
 /**
