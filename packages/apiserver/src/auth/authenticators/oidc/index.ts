@@ -1,10 +1,12 @@
 import type { Clock, Logger } from '@flotilla/base';
+import type { Metrics } from '@flotilla/process';
 import type { JWK } from 'jose';
 import { oidcClockSkewSeconds } from '../../../limits.js';
 import type { TokenAuthenticator, TokenIdentity } from '../authenticator.js';
 import { unverifiedPart } from '../jwt-parts.js';
 import { type ClaimMapping, userOfClaims } from './claims.js';
 import type { IssuerKeys } from './issuer-keys.js';
+import { jwksMetrics } from './jwks-metrics.js';
 
 /** One issuer: the `--oidc-…` flags, or an entry of `jwt` in `--authentication-config`. */
 export interface OidcOptions {
@@ -24,11 +26,12 @@ export interface OidcOptions {
  */
 export function oidcAuthenticator(
   options: OidcOptions,
-  { clock, log }: { readonly clock: Clock; readonly log: Logger },
+  { clock, log, metrics }: { readonly clock: Clock; readonly log: Logger; readonly metrics?: Metrics | undefined },
 ): TokenAuthenticator {
   const { issuerUrl: url, discoveryUrl, authority } = options;
   let keys: Promise<IssuerKeys> | undefined;
-  const load = async () => new (await import('./issuer-keys.js')).IssuerKeys({ url, discoveryUrl, authority, clock });
+  const onFetch = metrics && jwksMetrics(metrics);
+  const load = async () => new (await import('./issuer-keys.js')).IssuerKeys({ url, discoveryUrl, authority, clock, onFetch });
   return {
     name: 'oidc',
     async authenticateToken(token): Promise<TokenIdentity | undefined> {

@@ -3,6 +3,7 @@ import type { Clock } from '@flotilla/base';
 import type { JSONWebKeySet } from 'jose';
 import { Agent, fetch } from 'undici';
 import { oidcDiscoveryRetryMs, oidcKeysMaxAgeMs, oidcKeysRefreshMinMs, oidcRequestTimeoutMs } from '../../../limits.js';
+import type { JwksObserver } from './jwks-metrics.js';
 
 export interface IssuerOptions {
   readonly url: string;
@@ -11,6 +12,7 @@ export interface IssuerOptions {
   /** The CA bundle as PEM. If absent, the default root CAs are used. */
   readonly authority: string | undefined;
   readonly clock: Clock;
+  readonly onFetch?: JwksObserver | undefined;
 }
 
 /**
@@ -48,15 +50,17 @@ export class IssuerKeys {
 
   /** Fetches the keys, unless that was tried a moment ago. */
   refresh(): Promise<void> {
-    const { clock } = this.#options;
+    const { clock, url, onFetch } = this.#options;
     if (clock.monotonicMs() < this.#refreshAtMs) return this.#refresh;
     this.#refreshAtMs = Number.POSITIVE_INFINITY;
     this.#refresh = this.#fetchKeys().then(
       (keys) => {
+        onFetch?.(url, JSON.stringify(keys), clock.wallMs());
         this.#known = { keys, fetchedAtMs: clock.monotonicMs() };
         this.#refreshAtMs = clock.monotonicMs() + oidcKeysRefreshMinMs;
       },
       (error: unknown) => {
+        onFetch?.(url, undefined, clock.wallMs());
         this.#refreshAtMs = clock.monotonicMs() + oidcDiscoveryRetryMs;
         throw error;
       },
