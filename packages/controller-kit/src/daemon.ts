@@ -11,6 +11,7 @@ import {
   type ServingFlags,
   serveHealth,
   servingOptions,
+  zPages,
 } from '@flotilla/process';
 import { runElected } from './leader-election.js';
 
@@ -48,7 +49,14 @@ export async function runElectedDaemon(
   const leases = new ApiClient({ ...options, userAgent: `${component}/leader-election` });
   const onLeading = leaderGauge(metrics, component);
   const access = await openPageAccess(flags, client);
-  const health = await serveHealth({ ...servingOptions(flags), access, checks: {}, metrics, log });
+  const health = await serveHealth({
+    ...servingOptions(flags),
+    access,
+    checks: {},
+    metrics,
+    zPages: zPages(component, context),
+    log,
+  });
   const election = { ...electionOf(flags), leases: leases.resource(resourceTypes.leases), leaseName: component };
   const close = () => Promise.all([health.close(), client.close(), leases.close()]);
   try {

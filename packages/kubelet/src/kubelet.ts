@@ -3,7 +3,7 @@ import { isMirror, type Node, type Persisted, type Pod, resourceTypes } from '@f
 import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
 import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
-import { type Metrics, reloadingTls, tlsPolicy } from '@flotilla/process';
+import { type Metrics, reloadingTls, tlsPolicy, type ZPages } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { Tracer } from '@flotilla/tracing';
 import type { KubeletConfig } from './config.js';
@@ -60,6 +60,7 @@ export interface KubeletDeps {
   readonly metrics: Metrics;
   /** Undefined if tracing is off. */
   readonly tracer?: Tracer | undefined;
+  readonly zPages?: ZPages;
   readonly signal: AbortSignal;
   /** Aborts when the host is about to shut down. */
   readonly hostShutdown: AbortSignal;
@@ -411,6 +412,7 @@ export class Kubelet {
         endedLogs: this.#endedLogs,
         clock,
         configuration: this.#config.effective,
+        zPages: this.#deps.zPages,
         pods,
         readiness: () => this.#readiness,
         volumeStats: () => this.#volumeStats(),

@@ -9,6 +9,7 @@ import {
   restClientMetrics,
   systemClock,
   warnIgnored,
+  zPages,
 } from '@flotilla/process';
 import { type KubeletFlags, readConfig } from './config.js';
 import { alwaysEnabledGates, checkGatesOfFile } from './configuration/feature-gates.js';
@@ -88,7 +89,7 @@ export const daemon = defineDaemon<KubeletFlags>({
         stopPodsOf((self.optsWithGlobals() as KubeletFlags).rootDir, remove),
       );
   },
-  async run(flags, { clock, random, log, metrics, signal: stopped }, isGiven) {
+  async run(flags, { clock, random, log, metrics, signal: stopped, flagValues, featureGates }, isGiven) {
     const terminationRequested = new Promise((resolve) => process.on('SIGUSR2', resolve));
     const terminated = new AbortController();
     const signal = AbortSignal.any([stopped, terminated.signal]);
@@ -135,6 +136,7 @@ export const daemon = defineDaemon<KubeletFlags>({
         log,
         metrics,
         tracer,
+        zPages: zPages('kubelet', { clock, flagValues, featureGates }, ['/configz']),
         signal,
         hostShutdown,
       });

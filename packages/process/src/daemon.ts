@@ -5,6 +5,7 @@ import { applyConfigFile } from './config-file.js';
 import { applyEnvironment, type EnvironmentNotice } from './environment.js';
 import { checkFeatureGates, type FeatureGates, parseFeatureGates } from './feature-gates.js';
 import { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting } from './flag-table.js';
+import { flagValues } from './flag-values.js';
 import { listFlag } from './flags.js';
 import { collectWhenQuiet } from './idle-gc.js';
 import { kubernetesRelease } from './kubernetes-release.js';
@@ -13,6 +14,7 @@ import { createLogger } from './logging.js';
 import { createMetrics, type Metrics } from './metrics.js';
 import { systemClock, systemRandom } from './system-clock.js';
 import { addVersionFlag } from './version.js';
+import { zPageGates } from './z-pages.js';
 
 /** The dependencies that a daemon's `run` receives. */
 export interface DaemonContext {
@@ -25,6 +27,8 @@ export interface DaemonContext {
   readonly signal: AbortSignal;
   /** The values of `--feature-gates`. */
   readonly featureGates?: FeatureGates;
+  /** The effective flags without credentials, for `/flagz`. */
+  readonly flagValues?: Readonly<Record<string, string>>;
 }
 
 type IsGiven = (option: string) => boolean;
@@ -105,7 +109,7 @@ export async function resolveSettings(daemon: Daemon, command: Command): Promise
   const ignored = [
     ...(file?.ignored ?? []),
     ...checkFlagTable(command, file?.origins),
-    ...checkFeatureGates(featureGates, switchable),
+    ...checkFeatureGates(featureGates, [...(switchable ?? []), ...zPageGates]),
   ];
   return { featureGates, ignored, notices };
 }
@@ -158,6 +162,7 @@ async function start(daemon: Daemon, command: Command): Promise<void> {
       metrics: createMetrics(),
       signal: stop.signal,
       featureGates,
+      flagValues: flagValues(command),
     };
     collectWhenQuiet(systemClock);
     const isGiven: IsGiven = (option) => ![undefined, 'default'].includes(command.getOptionValueSource(option));

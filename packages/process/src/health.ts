@@ -3,6 +3,7 @@ import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { errorMessage, type Logger, verifiedSubject } from '@flotilla/base';
+import { HealthMetrics } from './health-metrics.js';
 import { listen } from './listen.js';
 import type { Metrics } from './metrics.js';
 import { metricsText } from './metrics-text.js';
@@ -10,6 +11,7 @@ import { requestUrl } from './request-url.js';
 import { selfSignedTls } from './self-signed-tls.js';
 import { type ReloadingTls, reloadingTls } from './tls.js';
 import type { TlsPolicy } from './tls-policy.js';
+import type { ZPages } from './z-pages.js';
 
 /** Throws, or rejects, with the reason why the process is unhealthy. */
 export type HealthCheck = () => Promise<void> | void;
@@ -29,8 +31,12 @@ export interface HealthOptions {
    * falls through to the health checks.
    */
   readonly pages?: Readonly<Record<string, () => HealthPage | undefined>>;
-  /** Absent: `/metrics` is not served. */
+  /** Absent: `/metrics` and `/metrics/slis` are not served. */
   readonly metrics?: Metrics;
+  /** Where the results of checks are recorded, if two servers share them. */
+  readonly healthMetrics?: HealthMetrics;
+  /** Protected like `/metrics`. If that needs no credentials, only local clients get these pages. */
+  readonly zPages?: ZPages;
   /**
    * Authorizes a request for a protected path that no client certificate has already allowed.
    * Without it, such requests get 401.
@@ -51,6 +57,7 @@ export interface HealthServer {
   close(): Promise<void>;
 }
 
+const protectedPaths: ReadonlySet<string> = new Set(['/metrics', HealthMetrics.path, '/flagz', '/statusz']);
 const roots: ReadonlySet<string> = new Set(['/healthz', '/livez', '/readyz']);
 
 /**
@@ -60,8 +67,9 @@ const roots: ReadonlySet<string> = new Set(['/healthz', '/livez', '/readyz']);
  * @throws ConfigError when the port cannot be bound
  */
 export async function serveHealth(options: HealthOptions): Promise<HealthServer> {
+  const { healthMetrics = new HealthMetrics() } = options;
   const handle = (request: IncomingMessage, response: ServerResponse) => {
-    answer(options, request, response).catch((error: unknown) => {
+    answer(options, healthMetrics, request, response).catch((error: unknown) => {
       options.log.warn({ err: error, url: request.url }, 'health request failed');
       response.destroy();
     });
@@ -106,7 +114,12 @@ async function tlsMaterial({ cert, key, clientCa: ca }: NonNullable<HealthOption
   return reloadingTls({ cert, key, ...(ca !== undefined && { ca }) }, log);
 }
 
-async function answer(options: HealthOptions, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function answer(
+  options: HealthOptions,
+  slis: HealthMetrics,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const url = requestUrl(request);
   if (request.method !== 'GET' && request.method !== 'HEAD') return reply(response, 405, 'method not allowed\n');
   const refusal = await refusalOf(options, request, url.pathname);
@@ -115,11 +128,20 @@ async function answer(options: HealthOptions, request: IncomingMessage, response
     response.setHeader('content-type', options.metrics.registry.contentType);
     return reply(response, 200, await metricsText(options.metrics));
   }
+  if (url.pathname === HealthMetrics.path && options.metrics !== undefined) {
+    response.setHeader('content-type', HealthMetrics.contentType);
+    return reply(response, 200, slis.text());
+  }
+  const zPage = await options.zPages?.get(url.pathname)?.(request.headers.accept);
+  if (zPage !== undefined) {
+    for (const [name, value] of Object.entries(zPage.headers)) response.setHeader(name, value);
+    return reply(response, zPage.code, zPage.text);
+  }
   const page = Object.hasOwn(options.pages ?? {}, url.pathname) ? options.pages?.[url.pathname]?.() : undefined;
   if (page !== undefined) return reply(response, page.code, page.text);
   const root = [...roots].find((path) => url.pathname === path || url.pathname.startsWith(`${path}/`));
   if (root === undefined) return reply(response, 404, '404 page not found\n');
-  const report = await runChecks(options.checks, root.slice(1), url.pathname.slice(root.length + 1), url.searchParams);
+  const report = await runChecks(options.checks, root.slice(1), url.pathname.slice(root.length + 1), url.searchParams, slis);
   reply(response, report.code, report.text);
 }
 
@@ -128,18 +150,25 @@ async function answer(options: HealthOptions, request: IncomingMessage, response
  * `authorizeCertificates` is set, so that scraping works without an API server.
  */
 async function refusalOf(
-  { tls, delegation, access }: HealthOptions,
+  { tls, delegation, access, zPages }: HealthOptions,
   request: IncomingMessage,
   path: string,
 ): Promise<HealthPage | undefined> {
+  if (zPages?.has(path) && tls?.clientCa === undefined && delegation === undefined && !isLocal(request.socket)) {
+    return { code: 403, text: `Forbidden: ${path} is served only to clients on the same host\n` };
+  }
   const matches = (open: string) => (open.endsWith('*') ? path.startsWith(open.slice(0, -1)) : path === open);
-  const isOpen = delegation?.openPaths.some(matches) ?? (tls?.clientCa === undefined || path !== '/metrics');
+  const isOpen = delegation?.openPaths.some(matches) ?? (tls?.clientCa === undefined || !protectedPaths.has(path));
   const socket = request.socket as TLSSocket; // read only under TLS
   const verified = tls?.clientCa !== undefined && verifiedSubject(socket) !== undefined;
   if (isOpen || (verified && delegation?.authorizeCertificates !== true)) return undefined;
   return access === undefined
-    ? { code: 401, text: 'Unauthorized: /metrics requires a client certificate\n' }
+    ? { code: 401, text: `Unauthorized: ${path} requires a client certificate\n` }
     : access(request, path);
+}
+
+function isLocal({ remoteAddress = '', localAddress }: Socket): boolean {
+  return remoteAddress === localAddress || /^(::ffff:)?127\./.test(remoteAddress);
 }
 
 /**
@@ -147,12 +176,14 @@ async function refusalOf(
  * failure reasons, because it needs no credentials.
  * @param endpoint `healthz`, `livez` or `readyz`
  * @param only the name of a single check, or '' for all
+ * @param slis records the results of a run of all checks
  */
 export async function runChecks(
   checks: Readonly<Record<string, HealthCheck>>,
   endpoint: string,
   only: string,
   query: URLSearchParams,
+  slis?: HealthMetrics,
 ): Promise<HealthPage> {
   const all: Readonly<Record<string, HealthCheck>> = { ping: () => {}, ...checks };
   if (only !== '') return runCheck(Object.hasOwn(all, only) ? all[only] : undefined);
@@ -162,7 +193,9 @@ export async function runChecks(
   const results = await Promise.all(
     Object.entries(all).map(async ([name, check]) => {
       if (excluded.delete(name)) return `[+]${name} excluded: ok\n`;
-      return (await runCheck(check)).code === 200 ? `[+]${name} ok\n` : `[-]${name} failed: reason withheld\n`;
+      const passed = (await runCheck(check)).code === 200;
+      slis?.record(endpoint, name, passed);
+      return passed ? `[+]${name} ok\n` : `[-]${name} failed: reason withheld\n`;
     }),
   );
   const failed = results.some((line) => line.startsWith('[-]'));

@@ -17,6 +17,7 @@ export { checkFeatureGates, type FeatureGates, isFeatureGate, isGateEnabled, par
 export { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting, ignoredFlags, rejectedFlags } from './flag-table.js';
 export { booleanFlag, durationFlag, hasCloudController, integerFlag, listFlag, parseInteger, requiredFlag } from './flags.js';
 export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './health.js';
+export { HealthMetrics } from './health-metrics.js';
 export { collectWhenQuiet } from './idle-gc.js';
 export { kubernetesRelease, kubernetesVersion } from './kubernetes-release.js';
 export {
@@ -48,6 +49,7 @@ export { type ReloadingFile, reloadingFile } from './reloading-file.js';
 export { requestUrl } from './request-url.js';
 export { restClientMetrics } from './rest-client-metrics.js';
 export { canaryChain, hasCanary, watchRuleDeletions } from './ruleset-watch.js';
+export { selfSignedPair } from './self-signed-tls.js';
 export { addDelegatedAccessFlags, addServingFlags, type ServingFlags, servingOptions } from './serving-flags.js';
 export { Slabs } from './slabs.js';
 export { abortSocket, connectTcp, type Relayed, relaySockets } from './socket-relay.js';
@@ -55,3 +57,4 @@ export { systemClock, systemRandom } from './system-clock.js';
 export { type ReloadingTls, reloadingTls, type TlsMaterial, type TlsPaths } from './tls.js';
 export { addTlsPolicyFlags, type TlsPolicy, type TlsPolicyFlags, tlsPolicy } from './tls-policy.js';
 export { workQueueMetrics } from './work-queue-metrics.js';
+export { type ZPages, zPages } from './z-pages.js';

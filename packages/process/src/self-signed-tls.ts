@@ -4,8 +4,19 @@ import { reloading } from './reloading.js';
 import type { ReloadingTls } from './tls.js';
 import { lookEveryMs, readConfigBytes } from './watch-files.js';
 
-/** The certificate lives only as long as the process. */
+/** Nothing renews the certificate. */
 const validDays = 3_650;
+
+/**
+ * Generates a serving certificate, signed by a new CA whose key is discarded.
+ * @returns PEM texts
+ */
+export async function selfSignedPair(hosts: readonly string[]): Promise<Readonly<Record<'cert' | 'key' | 'ca', string>>> {
+  const { Authority } = await import('@flotilla/pki');
+  const { authority, pair } = await Authority.create('localhost-ca', validDays, Date.now());
+  const { cert, key } = await authority.issue({ commonName: 'localhost', hosts, usages: ['server'], validDays }, Date.now());
+  return { cert, key, ca: pair.cert };
+}
 
 /**
  * Generates a serving certificate in memory, as Kubernetes' components do when they are given none.
@@ -13,10 +24,7 @@ const validDays = 3_650;
  * @throws ConfigError when that file cannot be read
  */
 export async function selfSignedTls(clientCa: string | undefined, log: Logger): Promise<ReloadingTls> {
-  const { Authority } = await import('@flotilla/pki');
-  const { authority } = await Authority.create('localhost-ca', validDays, Date.now());
-  const hosts = ['localhost', '127.0.0.1', hostname()];
-  const { cert, key } = await authority.issue({ commonName: 'localhost', hosts, usages: ['server'], validDays }, Date.now());
+  const { cert, key } = await selfSignedPair(['localhost', '127.0.0.1', hostname()]);
   log.info({}, 'generated a self-signed serving certificate');
   const pair = { cert: Buffer.from(cert), key: Buffer.from(key) };
   if (clientCa === undefined) return { current: () => pair, onChange() {}, close() {} };

@@ -14,6 +14,7 @@ import {
   restClientMetrics,
   warnIgnored,
   watchRuleDeletions,
+  zPages,
 } from '@flotilla/process';
 import { CommandError, runCommand } from './command.js';
 import { type Config, type Options, readConfig } from './config.js';
@@ -184,6 +185,7 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
       '/degraded': () => ({ code: 200, text: JSON.stringify({ services: dataPlane.reason, policies: firewall.problem }) }),
     },
     metrics: context.metrics,
+    zPages: zPages('kube-proxy', context),
     log,
   });
   const hostLoop = new SyncLoop('applying host rules', hostRules(config, dataPlane.name === 'userspace', kernel), context);

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { ConfigError, type HealthOptions, type Metrics, serveHealth } from '@flotilla/process';
+import { ConfigError, HealthMetrics, type HealthOptions, type Metrics, serveHealth } from '@flotilla/process';
 import type { Options } from './config.js';
 
 type Endpoint = Pick<HealthOptions, 'address' | 'port'>;
@@ -29,13 +29,14 @@ function parseEndpoint(flag: string, text: string, defaultPort: number): Endpoin
 /** @throws ConfigError */
 export async function serve(
   flags: AddressFlags,
-  { metrics, ...options }: Omit<HealthOptions, 'address' | 'port'> & { readonly metrics: Metrics },
+  { metrics, zPages = new Map(), ...options }: Omit<HealthOptions, 'address' | 'port'> & { readonly metrics: Metrics },
 ): Promise<{ close(): Promise<unknown> }> {
   const endpoints = endpointsOf(flags);
-  if (endpoints.metrics === undefined) return serveHealth({ ...options, ...endpoints.health, metrics });
+  if (endpoints.metrics === undefined) return serveHealth({ ...options, ...endpoints.health, metrics, zPages });
+  const healthMetrics = new HealthMetrics();
   const servers = [
-    await serveHealth({ ...options, ...endpoints.health }),
-    await serveHealth({ ...options, ...endpoints.metrics, metrics }),
+    await serveHealth({ ...options, ...endpoints.health, healthMetrics }),
+    await serveHealth({ ...options, ...endpoints.metrics, metrics, healthMetrics, zPages }),
   ];
   return { close: () => Promise.all(servers.map((server) => server.close())) };
 }

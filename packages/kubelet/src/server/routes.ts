@@ -1,6 +1,6 @@
 import { jsonText, type Pod } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
-import { type Metrics, metricsText } from '@flotilla/process';
+import { HealthMetrics, type Metrics, metricsText, type ZPages } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { EndedLogs } from '../logs/ended-logs.js';
@@ -25,12 +25,13 @@ export interface RouteDeps {
   readonly systemLogDir: string | undefined;
   /** `enableSystemLogQuery` */
   readonly systemLogQuery?: boolean;
-  /** Enables logs, exec, attach, port forwarding and `/configz`. */
+  /** Enables logs, exec, attach, port forwarding, `/configz`, `/flagz` and `/statusz`. */
   readonly debuggingHandlers: boolean;
   readonly endedLogs: EndedLogs;
   readonly clock: Pick<Clock, 'wallMs'>;
   /** The effective `KubeletConfiguration`. */
   readonly configuration: Readonly<Record<string, unknown>>;
+  readonly zPages?: ZPages | undefined;
   readiness(): Readiness;
   /** Every pod of this node with its newest status. */
   pods(): readonly Pod[];
@@ -42,10 +43,18 @@ const prometheusText = 'text/plain; version=0.0.4; charset=utf-8';
 /** Registers the kubelet's routes. `access/attributes.ts` maps each path to the permission it needs. */
 export function addRoutes(app: FastifyInstance, deps: RouteDeps): void {
   const anonymous = { config: { anonymous: true } };
-  for (const path of ['/healthz', '/livez'])
-    for (const check of ['', '/ping', '/log', '/syncloop']) app.get(path + check, anonymous, async () => 'ok');
+  const slis = new HealthMetrics();
+  const checks = ['ping', 'log', 'syncloop'];
+  for (const endpoint of ['healthz', 'livez']) {
+    for (const check of checks) app.get(`/${endpoint}/${check}`, anonymous, async () => 'ok');
+    app.get(`/${endpoint}`, anonymous, async () => {
+      for (const check of checks) slis.record(endpoint, check, true);
+      return 'ok';
+    });
+  }
   app.get('/readyz', anonymous, (_request, reply) => {
     const { ready, message } = deps.readiness();
+    slis.record('readyz', 'node', ready);
     reply.code(ready ? 200 : 503).send(ready ? 'ok' : message);
   });
 
@@ -59,6 +68,7 @@ export function addRoutes(app: FastifyInstance, deps: RouteDeps): void {
     const [own, volumes] = await Promise.all([metricsText(deps.metrics), deps.volumeStats()]);
     return own + volumeMetrics(volumes);
   });
+  metrics(HealthMetrics.path, async () => slis.text());
   metrics('/metrics/probes', () => metricsText(deps.probeMetrics));
   metrics('/metrics/resource', () => resourceMetrics(deps));
   // Loaded on demand: few clusters scrape it.
@@ -68,6 +78,12 @@ export function addRoutes(app: FastifyInstance, deps: RouteDeps): void {
   if (!deps.debuggingHandlers) return;
   app.get('/runningpods', podList).get('/runningpods/', podList);
   app.get('/configz', async () => ({ kubeletconfig: deps.configuration }));
+  for (const [path, page] of deps.zPages ?? []) {
+    app.get(path, async (request, reply) => {
+      const { code, headers, text } = await page(request.headers.accept);
+      return reply.code(code).headers(headers).send(text);
+    });
+  }
   addContainerLogRoute(app, deps);
   addEndedLogRoute(app, deps.endedLogs);
   addSystemLogRoutes(app, deps.systemLogDir, deps.systemLogQuery);

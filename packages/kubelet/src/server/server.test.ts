@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { type TestContext, test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
-import { reloadingTls } from '@flotilla/process';
+import { reloadingTls, zPages } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import { Access } from './access/access.js';
 import type { RouteDeps } from './routes.js';
@@ -29,7 +29,13 @@ async function review({
 async function serve(t: TestContext) {
   const clock = new ManualClock();
   const tls = reloadingTls({ cert: pair.certFile, key: pair.keyFile }, silentLogger);
-  const routes: Partial<RouteDeps> = { debuggingHandlers: true, clock, pods: () => [], configuration: {} };
+  const routes: Partial<RouteDeps> = {
+    debuggingHandlers: true,
+    clock,
+    pods: () => [],
+    configuration: {},
+    zPages: zPages('kubelet', { clock }),
+  };
   const server = await startServer({
     ...{ address: host, port: 0, tls, log: silentLogger },
     routes: routes as RouteDeps, // the tested requests need only these
@@ -82,4 +88,13 @@ test('wrong methods, upgrades and parameters are rejected in plain text', async 
     ['GET /containerLogs/a/%zz/c', "400 '/containerLogs/a/%zz/c' is not a valid url component"],
   ] as const)
     assert.equal(await send(line, 'proxy', headers), expected, line);
+});
+
+test('/statusz, /flagz and /metrics/slis need nodes/statusz, nodes/configz and nodes/metrics', async (t) => {
+  const send = await serve(t);
+  await send('GET /healthz');
+  assert.match(await send('GET /statusz', 'statusz'), /^200 \nkubelet statusz/);
+  assert.match(await send('GET /flagz', 'configz'), /^200 \nkubelet flagz/);
+  assert.match(await send('GET /metrics/slis', 'metrics'), /^kubernetes_healthcheck\{name="syncloop",type="healthz"\} 1$/m);
+  for (const path of ['/statusz', '/flagz', '/metrics/slis']) assert.match(await send(`GET ${path}`, 'stats'), /^403 /, path);
 });

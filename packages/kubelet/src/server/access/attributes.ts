@@ -18,6 +18,8 @@ const subresources: readonly (readonly [RegExp, string, orProxy: boolean])[] = [
   [/^\/checkpoint(?:\/|$)/, 'checkpoint', false],
   [/^\/healthz(?:\/|$)/, 'healthz', true],
   [/^\/configz$/, 'configz', true],
+  [/^\/flagz$/, 'configz', false],
+  [/^\/statusz$/, 'statusz', false],
   [/^\/(?:pods|runningpods)\/?$/, 'pods', true],
 ];
 
