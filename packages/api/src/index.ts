@@ -167,6 +167,7 @@ export { applySchemaDefaults, dropForbiddenNulls } from './structural/apply-sche
 export { looseDateTimeErrors } from './structural/date-times.js';
 export { pruneObject } from './structural/prune.js';
 export { additionalSchema, type StructuralSchema } from './structural/structural-schema.js';
+export { validateDomainPrefixedPath } from './validation/domain-prefixed-path.js';
 export { fieldManagerBytesMax, isPrintable, validateFieldManager } from './validation/field-manager.js';
 export { validateLabelRequirement, validateOperator } from './validation/label-selector.js';
 export {

@@ -1,6 +1,6 @@
 import type { Documented } from '@flotilla/api/openapi';
 import type { Clock, Logger, Random } from '@flotilla/base';
-import type { HealthCheck, Metrics, ReloadingTls } from '@flotilla/process';
+import type { HealthCheck, Metrics, ReloadingTls, ZPages } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import type { Tracer } from '@flotilla/tracing';
 import type { Aggregation } from './aggregation/aggregation.js';
@@ -79,6 +79,7 @@ export interface ApiServerOptions {
   readonly random: Random;
   readonly log: Logger;
   readonly metrics: Metrics;
+  readonly zPages?: ZPages;
 }
 
 export interface ApiServer {
@@ -133,6 +134,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   const pipeline = {
     authenticators: authenticatorsOf(options),
     authorizer,
+    constrainedImpersonation: options.runtimeConfig.constrainedImpersonation,
     inFlight,
     requestTimeoutMs: options.requestTimeoutMs,
     flowControl: options.flowControl,
@@ -144,7 +146,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     aggregation,
     serveResource: (exchange: Exchange) => router.route(exchange),
   };
-  const { address, port, tls, frontProxy, listen = startHttpServer } = options;
+  const { address, port, tls, frontProxy, listen = startHttpServer, zPages = new Map() } = options;
   const http: HttpServer = await listen({
     address,
     port,
@@ -159,8 +161,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
     configure(app) {
       usePipeline(app, pipeline);
       app.register(healthRoutes, { checks });
-      app.register(serverInfoRoutes, { metrics, issuerDocuments: options.issuerDocuments });
-      app.register(discoveryRoutes, { discovery, checks });
+      app.register(serverInfoRoutes, { metrics, zPages, issuerDocuments: options.issuerDocuments });
+      app.register(discoveryRoutes, { discovery, checks, zPages });
       app.register(openApiRoutes, { openApi: new OpenApi(catalogue, asked, aggregation) });
       app.register(resourceRoutes, { discovery });
     },

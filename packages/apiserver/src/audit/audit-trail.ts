@@ -26,6 +26,7 @@ export class AuditTrail {
   readonly #user: UserInfo;
   readonly #annotations: Record<string, string> = {};
   #impersonated: UserInfo | undefined;
+  #constraint: string | undefined;
   #requestObject: unknown;
   #objectMeta: Pick<ObjectRef, 'namespace' | 'name' | 'uid' | 'resourceVersion'> = {};
   #responseText: string | undefined;
@@ -58,7 +59,8 @@ export class AuditTrail {
     return this.#emit('RequestReceived');
   }
 
-  impersonated(user: UserInfo): void {
+  impersonated(user: UserInfo, constraint?: string): void {
+    this.#constraint = constraint;
     this.#impersonated = user;
   }
 
@@ -149,6 +151,7 @@ export class AuditTrail {
       verb: info.verb,
       user: auditUser(this.#user),
       ...(this.#impersonated === undefined ? {} : { impersonatedUser: auditUser(this.#impersonated) }),
+      ...(this.#constraint === undefined ? {} : { authenticationMetadata: { impersonationConstraint: this.#constraint } }),
       sourceIPs: sourceIPs(this.#exchange),
       ...(userAgent === undefined ? {} : { userAgent: shortened(userAgent) }),
       ...(info.isResourceRequest ? { objectRef: this.#objectRef() } : {}),

@@ -17,7 +17,7 @@ export interface Upgrade {
 export interface RequestRecord {
   /** Whether the audit level records the response body, which is passed to `responseText`. */
   readonly wantsResponse: boolean;
-  impersonated(user: UserInfo): void;
+  impersonated(user: UserInfo, constraint?: string): void;
   decided(decision: { readonly verdict: string; readonly reason: string }): void;
   annotate(key: string, value: string, level?: 'Request'): void;
   requestObject(value: unknown): void;

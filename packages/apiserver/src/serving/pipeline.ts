@@ -33,6 +33,8 @@ declare module 'fastify' {
 export interface PipelineOptions {
   readonly authenticators: readonly Authenticator[];
   readonly authorizer: Authorizer;
+  /** The feature gate ConstrainedImpersonation. */
+  readonly constrainedImpersonation: boolean;
   readonly inFlight: InFlight;
   readonly requestTimeoutMs: number;
   /** Undefined: `--enable-priority-and-fairness=false`. */
@@ -141,7 +143,8 @@ function complete(exchange: Exchange, { metrics, clock }: PipelineOptions): void
 }
 
 /** Authenticates the request, starts its audit record, and applies impersonation. */
-async function identify(exchange: Exchange, { authenticators, authorizer, audit, metrics }: PipelineOptions): Promise<void> {
+async function identify(exchange: Exchange, options: PipelineOptions): Promise<void> {
+  const { authenticators, authorizer, audit, metrics } = options;
   try {
     exchange.user = await authenticate(authenticators, exchange);
   } catch (error) {
@@ -155,10 +158,10 @@ async function identify(exchange: Exchange, { authenticators, authorizer, audit,
   if (exchange.user.username === anonymousUser.username) goaway(exchange.request);
   metrics.identified(exchange.user.username);
   if (audit !== undefined) await record(exchange, audit);
-  const impersonated = await impersonate(exchange, authorizer);
+  const impersonated = await impersonate(exchange, authorizer, options.constrainedImpersonation);
   if (impersonated === undefined) return;
-  exchange.audit?.impersonated(impersonated);
-  exchange.user = impersonated;
+  exchange.audit?.impersonated(impersonated.user, impersonated.constraint);
+  exchange.user = impersonated.user;
 }
 
 /** @throws UnrecordedError if the audit event cannot be stored in `blocking-strict` mode */

@@ -17,6 +17,7 @@ export class RuntimeConfig {
    * the cluster keeps the `execWithGet` legacy behavior.
    */
   readonly sessionsNeedCreate: boolean | undefined;
+  readonly constrainedImpersonation: boolean;
   readonly #resize: boolean;
   readonly #settings = new Map<string, boolean>();
 
@@ -27,6 +28,7 @@ export class RuntimeConfig {
   constructor(entries: readonly string[] = [], gates: FeatureGates = new Map()) {
     this.watchList = gates.get('WatchList') ?? true;
     this.sessionsNeedCreate = gates.get('AuthorizePodWebsocketUpgradeCreatePermission');
+    this.constrainedImpersonation = gates.get('ConstrainedImpersonation') ?? true;
     this.#resize = gates.get('InPlacePodVerticalScaling') ?? true;
     for (const entry of entries) {
       const [, key, value] = /^([a-z0-9./-]+)(?:=(true|false)?)?$/.exec(entry.trim()) ?? [];

@@ -1,7 +1,15 @@
 import { setMaxListeners } from 'node:events';
 import { Agent } from 'node:https';
 import { seededRandom, silentLogger } from '@flotilla/base';
-import { createMetrics, parseFeatureGates, type ReloadingTls, reloadingTls, systemClock, tlsPolicy } from '@flotilla/process';
+import {
+  createMetrics,
+  parseFeatureGates,
+  type ReloadingTls,
+  reloadingTls,
+  systemClock,
+  tlsPolicy,
+  zPages,
+} from '@flotilla/process';
 import { Command } from 'commander';
 import { keepPolicyStatuses } from '../admission/policies/policy-status.js';
 import { Aggregation } from '../aggregation/aggregation.js';
@@ -167,6 +175,7 @@ export class TestServer {
       readsInFlightMax: flags.maxRequestsInflight,
       writesInFlightMax: flags.maxMutatingRequestsInflight,
       metrics,
+      zPages: zPages('apiserver', tools),
       ...tools,
     });
     await ensureDefaults(registry, stop.signal);

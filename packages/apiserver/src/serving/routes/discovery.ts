@@ -1,4 +1,5 @@
 import { statusErrors } from '@flotilla/api';
+import type { ZPages } from '@flotilla/process';
 import type { FastifyInstance } from 'fastify';
 import type { Exchange } from '../../http/exchange.js';
 import type { HealthChecks } from '../../http/health.js';
@@ -10,6 +11,7 @@ interface DiscoveryRoutesOptions {
   readonly discovery: Discovery;
   /** Listed in the index at `/`. */
   readonly checks: HealthChecks;
+  readonly zPages: ZPages;
 }
 
 /** The served groups, versions and resources, and the index of paths. */
@@ -52,7 +54,7 @@ function aggregatedVersion(accept: string | undefined): string | undefined {
   return undefined;
 }
 
-function paths({ discovery, checks }: DiscoveryRoutesOptions): readonly string[] {
+function paths({ discovery, checks, zPages }: DiscoveryRoutesOptions): readonly string[] {
   const groups = discovery.groups.flatMap((group) => [
     `/apis/${group}`,
     ...discovery.versionsOf(group).map((version) => `/apis/${group}/${version}`),
@@ -61,5 +63,6 @@ function paths({ discovery, checks }: DiscoveryRoutesOptions): readonly string[]
     `/${endpoint}`,
     ...['ping', ...Object.keys(named)].map((name) => `/${endpoint}/${name}`),
   ]);
-  return ['/api', '/api/v1', '/apis', ...groups, ...health, '/metrics', '/openapi/v2', '/openapi/v3', '/version'].sort();
+  const debugging = [...health, ...zPages.keys(), '/metrics', '/metrics/slis'];
+  return ['/api', '/api/v1', '/apis', ...groups, ...debugging, '/openapi/v2', '/openapi/v3', '/version'].sort();
 }

@@ -1,4 +1,4 @@
-import { type Metrics, metricsText } from '@flotilla/process';
+import { type Metrics, metricsText, type ZPages } from '@flotilla/process';
 import type { FastifyInstance } from 'fastify';
 import type { IssuerDocuments } from '../../auth/issuer-documents.js';
 import { plainJson } from '../../http/negotiation.js';
@@ -7,18 +7,30 @@ import { versionInfo } from '../../version.js';
 
 interface ServerInfoOptions {
   readonly metrics: Metrics;
+  readonly zPages: ZPages;
   /** Undefined without service account keys. */
   readonly issuerDocuments: IssuerDocuments | undefined;
 }
 
-/** `/version`, `/metrics` and the OpenID documents of the service account issuer. */
-export async function serverInfoRoutes(app: FastifyInstance, { metrics, issuerDocuments }: ServerInfoOptions): Promise<void> {
+/** `/version`, `/metrics`, `/flagz`, `/statusz` and the OpenID documents of the service account issuer. */
+export async function serverInfoRoutes(
+  app: FastifyInstance,
+  { metrics, zPages, issuerDocuments }: ServerInfoOptions,
+): Promise<void> {
   const version = app.handler((exchange) => respondValue(exchange, 200, versionInfo, plainJson));
   app.get('/version', version);
   const scrape = app.handler(async (exchange) =>
     respondText(exchange, 200, await metricsText(metrics), metrics.registry.contentType),
   );
   app.get('/metrics', scrape);
+  for (const [path, page] of zPages) {
+    const serve = app.handler(async (exchange) => {
+      const { code, headers, text } = await page(exchange.header('accept'));
+      if (headers['warning'] !== undefined) exchange.response.setHeader('warning', headers['warning']);
+      return respondText(exchange, code, text, headers['content-type']);
+    });
+    app.get(path, serve);
+  }
   for (const [path, { contentType, body }] of issuerDocuments ?? []) {
     const document = app.handler((exchange) =>
       sendBytes(exchange, 200, contentType, Buffer.from(body(exchange.header('host') ?? '')), 'public, max-age=3600'),

@@ -1,0 +1,92 @@
+import { dns1123SubdomainProblems, type StatusError, validateDomainPrefixedPath } from '@flotilla/api';
+import { nodeUserPrefix, systemMasters, type UserInfo } from '../requests/user-info.js';
+import type { Attributes, Authorizer } from './authorizers/authorizer.js';
+import { forbiddenError } from './forbidden.js';
+import { attributesOf, authenticationGroup, serviceAccountOf, type Target, targetsOf } from './impersonation-checks.js';
+
+/** A mode of constrained impersonation (KEP-5284) that applies to one request. */
+export interface Mode {
+  readonly name: 'associated-node' | 'arbitrary-node' | 'serviceaccount' | 'user-info';
+  /** The requester, as the authorizer sees it. */
+  readonly requester: UserInfo;
+  readonly targets: readonly Target[];
+}
+
+/** The result of a mode's checks. `partial` means that the requester holds one of its two permissions. */
+type Outcome = { readonly allowed: true } | { readonly allowed: false; readonly partial: boolean; readonly error: StatusError };
+
+const nodeNameKey = 'authentication.kubernetes.io/node-name';
+/** From this many groups or extra values on, one check for the name `*` can replace theirs. */
+const wildcardValuesMin = 4;
+
+/** Returns the modes in which `requester` could impersonate `wanted`, narrowest first. */
+export function modesFor(requester: UserInfo, wanted: UserInfo): readonly Mode[] {
+  const node = nodeOf(wanted.username);
+  const targets = targetsOf(wanted, authenticationGroup);
+  if (node === undefined && serviceAccountOf(wanted.username) === undefined) return [{ name: 'user-info', requester, targets }];
+  // The groups of nodes and service accounts are fixed, so a request may set only the username.
+  if (targets.length > 1) return [];
+  if (node === undefined) return [{ name: 'serviceaccount', requester, targets }];
+  const nodes = (name: string) => [{ apiGroup: authenticationGroup, resource: 'nodes', name }];
+  const arbitrary: Mode = { name: 'arbitrary-node', requester, targets: nodes(node) };
+  const [ownNode, ...more] = requester.extra[nodeNameKey] ?? [];
+  if (ownNode !== node || more.length > 0 || serviceAccountOf(requester.username) === undefined) return [arbitrary];
+  // The decision must hold for the account's pods on every node, so it names no node.
+  const extra = { 'authentication.kubernetes.io/associated-node-keys': Object.keys(requester.extra).sort() };
+  return [{ name: 'associated-node', requester: { ...requester, extra }, targets: nodes('*') }, arbitrary];
+}
+
+function nodeOf(username: string): string | undefined {
+  const name = username.slice(nodeUserPrefix.length);
+  return username.startsWith(nodeUserPrefix) && dns1123SubdomainProblems(name).length === 0 ? name : undefined;
+}
+
+/**
+ * A mode needs `impersonate-on:MODE:VERB` on the request itself, and `impersonate:MODE` on each
+ * value of the identity.
+ */
+export async function authorizeMode(mode: Mode, request: Omit<Attributes, 'user'>, authorizer: Authorizer): Promise<Outcome> {
+  const action = { ...request, user: mode.requester, verb: `impersonate-on:${mode.name}:${request.verb}` };
+  const actionError = await denialOf(action, authorizer);
+  if (actionError !== undefined) {
+    // Only selects the error message.
+    const partial = (await identityDenial({ ...mode, targets: mode.targets.slice(0, 1) }, authorizer)) === undefined;
+    return { allowed: false, partial, error: actionError };
+  }
+  const error = await identityDenial(mode, authorizer);
+  return error === undefined ? { allowed: true } : { allowed: false, partial: true, error };
+}
+
+async function identityDenial({ name, requester, targets }: Mode, authorizer: Authorizer): Promise<StatusError | undefined> {
+  const about = (target: Target) => attributesOf(requester, `impersonate:${name}`, target);
+  for (const target of targets) {
+    const why = prohibition(target);
+    if (why !== undefined) return forbiddenError(about(target), why);
+  }
+  for (const resource of new Set(targets.map((target) => target.resource))) {
+    const values = targets.filter((target) => target.resource === resource);
+    const wildcard = { apiGroup: authenticationGroup, resource, name: '*', subresource: resource === 'userextras' ? '*' : '' };
+    if (values.length >= wildcardValuesMin && (await denialOf(about(wildcard), authorizer)) === undefined) continue;
+    for (const target of values) {
+      const error = await denialOf(about(target), authorizer);
+      if (error !== undefined) return error;
+    }
+  }
+  return undefined;
+}
+
+/** Returns why no role can allow the value in a constrained mode, if that is so. */
+function prohibition({ resource, subresource: key = '', name }: Target): string | undefined {
+  if (resource === 'groups' && name === '') return 'impersonating the empty string group is not allowed';
+  if (resource === 'groups' && name === systemMasters) return `impersonating the ${systemMasters} group is not allowed`;
+  if (resource !== 'userextras') return undefined;
+  const [problem] = validateDomainPrefixedPath('extra.key', key);
+  if (problem !== undefined) return `impersonating an invalid key in extra is not allowed: ${problem.field}: ${problem.message}`;
+  if (key !== key.toLowerCase()) return `impersonating a non-lowercase key in extra is not allowed: ${JSON.stringify(key)}`;
+  return name === '' ? 'impersonating the empty string value in extra is not allowed' : undefined;
+}
+
+async function denialOf(attributes: Attributes, authorizer: Authorizer): Promise<StatusError | undefined> {
+  const { verdict, reason } = await authorizer.authorize(attributes);
+  return verdict === 'allow' ? undefined : forbiddenError(attributes, reason);
+}

@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Exchange } from '../http/exchange.js';
+import { noResource } from '../http/request-info.js';
+import type { UserInfo } from '../requests/user-info.js';
+import { type Authorizer, noOpinion, noRules } from './authorizers/authorizer.js';
+import { impersonate } from './impersonation.js';
+
+const deputy: UserInfo = { username: 'deputy', uid: '', groups: [], extra: {} };
+const agent: UserInfo = {
+  ...deputy,
+  username: 'system:serviceaccount:kube-system:agent',
+  extra: { 'authentication.kubernetes.io/node-name': ['n1'] },
+};
+
+/**
+ * Impersonates for a list of pods.
+ * @param granted entries of the form `VERB RESOURCE[/SUBRESOURCE][.GROUP] [NAME]`
+ */
+function listPods(user: UserInfo, wanted: Record<string, string[]>, granted: readonly string[], constrained = true) {
+  const authorizer: Authorizer = {
+    name: 'listed',
+    rulesFor: () => noRules,
+    authorize({ verb, resource, subresource, apiGroup, name }) {
+      const asked = `${verb} ${resource}${subresource && `/${subresource}`}${apiGroup && '.authn'} ${name}`.trim();
+      return granted.includes(asked) ? { verdict: 'allow', reason: '' } : noOpinion;
+    },
+  };
+  const headers = Object.fromEntries(Object.entries(wanted).map(([name, values]) => [`impersonate-${name}`, values]));
+  const info = { ...noResource, isResourceRequest: true, path: '', verb: 'list', resource: 'pods', namespace: 'default' };
+  const exchange = { user, info, request: { headers, headersDistinct: headers } };
+  return impersonate(exchange as unknown as Exchange, authorizer, constrained); // has all that is read
+}
+
+const alice = { user: ['alice'] };
+const asAlice = ['impersonate:user-info users.authn alice', 'impersonate-on:user-info:list pods'];
+
+test('constrained impersonation needs permission for both the identity and the action', async () => {
+  const allowed = await listPods(deputy, alice, asAlice);
+  assert.deepEqual([allowed?.user.groups, allowed?.constraint], [['system:authenticated'], 'impersonate:user-info']);
+  await assert.rejects(listPods(deputy, alice, asAlice.slice(0, 1)), /cannot impersonate-on:user-info:list resource "pods"/);
+  await assert.rejects(listPods(deputy, { user: ['bob'] }, asAlice), /"bob" is forbidden: .* cannot impersonate:user-info/);
+  await assert.rejects(listPods(deputy, { ...alice, group: ['ops'] }, asAlice), /"ops" is forbidden/);
+  await assert.rejects(listPods(deputy, { ...alice, uid: ['7'] }, asAlice), /uids.authentication.k8s.io "7" is forbidden/);
+});
+
+test('the verb impersonate still allows every action, and is all that counts without the feature gate', async () => {
+  const legacy = await listPods(deputy, alice, ['impersonate users alice']);
+  assert.deepEqual([legacy?.user.username, legacy?.constraint], ['alice', undefined]);
+  await assert.rejects(listPods(deputy, alice, asAlice, false), /cannot impersonate resource "users"/);
+});
+
+test('no constrained mode allows system:masters or a malformed extra', async () => {
+  const cases: readonly (readonly [Record<string, string[]>, string, RegExp])[] = [
+    [{ group: ['system:masters'] }, 'groups.authn system:masters', /the system:masters group is not allowed/],
+    [{ group: ['a', 'b', 'c', 'system:masters'] }, 'groups.authn *', /the system:masters group is not allowed/],
+    [{ group: [''] }, 'groups.authn', /the empty string group is not allowed/],
+    [{ 'extra-scope': ['a'] }, 'userextras/scope.authn a', /an invalid key in extra/],
+    [{ 'extra-a.io%2fb': [''] }, 'userextras/a.io/b.authn', /the empty string value/],
+  ];
+  for (const [more, grant, message] of cases) {
+    await assert.rejects(listPods(deputy, { ...alice, ...more }, [...asAlice, `impersonate:user-info ${grant}`]), message);
+  }
+});
+
+test('one wildcard check covers four or more groups', async () => {
+  const allowed = await listPods(deputy, { ...alice, group: ['a', 'b', 'c', 'd'] }, [
+    ...asAlice,
+    'impersonate:user-info groups.authn *',
+  ]);
+  assert.deepEqual(allowed?.user.groups, ['a', 'b', 'c', 'd', 'system:authenticated']);
+});
+
+test('service accounts and nodes have their own modes, with fixed groups', async () => {
+  const cases = [
+    ['serviceaccount', 'system:serviceaccount:ci:bot', 'serviceaccounts.authn bot', 'system:serviceaccounts'],
+    ['arbitrary-node', 'system:node:n2', 'nodes.authn n2', 'system:nodes'],
+  ] as const;
+  for (const [mode, username, target, group] of cases) {
+    const granted = [`impersonate:${mode} ${target}`, `impersonate-on:${mode}:list pods`, `impersonate:${mode} groups.authn ops`];
+    assert.equal((await listPods(deputy, { user: [username] }, granted))?.user.groups[0], group);
+    await assert.rejects(listPods(deputy, { user: [username], group: ['ops'] }, granted), /cannot impersonate resource/);
+    const asUser = [`impersonate:user-info users.authn ${username}`, 'impersonate-on:user-info:list pods'];
+    await assert.rejects(listPods(deputy, { user: [username] }, asUser), /cannot impersonate resource/);
+  }
+});
+
+test('associated-node allows a service account only the node of its own pod', async () => {
+  const granted = ['impersonate:associated-node nodes.authn *', 'impersonate-on:associated-node:list pods'];
+  const own = await listPods(agent, { user: ['system:node:n1'] }, granted);
+  assert.deepEqual(
+    [own?.user.groups, own?.constraint],
+    [['system:nodes', 'system:authenticated'], 'impersonate:associated-node'],
+  );
+  await assert.rejects(listPods(agent, { user: ['system:node:n2'] }, granted), /is forbidden/);
+  await assert.rejects(listPods({ ...agent, username: 'deputy' }, { user: ['system:node:n1'] }, granted), /is forbidden/);
+});
