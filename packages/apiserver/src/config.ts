@@ -29,9 +29,11 @@ export interface ApiServerFlags extends AuthenticationFlags, AuthorizationFlags,
   readonly encryptionProviderConfig?: string;
   readonly tracingConfigFile?: string;
   readonly etcdCompactionInterval: number;
+  readonly historyRetention: number;
   readonly etcdHealthcheckTimeout: number;
   readonly etcdReadycheckTimeout: number;
   readonly eventTtl: number;
+  readonly certDir: string;
   readonly tlsCertFile?: string;
   readonly tlsPrivateKeyFile?: string;
   readonly runtimeConfig: readonly string[];
@@ -76,6 +78,11 @@ export function addFlags(command: Command): void {
     .option('--etcd-prefix <path>', 'prefix of all keys in etcd', '/registry')
     .option('--encryption-provider-config <file>', 'EncryptionConfiguration: which resources are encrypted at rest, and how')
     .option('--tracing-config-file <file>', 'TracingConfiguration: OTLP endpoint and sampling rate')
+    .option(
+      '--cert-dir <directory>',
+      'has apiserver.crt and apiserver.key if --tls-cert-file is not set; both are generated if missing',
+      '/var/run/kubernetes',
+    )
     .option('--tls-cert-file <file>', 'serving certificate')
     .option('--tls-private-key-file <file>', 'private key for --tls-cert-file')
     .option('--admission-control-config-file <file>', 'AdmissionConfiguration for PodSecurity and PodNodeSelector')
@@ -104,6 +111,12 @@ export function addFlags(command: Command): void {
   booleanFlag(command, 'allow-privileged', 'allow privileged containers; kube-apiserver defaults to false', true);
   durationFlag(command, 'event-ttl', 'how long Events are kept', '1h');
   durationFlag(command, 'etcd-compaction-interval', 'interval between compactions; 0 disables them', '5m');
+  durationFlag(
+    command,
+    'history-retention',
+    'how long compaction spares revisions for lists with resourceVersionMatch=Exact',
+    '0s',
+  );
   durationFlag(command, 'etcd-healthcheck-timeout', 'timeout of the etcd health check', '2s');
   durationFlag(command, 'etcd-readycheck-timeout', 'timeout of the etcd-readiness check', '2s');
   listFlag(command, 'enable-admission-plugins', 'admission plugins to enable in addition to the defaults');
@@ -136,8 +149,11 @@ export function checkFlags(flags: ApiServerFlags): void {
     if (!/^https?:\/\/[^/\s]+$/.test(endpoint))
       throw new ConfigError(`--etcd-servers: invalid URL "${endpoint}", want https://host:port`);
   }
-  if (flags.tlsCertFile === undefined) throw new ConfigError('--tls-cert-file must be specified');
-  if (flags.tlsPrivateKeyFile === undefined) throw new ConfigError('--tls-private-key-file must be specified');
+  if (!flags.tlsCertFile !== !flags.tlsPrivateKeyFile) {
+    throw new ConfigError('--tls-cert-file and --tls-private-key-file must be specified together');
+  }
+  if (!flags.tlsCertFile && flags.certDir === '') throw new ConfigError('--tls-cert-file or --cert-dir must be specified');
+  if (flags.historyRetention < 0) throw new ConfigError('--history-retention must not be negative');
   if ((flags.etcdCertfile === undefined) !== (flags.etcdKeyfile === undefined)) {
     throw new ConfigError('--etcd-certfile and --etcd-keyfile must be specified together');
   }

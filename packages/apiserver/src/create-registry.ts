@@ -46,6 +46,8 @@ export interface RegistryOptions {
   };
   /** Events kept per watch cache. Defaults to `watchWindowEventsMax`. */
   readonly watchCacheSizes?: WindowSizes;
+  /** Continue tokens below this revision expire, even if the store still has their history. */
+  readonly expiredRevision?: (() => Promise<number>) | undefined;
   /** How long Events live; default: an hour. */
   readonly eventTtlSeconds?: number;
   /** Resources computed on request instead of stored, keyed by storage path. */
@@ -142,5 +144,17 @@ function contextOf(options: RegistryOptions): RegistryContext {
   const serviceCidrs = async () => [...(await reads.cached(resourceTypes.serviceCidrs)).list(undefined)] as ServiceCIDR[];
   const hooks = new Map([['services/specs', serviceHook({ store, prefix, random, serviceCidrs, ...services })]]);
   const admission = new AdmissionChain(options.plugins, reads, clock, options.admissionMetrics);
-  return { catalogue, keys, objects, caches, readers, admission, hooks, clock, random, log };
+  return {
+    catalogue,
+    keys,
+    objects,
+    caches,
+    readers,
+    admission,
+    hooks,
+    expiredRevision: options.expiredRevision,
+    clock,
+    random,
+    log,
+  };
 }

@@ -26,7 +26,7 @@ export const flagTable: FlagTable = [
   ignoredFlags('extension API servers are always reached at their endpoints', 'enable-aggregator-routing=true'),
   ignoredFlags('service account tokens are always checked against the store', 'service-account-lookup=true'),
   ignoredFlags('no CORS headers are sent', 'cors-allowed-origins'),
-  ignoredFlags('no certificate is generated; --tls-cert-file is required', 'cert-dir'),
+  ignoredFlags('only HTTPS is served', 'insecure-bind-address'),
   ignoredFlags(
     'there is no /logs endpoint, debug socket or Swagger UI',
     'enable-logs-handler=false debug-socket-path enable-swagger-ui=false',

@@ -1,7 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import { createSecureContext } from 'node:tls';
-import { errorMessage, type Logger } from '@flotilla/base';
-import { ConfigError, type DaemonContext, type ReloadingTls, reloadingTls, tlsPolicy, warnIgnored } from '@flotilla/process';
+import type { Logger } from '@flotilla/base';
+import { ConfigError, type DaemonContext, type ReloadingTls, reloadingTls, tlsPolicy, warnIgnored, zPages } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import type { AdmissionPlugin } from './admission/admission.js';
 import { readAdmissionConfig, unusedAdmissionConfig } from './admission/admission-config.js';
@@ -18,7 +17,7 @@ import { reviews } from './auth/reviews/reviews.js';
 import { tokenRequestHandler } from './auth/token-request.js';
 import { advertisedAddress } from './bootstrap/advertised-address.js';
 import { keepAuthenticationInfo } from './bootstrap/authentication-info.js';
-import { compactPeriodically } from './bootstrap/compaction.js';
+import { compactPeriodically, expiredRevision } from './bootstrap/compaction.js';
 import { ensureDefaults } from './bootstrap/ensure.js';
 import { keepKubernetesService, leaveKubernetesService } from './bootstrap/kubernetes-service.js';
 import { markLegacyBehaviors } from './bootstrap/mark-legacy-behaviors.js';
@@ -43,6 +42,7 @@ import { leaveTimeoutMs } from './limits.js';
 import type { Registry } from './requests/registry.js';
 import { type ApiServerOptions, startApiServer } from './server.js';
 import { RuntimeConfig } from './serving/runtime-config.js';
+import { servingTls } from './serving-certificate.js';
 import { encryptAtRest } from './storage/encryption/encrypt-at-rest.js';
 import type { StaleValues } from './storage/encryption/encrypted-store.js';
 import { refuseForeignData } from './storage/foreign-data.js';
@@ -69,7 +69,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const runtimeConfig = new RuntimeConfig(flags.runtimeConfig, context.featureGates);
   warnIgnored(log, runtimeConfig.unmatched([...servedDefinitions, ...reviews]));
   const admissionConfig = readAdmissionConfig(flags.admissionControlConfigFile);
-  const tls = embedding.tls ?? servingTls(flags, context);
+  const tls = embedding.tls ?? (await servingTls(flags, log));
   const authentication = readAuthentication(flags, context);
   const kubeletTls = {
     cert: flags.kubeletClientCertificate,
@@ -151,6 +151,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       random,
       log,
       metrics,
+      zPages: zPages('apiserver', context, ['/version']),
     });
     log.info({ address: server.address, port: server.port }, 'serving');
     await serveUntilStopped();
@@ -186,7 +187,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       };
       const tasks = [keepKubernetesService(service)];
       if (flags.etcdCompactionInterval > 0) {
-        tasks.push(compactPeriodically(store, flags.etcdCompactionInterval, { clock, log, signal }));
+        tasks.push(compactPeriodically(store, flags.etcdCompactionInterval, { clock, log, signal }, flags.historyRetention));
       }
       await Promise.all(tasks);
       server.stopping();
@@ -218,20 +219,6 @@ function proxyClientOf({ proxyClientCertFile: cert, proxyClientKeyFile: key }: A
   return cert === undefined || key === undefined ? undefined : reloadingTls({ cert, key }, log);
 }
 
-function servingTls({ tlsCertFile: cert, tlsPrivateKeyFile: key, clientCaFile: ca }: ApiServerFlags, { log }: DaemonContext) {
-  if (cert === undefined || key === undefined)
-    throw new ConfigError('--tls-cert-file and --tls-private-key-file must be specified');
-  const tls = reloadingTls({ cert, key, ...(ca === undefined ? {} : { ca }) }, log);
-  try {
-    createSecureContext(tls.current());
-  } catch (error) {
-    tls.close();
-    const files = [cert, key, ...(ca === undefined ? [] : [ca])].join(', ');
-    throw new ConfigError(`the certificate files ${files} cannot be used: ${errorMessage(error)}`);
-  }
-  return tls;
-}
-
 function pluginsOf(options: PluginOptions): readonly AdmissionPlugin[] {
   try {
     return admissionPlugins(options);
@@ -256,6 +243,7 @@ function registryOf(
   return createRegistry({
     ...parts,
     prefix: flags.etcdPrefix,
+    expiredRevision: flags.historyRetention > 0 ? () => expiredRevision(parts.store) : undefined,
     computed: new Map([['componentstatuses', componentStatuses(componentProbes(flags, context, servers))]]),
     watchCacheSizes: { byDefault: flags.defaultWatchCacheSize, byResource: parseWatchCacheSizes(flags.watchCacheSizes) },
     eventTtlSeconds: Math.ceil(flags.eventTtl / 1_000),

@@ -8,26 +8,37 @@ const compactKey = Buffer.from('compact_rev_key');
  * Compacts the store to its revision of one interval ago, so that paginated lists and watches have
  * at least that much history. In each interval, only the API server whose compare-and-swap succeeds
  * compacts.
+ * @param retentionMs keeps this much history in the store, although `expiredRevision` moves on
  */
 export async function compactPeriodically(
   store: KeyValueStore,
   intervalMs: number,
   { clock, log, signal }: { readonly clock: Clock; readonly log: Logger; readonly signal: AbortSignal },
+  retentionMs = 0,
 ): Promise<void> {
+  const roundsKept = Math.max(1, Math.ceil(retentionMs / intervalMs));
   let version = 0;
-  let revision = 0;
+  /** The store's revision in each of the last rounds, oldest first. */
+  const revisions: number[] = [];
   while (!signal.aborted) {
     await sleep(clock, intervalMs, signal).catch(() => {});
     if (signal.aborted) return;
     try {
-      const round = await claim(store, version, revision);
-      if (round.won && revision > 0) await store.compact(revision);
+      const round = await claim(store, version, revisions.at(-1) ?? 0);
       version = round.version;
-      revision = round.revision;
+      revisions.push(round.revision);
+      const oldest = revisions.length > roundsKept ? revisions.shift() : undefined;
+      if (round.won && oldest !== undefined) await store.compact(oldest);
     } catch (error) {
       log.warn({ err: error }, 'compaction failed');
     }
   }
+}
+
+/** Returns the revision to which the last round compacted, or would have without a retention. */
+export async function expiredRevision(store: KeyValueStore): Promise<number> {
+  const [claimed] = (await store.range({ key: compactKey })).kvs;
+  return claimed === undefined ? 0 : Number(Buffer.from(claimed.value).toString());
 }
 
 /** Advances the version of the compaction key, unless another server has since the last round. */

@@ -140,7 +140,7 @@ export function apiserver({ cluster, paths, quiet, bindPort = apiserverPort }: P
     `--kubelet-client-key=${key(paths, certificateNames.apiserverKubeletClient)}`,
     `--kubelet-certificate-authority=${cert(paths, certificateNames.ca)}`,
     ...(cluster.dnsAddress === undefined ? [] : frontProxyArgs(paths)),
-    ...(quiet ? [`--etcd-compaction-interval=${historyKept}`, `--default-watch-cache-size=${eventsRemembered}`] : []),
+    ...(quiet ? [`--history-retention=${historyKept}`, `--default-watch-cache-size=${eventsRemembered}`] : []),
     ...tracingArgs(paths),
   ];
   const address = `${host.address}:${bindPort}`;

@@ -17,7 +17,8 @@ export class PastTable implements ShownTable {
     try {
       const { revision } = await revisionBefore(atMs, await newestRevision());
       if (stop.aborted) return;
-      await readTable(resource, namespace, exactlyAt(revision), stop, ({ columnDefinitions, rows }) => {
+      // One page, because a continue token for an old revision expires before its history does.
+      await readTable(resource, namespace, { ...exactlyAt(revision), limit: '0' }, stop, ({ columnDefinitions, rows }) => {
         this.columns = columnDefinitions ?? this.columns;
         for (const row of rows) this.rows.set(row.object.metadata.uid, row);
         this.version.value += 1;

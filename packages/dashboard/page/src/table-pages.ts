@@ -22,7 +22,7 @@ export async function readTable(
   for (let next = ''; ; ) {
     // The continue token already carries the resourceVersion.
     const query = new URLSearchParams(
-      next === '' ? { ...asked, limit: String(pageRows.first) } : { limit: String(pageRows.next) },
+      next === '' ? { limit: String(pageRows.first), ...asked } : { limit: String(pageRows.next) },
     );
     if (next !== '') query.set('continue', next);
     const page = await ask<Table>(`/k8s${apiPath(resource, namespace)}?${query}`, { accept, signal });

@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Definition, kinds, StatusError } from '@flotilla/api';
+import { ManualClock, seededRandom, silentLogger } from '@flotilla/base';
+import { until } from '@flotilla/testing';
+import { LiveCatalogue } from '../catalogue/catalogue.js';
+import { servedDefinitions } from '../crd/served-definitions.js';
+import { createRegistry } from '../create-registry.js';
+import { apiServerUser } from '../requests/user-info.js';
+import { configMap, Registries } from '../testing/registries.js';
+import { compactPeriodically, expiredRevision } from './compaction.js';
+
+test('with a history retention, continue tokens expire on schedule while exact lists still work', async (t) => {
+  const registries = new Registries(1);
+  const { store } = registries;
+  const clock = new ManualClock();
+  const stop = new AbortController();
+  const tools = { clock, log: silentLogger, signal: stop.signal };
+  const registry = createRegistry({
+    ...tools,
+    store,
+    prefix: '/registry',
+    catalogue: new LiveCatalogue(servedDefinitions),
+    plugins: [],
+    services: { clusterIpRange: '10.96.0.0/24', nodePorts: { from: 30_000, to: 30_001 } },
+    random: seededRandom(1),
+    expiredRevision: () => expiredRevision(store),
+  });
+  const compactionClock = new ManualClock();
+  const compacting = compactPeriodically(store, 1_000, { ...tools, clock: compactionClock }, 3_000);
+  t.after(async () => {
+    stop.abort(new Error('stop'));
+    await Promise.all([compacting, registry.close(), registries.close()]);
+  });
+  const round = async () => {
+    compactionClock.advance(1_000);
+    await until(() => compactionClock.pending === 1);
+  };
+  const definition = kinds.configMaps as unknown as Definition; // the cast widens the kind's type
+  const request = {
+    user: apiServerUser,
+    signal: stop.signal,
+    namespace: 'default',
+    labelSelector: '',
+    fieldSelector: '',
+    limit: 1,
+  };
+  const list = (more: object) =>
+    registry.list(definition, { ...request, resourceVersion: '', resourceVersionMatch: '', continue: '', ...more });
+  const isExpired = (error: unknown) => error instanceof StatusError && error.code === 410;
+
+  await registries.at().namespace();
+  for (const name of ['a', 'b']) await registries.at().create(kinds.configMaps, configMap(name));
+  const { continue: token, resourceVersion } = (await list({})).metadata;
+  const exact = { resourceVersion, resourceVersionMatch: 'Exact' };
+  await round();
+  assert.equal((await list({ continue: token })).items.length, 1);
+  await round();
+  await assert.rejects(list({ continue: token }), isExpired);
+  await round();
+  assert.equal((await list(exact)).items.length, 1);
+  await round();
+  await assert.rejects(list(exact), isExpired);
+});
