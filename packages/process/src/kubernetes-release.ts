@@ -118,13 +118,10 @@ export const removedGates = names(`
  * `api/src/warnings/disabled-fields.ts` and `kubelet/src/testing/pod-field-classes.ts`).
  */
 export const missingFeatures = names(`
-  # Admission, authorization and diagnostics
-  ComponentFlagz ComponentStatusz ConstrainedImpersonation MutatingAdmissionPolicy
-
-  # Other parts of the API server
+  # API server
   CRDObservedGenerationTracking ExternalServiceAccountTokenSigner
-  StructuredAuthenticationConfigurationEgressSelector
-  StructuredAuthenticationConfigurationJWKSMetrics UnknownVersionInteroperabilityProxy
+  StructuredAuthenticationConfigurationEgressSelector UnknownVersionInteroperabilityProxy
+  WatchCacheInitializationPostStartHook
 
   # Other parts of the kubelet
   CPUManagerPolicyBetaOptions CPUManagerPolicyOptions ContainerCheckpoint CustomCPUCFSQuotaPeriod
@@ -147,7 +144,7 @@ export const missingFeatures = names(`
 export const restrictingSettings = names(`
   AllowParsingUserUIDFromCertAuth=false AllowServiceExternalIPs=false
   KubeletFineGrainedAuthz=false
-  KubeletServiceAccountTokenForCredentialProviders=false MutatingAdmissionPolicy=true
+  KubeletServiceAccountTokenForCredentialProviders=false
   ProcMountType=false RemoteRequestHeaderUID=false StrictIPCIDRValidation=true
   UserNamespacesSupport=false
 `);

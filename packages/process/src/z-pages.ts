@@ -1,6 +1,6 @@
 import type { Clock } from '@flotilla/base';
 import type { FeatureGates } from './feature-gates.js';
-import { kubernetesVersion } from './version.js';
+import { kubernetesRelease, kubernetesVersion } from './kubernetes-release.js';
 
 /** The gates that disable `/flagz` and `/statusz`. Every Kubernetes component acts on them. */
 export const zPageGates: readonly string[] = ['ComponentFlagz', 'ComponentStatusz'];
@@ -58,7 +58,7 @@ function status(nowMs: number, paths: readonly string[]): Content {
   const uptimeSeconds = Math.floor(uptime);
   const startTime = new Date(nowMs - uptime * 1_000).toISOString().replace(/\.\d+/, '');
   const binaryVersion = kubernetesVersion.slice(1);
-  const emulationVersion = binaryVersion.split('.', 2).join('.');
+  const emulationVersion = kubernetesRelease.series;
   const goVersion = `node${process.versions.node}`;
   const padded = (count: number) => String(Math.floor(count) % 60).padStart(2, '0');
   return {
