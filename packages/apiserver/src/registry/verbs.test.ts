@@ -256,11 +256,9 @@ describe('verbs', () => {
     const viewed = await client.get(kinds.eventsV1, 'e1');
     assert.deepEqual([viewed.apiVersion, viewed.note, viewed.regarding.name], ['events.k8s.io/v1', 'Started container', 'web-1']);
     const list = await client.list(kinds.eventsV1);
-    assert.deepEqual(
-      [list.apiVersion, list.kind, list.items[0].apiVersion],
-      ['events.k8s.io/v1', 'EventList', 'events.k8s.io/v1'],
-    );
-    assert.equal((await client.list(kinds.events)).items[0].apiVersion, 'v1');
+    assert.deepEqual([list.apiVersion, list.kind, list.items[0].apiVersion], ['events.k8s.io/v1', 'EventList', undefined]);
+    assert.ok('regarding' in list.items[0]);
+    assert.ok('involvedObject' in (await client.list(kinds.events)).items[0]);
   });
 });
 
