@@ -95,6 +95,7 @@ test('records a forbidden request with its status, user and impersonated user', 
   await server.call('/api/v1/namespaces/default/secrets/x', { headers });
   const [complete] = await events('refused-1', 1);
   assert.equal(complete.impersonatedUser.username, 'zoe');
+  assert.deepEqual(complete.authenticationMetadata, { impersonationConstraint: 'impersonate:user-info' });
   assert.equal(complete.user.username, 'kubernetes-admin');
   assert.equal(complete.annotations['authorization.k8s.io/decision'], 'forbid');
   assert.deepEqual(
