@@ -1,6 +1,14 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from '@flotilla/base';
-import { ConfigError, type DaemonContext, type ReloadingTls, reloadingTls, tlsPolicy, warnIgnored, zPages } from '@flotilla/process';
+import {
+  ConfigError,
+  type DaemonContext,
+  type ReloadingTls,
+  reloadingTls,
+  tlsPolicy,
+  warnIgnored,
+  zPages,
+} from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import type { AdmissionPlugin } from './admission/admission.js';
 import { readAdmissionConfig, unusedAdmissionConfig } from './admission/admission-config.js';
