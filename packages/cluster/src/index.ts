@@ -5,7 +5,7 @@ export { checkoutRoot, defaultStateDir, flotillaCommand, ownName } from './check
 export { openCluster } from './cluster-client.js';
 export { inKubeconfig, isDue, readCertificates, userInKubeconfig } from './pki/expiry.js';
 export { kubeconfig } from './pki/kubeconfig.js';
-export { writePrivate } from './pki/write-private.js';
+export { writeKeyPair, writePrivate } from './pki/write-private.js';
 export {
   childOf,
   cpuSeconds,

@@ -159,8 +159,11 @@ export class StateDir {
     return root === this.root ? undefined : new StateDir(root);
   }
 
+  /** An unchanged file is not rewritten, so that a host can restart on a full disk. */
   save(saved: SavedCluster): void {
-    writeFileAtomic(this.#saved, `${JSON.stringify(saved, null, 2)}\n`, { directoryMode: 0o700 });
+    const text = `${JSON.stringify(saved, null, 2)}\n`;
+    if (existsSync(this.#saved) && readFileSync(this.#saved, 'utf8') === text) return;
+    writeFileAtomic(this.#saved, text, { directoryMode: 0o700 });
   }
 
   /** Writes the supervisor's pid file, unless the process has already exited. */

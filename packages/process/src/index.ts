@@ -12,6 +12,7 @@ export {
   runDaemon,
   warnIgnored,
 } from './daemon.js';
+export { isDiskFull } from './disk-full.js';
 export { parseDuration } from './duration.js';
 export { checkFeatureGates, type FeatureGates, isFeatureGate, isGateEnabled, parseFeatureGates } from './feature-gates.js';
 export { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting, ignoredFlags, rejectedFlags } from './flag-table.js';

@@ -25,13 +25,20 @@ export async function createLogger(options: LogOptions): Promise<Logger> {
   const toFile = fstatSync(1, { bigint: true }).isFile();
   if (options.format === 'json') return toFile ? pino(settings, { write: writeToFile }) : pino(settings);
   const { default: pretty } = await import('pino-pretty');
-  return pino(settings, pretty({ colorize: process.stdout.isTTY, sync: true, ignore: 'pid,name,hostname' }));
+  const ignore = 'pid,name,hostname';
+  if (!toFile) return pino(settings, pretty({ colorize: process.stdout.isTTY, sync: true, ignore }));
+  const format = pretty.prettyFactory({ colorize: false, ignore });
+  return pino(settings, { write: (record) => writeToFile(format(record)) });
 }
+
+/** Whether the last record was cut short, so that the next one must start a new line. */
+let isLineOpen = false;
 
 /** pino's own destination throws on a full disk, which would crash the kubelet just when it has to evict pods. */
 function writeToFile(line: string): void {
   try {
-    writeSync(1, line);
+    const bytes = Buffer.from(isLineOpen ? `\n${line}` : line);
+    isLineOpen = writeSync(1, bytes) < bytes.length;
   } catch {
     // The record is dropped: there is nowhere to report it.
   }

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import type { Cancel, Logger } from '@flotilla/base';
 import { flotillaCommand, isDue, readCertificates, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import type { AddonManager } from '@flotilla/cluster/addon-manager';
-import { collectWhenQuiet, createLogger, leaveRoomForGroups, systemClock, systemRandom } from '@flotilla/process';
+import { collectWhenQuiet, createLogger, isDiskFull, leaveRoomForGroups, systemClock, systemRandom } from '@flotilla/process';
 import { keepCertificatesValid } from './certificate-renewal.js';
 import { startChecks } from './checks/index.js';
 import { nodeSetup } from './checks/node-setup.js';
@@ -71,7 +71,12 @@ export async function runSupervisor(
   const setup = nodeSetup(saved);
   const checks = setup === undefined ? async () => [] : startChecks({ ...setup, proxyReports: () => supervisor.proxyReports() });
   const control = await serveControl(state.controlSocket, { supervisor, checks, log });
-  state.saveSupervisor(process.pid);
+  try {
+    state.saveSupervisor(process.pid);
+  } catch (error) {
+    if (!isDiskFull(error)) throw error;
+    log.warn({ err: error }, "failed to write the supervisor's pid file; commands find it by its socket");
+  }
   const endCollector = collectWhenQuiet(systemClock);
   const endRenewal = renewalOf(state, machine, log);
   const endRotation = keepLogsRotated(state.logs, systemClock, log);

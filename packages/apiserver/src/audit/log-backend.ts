@@ -11,11 +11,14 @@ const dayMs = 24 * 3_600_000;
 export function openLogBackend(path: string, flags: AuditFlags, { clock, lost }: AuditTools): AuditBackend {
   const encode = flags.auditLogFormat === 'legacy' ? legacyLine : (event: AuditEvent) => jsonText(event);
   if (path === '-') {
+    process.stdout.on('error', () => {}); // each write reports its own failure
     return {
       encode,
       process(lines) {
-        process.stdout.write(`${lines.join('\n')}\n`);
-        return true;
+        process.stdout.write(`${lines.join('\n')}\n`, (error) => {
+          if (error) lost('log', lines.length, error);
+        });
+        return !process.stdout.errored;
       },
       hurry: () => undefined,
       close: () => undefined,

@@ -3,10 +3,12 @@ import {
   createReadStream,
   createWriteStream,
   fstatSync,
+  ftruncateSync,
   mkdirSync,
   openSync,
   readdirSync,
   renameSync,
+  rmSync,
   unlinkSync,
   writeSync,
 } from 'node:fs';
@@ -84,7 +86,14 @@ export class LogFile {
     const bytesMax = this.#options.bytesMax || auditFileBytesByDefault;
     if (this.#bytes > 0 && this.#bytes + text.length > bytesMax) this.#rotate();
     if (this.#file === undefined) return;
-    for (let written = 0; written < text.length; ) written += writeSync(this.#file, text, written);
+    let written = 0;
+    try {
+      while (written < text.length) written += writeSync(this.#file, text, written);
+    } catch (error) {
+      // Half an event would corrupt the line of the next one.
+      if (written > 0) ftruncateSync(this.#file, fstatSync(this.#file).size - written);
+      throw error;
+    }
     this.#bytes += text.length;
   }
 
@@ -111,7 +120,12 @@ export class LogFile {
       for (const name of readdirSync(dirname(path))) {
         if (name.endsWith('.gz') || Number.isNaN(backupTimeMs(path, name))) continue;
         const file = join(dirname(path), name);
-        await pipeline(createReadStream(file), createGzip(), createWriteStream(`${file}.gz`, { mode: 0o600 }));
+        await pipeline(createReadStream(file), createGzip(), createWriteStream(`${file}.gz`, { mode: 0o600 })).catch(
+          (error: unknown) => {
+            rmSync(`${file}.gz`, { force: true }); // incomplete, and it would count as a backup
+            throw error;
+          },
+        );
         unlinkSync(file);
       }
     } catch (error) {

@@ -11,7 +11,7 @@ import { certificateNames, kubeconfigNames } from '../topology/credential-names.
 import { addonHosts } from '../topology/processes.js';
 import { inKubeconfig, isDue, userInKubeconfig } from './expiry.js';
 import { kubeconfig, valueInKubeconfig } from './kubeconfig.js';
-import { writePrivate } from './write-private.js';
+import { writeKeyPair, writePrivate } from './write-private.js';
 
 const authorityDays = 3_650;
 /**
@@ -250,8 +250,8 @@ class Writer {
   }
 
   #writePair(name: string, pair: KeyPair): void {
-    this.#write(`${name}.key`, pair.key);
-    this.#write(`${name}.crt`, pair.cert);
+    writeKeyPair(join(this.#folder, name), pair);
+    this.written += 2;
   }
 
   #write(name: string, text: string): void {

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 
 const file = '/etc/hosts';
 const marker = '# flotilla API endpoint';
@@ -13,5 +13,9 @@ export function hostsEntryScript(domain: string, address: string): string {
 export function removeHostsEntry(): void {
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
   const kept = lines.filter((line) => !line.endsWith(marker));
-  if (kept.length < lines.length) writeFileSync(file, kept.join('\n'));
+  if (kept.length === lines.length) return;
+  // Overwriting needs no free space, so a full disk cannot leave the file empty.
+  const bytes = Buffer.from(kept.join('\n'));
+  writeFileSync(file, bytes, { flag: 'r+' });
+  truncateSync(file, bytes.length);
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { hasReason, type Node, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
-import { certificateNames, type Host, kubeconfig, kubeconfigNames, writePrivate } from '@flotilla/cluster';
+import { certificateNames, type Host, kubeconfig, kubeconfigNames, writeKeyPair, writePrivate } from '@flotilla/cluster';
 import type { KeyPair } from '@flotilla/pki';
 import { ConfigError } from '@flotilla/process';
 import type { ClusterInfo } from '../joining/cluster-info.js';
@@ -28,9 +28,8 @@ export function writeNodeClient(
   writePrivate(join(pki, kubeconfigNames.kubelet(node)), text);
 }
 
-export function writePair(pki: string, name: string, { cert, key }: KeyPair): void {
-  writePrivate(join(pki, `${name}.key`), key);
-  writePrivate(join(pki, `${name}.crt`), cert);
+export function writePair(pki: string, name: string, pair: KeyPair): void {
+  writeKeyPair(join(pki, name), pair);
 }
 
 /**

@@ -1,8 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import type { Logger } from '@flotilla/base';
 import { identify, type ProcessIdentity } from '@flotilla/cluster';
+import { systemClock } from '@flotilla/process';
+import { writePidFile } from '../processes/pid-file.js';
 import { asRoot, installCommand } from '../system/install-command.js';
 import type { Problem } from '../system/problem.js';
 import { inOwnNetwork, trialTimeoutMs } from '../system/try-command.js';
@@ -87,7 +89,7 @@ export class Internet {
       this.#log.warn({ code, problem: problem.trim() }, 'the egress helper exited; pods cannot reach external networks');
     });
     const identity = child.pid === undefined ? undefined : identify(child.pid);
-    if (identity !== undefined) writeFileSync(this.#pidFile, JSON.stringify(identity));
+    if (identity !== undefined) writePidFile(this.#pidFile, identity, { clock: systemClock, log: this.#log });
   }
 
   end(): void {

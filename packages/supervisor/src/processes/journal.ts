@@ -1,12 +1,17 @@
 import { spawn } from 'node:child_process';
 import { appendFileSync, fstatSync } from 'node:fs';
 import type { Cancel, Logger } from '@flotilla/base';
+import { isDiskFull } from '@flotilla/process';
 
 /** If this process logs to the journal, copies new lines of the daemons' log files there too. */
 export function forwardToJournal(files: readonly string[], log: Logger): Cancel {
   const { dev, ino } = fstatSync(1, { bigint: true }); // see createLogger
   if (process.env['JOURNAL_STREAM'] !== `${dev}:${ino}`) return () => {}; // as systemd.exec(5) describes
-  for (const file of files) appendFileSync(file, '', { mode: 0o600 });
+  try {
+    for (const file of files) appendFileSync(file, '', { mode: 0o600 });
+  } catch (error) {
+    if (!isDiskFull(error)) throw error; // `tail --retry` waits for the files
+  }
   const tail = spawn('tail', ['--quiet', '--lines=0', '--follow=name', '--retry', `--pid=${process.pid}`, '--', ...files], {
     stdio: ['ignore', 'inherit', 'inherit'],
   });

@@ -1,9 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, rmSync } from 'node:fs';
 import { backoffMs, type Cancel, type Clock, type Logger, type Random, sleep } from '@flotilla/base';
 import { childOf, identify, type ProcessIdentity, type ProcessSpec, signalProcess } from '@flotilla/cluster';
+import { isDiskFull } from '@flotilla/process';
 import { childPollMs, restartBackoff, restartResetMs, stopGraceMs } from '../limits.js';
 import { collectingEarly, thriftyAllocator } from './memory-settings.js';
+import { writePidFile } from './pid-file.js';
 import { openDoorsFor } from './socket-opener.js';
 
 export interface ManagedProcessDeps {
@@ -91,7 +93,13 @@ export class ManagedProcess {
 
   start(): void {
     this.#wanted = true;
-    if (this.#identity === undefined && this.#pendingRestart === undefined && !this.#starting) this.#begin();
+    if (this.#identity !== undefined || this.#pendingRestart !== undefined || this.#starting) return;
+    try {
+      this.#begin();
+    } catch (err) {
+      if (!isDiskFull(err)) throw err;
+      this.#restartLater(0, { err });
+    }
   }
 
   /** Sends SIGTERM, then SIGKILL after the grace period, and resolves once the process has exited. */
@@ -184,7 +192,7 @@ export class ManagedProcess {
   #seen(identity: ProcessIdentity | undefined): void {
     if (identity === undefined) return;
     this.#identity = identity;
-    writeFileSync(this.#deps.pidFile, JSON.stringify(identity));
+    writePidFile(this.#deps.pidFile, identity, this.#deps);
     this.#deps.log.info({ process: this.spec.name, pid: identity.pid }, 'started');
   }
 

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+test('an event that fits only in part is reported as lost and leaves no partial line', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-audit-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const script = `
+    const { LogFile } = await import(${JSON.stringify(new URL('./log-file.js', import.meta.url).href)});
+    const file = new LogFile({ path: 'audit.log', bytesMax: 0 }, (_, lines) => console.log('lost', lines));
+    for (const line of ['first', 'x'.repeat(5000), 'last']) {
+      file.write(line);
+      file.flush();
+    }`;
+  const command = ['-c', 'ulimit -f 1; exec "$@"', 'sh', process.execPath, '--input-type=module', '-e', script];
+  const { stdout, stderr } = spawnSync('sh', command, { cwd: directory, encoding: 'utf8', timeout: 60_000 });
+  assert.equal(stdout, 'lost 1\n', stderr);
+  assert.equal(readFileSync(join(directory, 'audit.log'), 'utf8'), 'first\nlast\n');
+});
