@@ -73,6 +73,7 @@ export function readJson(text: string): { readonly value?: unknown; readonly pro
   try {
     return { value: JSON.parse(text) };
   } catch {
+    // V8's message differs between versions.
     return { problem: 'invalid character in JSON' };
   }
 }

@@ -75,6 +75,7 @@ async function parseYaml(bytes: Buffer): Promise<unknown> {
   try {
     return JSON.parse(bytes.toString('utf8'));
   } catch {
+    // Not JSON: the YAML parser reports any error.
     const { parseConfig } = await import('@flotilla/yaml');
     return parseConfig(bytes, { allowsDuplicates: true });
   }

@@ -77,7 +77,7 @@ export async function reflect<T extends KubernetesObject>(
         hasReason(error, 'Forbidden', 'Unauthorized') || (hasReason(error, 'NotFound') && failures === 5) ? 'warn' : 'debug';
       log[level]({ resource: resource.type.plural, error: error.message, failures }, 'list or watch failed; retrying');
     }
-    await sleep(clock, delayMs, signal).catch(() => undefined);
+    await sleep(clock, delayMs, signal).catch(() => undefined); // aborted
   }
 }
 

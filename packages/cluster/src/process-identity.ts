@@ -1,4 +1,8 @@
 import { readFileSync } from 'node:fs';
+import { ignoreCodes } from '@flotilla/base';
+
+/** The process has exited, or `hidepid` hides it because its PID now belongs to another user. */
+const ignoreGone = ignoreCodes('ENOENT', 'ESRCH', 'EACCES', 'EPERM');
 
 /** Identifies a process even if its PID is reused. */
 export interface ProcessIdentity {
@@ -16,8 +20,8 @@ export function identify(pid: number): ProcessIdentity | undefined {
   try {
     const identity = parseIdentity(readFileSync(`/proc/${pid}/stat`, 'utf8'));
     return identity && { ...identity, bootId: readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim() };
-  } catch {
-    return undefined;
+  } catch (error) {
+    return ignoreGone(error);
   }
 }
 
@@ -39,8 +43,8 @@ export function parseIdentity(stat: string): ProcessIdentity | undefined {
 export function readIdentity(file: string): ProcessIdentity | undefined {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as ProcessIdentity; // this package wrote it
-  } catch {
-    return undefined;
+  } catch (error) {
+    return error instanceof SyntaxError ? undefined : ignoreCodes('ENOENT', 'ENOTDIR')(error);
   }
 }
 
@@ -54,8 +58,8 @@ export function childOf(pid: number): ProcessIdentity | undefined {
   try {
     const [child = ''] = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ');
     return child === '' ? undefined : identify(Number(child));
-  } catch {
-    return undefined;
+  } catch (error) {
+    return ignoreGone(error);
   }
 }
 
@@ -64,8 +68,8 @@ export function residentBytes(pid: number): number {
   try {
     const kilobytes = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
     return Number(kilobytes ?? 0) * 1_024;
-  } catch {
-    return 0;
+  } catch (error) {
+    return ignoreGone(error) ?? 0;
   }
 }
 
@@ -74,8 +78,8 @@ export function cpuSeconds(pid: number): number {
   try {
     const ticks = statFields(readFileSync(`/proc/${pid}/stat`, 'utf8')).slice(11, 15);
     return ticks.reduce((sum, field) => sum + Number(field), 0) / 100;
-  } catch {
-    return 0;
+  } catch (error) {
+    return ignoreGone(error) ?? 0;
   }
 }
 
@@ -93,7 +97,7 @@ export function signalProcess(identity: ProcessIdentity, signal: NodeJS.Signals)
   try {
     process.kill(identity.pid, signal);
     return true;
-  } catch {
-    return false;
+  } catch (error) {
+    return ignoreCodes('ESRCH')(error) ?? false;
   }
 }

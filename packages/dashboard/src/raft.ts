@@ -37,6 +37,7 @@ async function readMember(url: string): Promise<RaftMember> {
     const answer = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(memberTimeoutMs) });
     return { address, state: stateOf(await answer.text()) };
   } catch {
+    // The page shows the member as unreachable.
     return { address };
   }
 }

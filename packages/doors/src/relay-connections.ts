@@ -20,6 +20,7 @@ export function relayConnections(
     client.on('error', () => {}); // the client may disconnect while the target is dialed; `close` follows
     client.setNoDelay(true);
     for (const target of targets()) {
+      // The next target is tried; if none accepts, the client sees its connection close.
       const inside = await connectTcp(target, connectTimeoutMs, clock).catch(() => undefined);
       if (inside === undefined) continue;
       if (client.destroyed) inside.destroy();

@@ -177,7 +177,7 @@ export const daemon = defineDaemon<Options>({
       log,
     });
     const watching = Promise.all([factory.run(signal), optional.run(signal)]);
-    await factory.synced(signal).catch(() => {});
+    await factory.synced(signal).catch(() => {}); // aborted
     await gatewayKinds.synced(signal);
     await configuration.update();
     ownAddresses.request();

@@ -79,6 +79,7 @@ export class GrpcClient {
   /** Closes the connection and fails the calls in flight. The client can be used again. */
   close(): void {
     this.#connection?.end.abort(new GrpcError('Canceled', 'grpc: the client connection is closing'));
+    // A session that failed to connect needs no closing.
     this.#connection?.session.then((session) => session.destroy()).catch(() => {});
     this.#connection = undefined;
   }
@@ -86,6 +87,7 @@ export class GrpcClient {
   /** All calls share one connection and one connection attempt. */
   async #connected(): Promise<ClientHttp2Session> {
     const before = this.#connection;
+    // A failed connection was reported to its callers, and is replaced.
     const session = await before?.session.catch(() => undefined);
     if (session !== undefined && !session.closed && !session.destroyed) return session;
     if (this.#connection === before) {

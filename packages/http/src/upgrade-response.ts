@@ -12,6 +12,7 @@ export function upgradeResponse(request: IncomingMessage): ServerResponse | unde
   try {
     response.assignSocket(socket);
   } catch {
+    // The socket still carries the response to an earlier request.
     socket.destroy();
     return undefined;
   }

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
+import { errorMessage } from '@flotilla/base';
 
 const run = promisify(execFile);
 /** Two announcements take about a second. */
@@ -42,7 +43,10 @@ export async function addAddress({ name }: NetworkInterface, cidr: string, optio
 
 /** Succeeds if the address is already gone. */
 export async function removeAddress({ name }: NetworkInterface, cidr: string): Promise<void> {
-  await run('ip', ['address', 'del', cidr, 'dev', name]).catch(() => undefined);
+  await run('ip', ['address', 'del', cidr, 'dev', name]).catch((error: unknown) => {
+    if (!/Cannot assign requested address|Address not available|Address not found|Cannot find device/i.test(errorMessage(error)))
+      throw error;
+  });
 }
 
 /**

@@ -7,6 +7,7 @@ export function registerProcFacts(registers: Registry[]): void {
     new Gauge({
       ...{ name, help, registers },
       async collect() {
+        // Without /proc, the metric is omitted.
         const value = await read().catch(() => undefined);
         if (value === undefined) this.reset();
         else this.set(value);

@@ -16,6 +16,7 @@ const restartMsMax = 60_000;
  * @param nft runs nft and returns its output
  */
 export async function hasCanary(table: string, nft: (args: readonly SafeText[]) => Promise<string>): Promise<boolean> {
+  // After any failure the caller rewrites the table, which reports a lasting error.
   return (await nft([safe`--terse`, ...`list chain ${table} canary`.split(' ').map(safeName)]).catch(() => '')).includes(
     'return',
   );

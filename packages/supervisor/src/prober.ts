@@ -39,6 +39,7 @@ export class Prober {
       await response.body.dump();
       return response.statusCode === 200;
     } catch {
+      // Any failure means unhealthy; the process logs the cause.
       return false;
     }
   }
@@ -50,6 +51,7 @@ export class Prober {
       const response = await this.#get(spec.health.url, '/metrics');
       return response.statusCode === 200 ? roleIn(spec.component, await response.body.text()) : '';
     } catch {
+      // The health probe reports a process that does not respond.
       return '';
     }
   }
@@ -59,6 +61,7 @@ export class Prober {
     try {
       return (await (await this.#get(spec.health.url, '/degraded')).body.json()) as ProxyReport; // the proxy's own format
     } catch {
+      // The health probe reports a proxy that does not respond.
       return {};
     }
   }

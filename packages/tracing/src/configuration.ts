@@ -103,6 +103,7 @@ function endpointProblem(endpoint: string): string | undefined {
     const target = collectorAt(endpoint);
     return 'host' in target && target.host === '' ? 'want host:port' : undefined;
   } catch {
+    // Not an address.
     return 'want host:port';
   }
 }

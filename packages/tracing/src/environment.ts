@@ -28,6 +28,7 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text.trim());
   } catch {
+    // Not percent-encoded.
     return text.trim();
   }
 }

@@ -127,6 +127,7 @@ export class Snapshot implements View {
       if (this.#podRequests.disk++ >= podRequestsMax) return undefined;
       const path = `/api/v1/nodes/${metadata.name}/proxy/stats/summary`;
       // The user may lack access to nodes/proxy. The node's DiskPressure condition is checked anyway.
+      // An unreachable kubelet is a finding of its own.
       const summary = await this.#client
         .request<{ readonly node?: { readonly fs?: Disk } }>({ method: 'GET', path, signal: AbortSignal.timeout(diskTimeoutMs) })
         .catch(() => undefined);

@@ -76,6 +76,7 @@ function isJson(text: string): boolean {
     JSON.parse(text);
     return true;
   } catch {
+    // Not JSON.
     return false;
   }
 }

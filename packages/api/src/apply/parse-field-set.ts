@@ -47,6 +47,7 @@ function parseJsonElement(prefix: string, json: string): string | undefined {
   try {
     value = parseJson(json);
   } catch {
+    // Not JSON.
     return undefined;
   }
   if (prefix === 'v:') return prefix + jsonText(value);

@@ -43,6 +43,7 @@ function parsed(jsonPath: string): JsonPath | undefined {
   try {
     return JsonPath.parse(jsonPath);
   } catch {
+    // Not a JSONPath.
     return undefined;
   }
 }

@@ -145,6 +145,7 @@ function isGoDuration(text: string): boolean {
     parseGoDuration(text);
     return true;
   } catch {
+    // Not a duration.
     return false;
   }
 }

@@ -56,6 +56,7 @@ function compile(pattern: string): RE2JS | undefined {
   try {
     return compileGoRegexp(pattern);
   } catch {
+    // Not a valid regular expression.
     return undefined;
   }
 }

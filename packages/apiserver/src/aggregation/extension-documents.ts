@@ -33,6 +33,7 @@ export async function readDocuments(
   const path = `apis/${gv.group}/${gv.version}`;
   const list = await client.fetchJson(endpoint, `/${path}`);
   const index = await client.fetchJson(endpoint, '/openapi/v3').catch(() => undefined); // older servers have none
+  // Discovery works without OpenAPI, and the next refresh tries again.
   const openApiV2 = await readOpenApiV2(client, endpoint, before?.openApiV2).catch(() => before?.openApiV2);
   return { resources: resourcesOf(list, gv), openApiHash: hashOf(index, path), openApiV2 };
 }

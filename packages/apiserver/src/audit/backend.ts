@@ -94,6 +94,6 @@ function blocking(backend: AuditBackend, { mode }: BackendOptions): Passing {
 
 async function atMost(timeoutMs: number, clock: Clock, what: Promise<unknown>): Promise<void> {
   const enough = new AbortController();
-  await Promise.race([what, sleep(clock, timeoutMs, enough.signal).catch(() => undefined)]);
+  await Promise.race([what, sleep(clock, timeoutMs, enough.signal).catch(() => undefined)]); // aborted
   enough.abort();
 }

@@ -6,6 +6,7 @@ export function unescapeKey(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
+    // Not percent-encoded.
     return text;
   }
 }

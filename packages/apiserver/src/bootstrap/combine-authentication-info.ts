@@ -46,6 +46,7 @@ function certificateOf(pem: string): X509Certificate | undefined {
   try {
     return new X509Certificate(pem);
   } catch {
+    // Not a certificate.
     return undefined;
   }
 }
@@ -59,6 +60,7 @@ function namesIn(text = '[]'): readonly string[] {
     const names: unknown = JSON.parse(text);
     return Array.isArray(names) ? names.filter((name) => typeof name === 'string') : [];
   } catch {
+    // Not JSON.
     return [];
   }
 }

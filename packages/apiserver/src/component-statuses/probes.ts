@@ -46,6 +46,7 @@ export function nearestProbe(host: string, servers: () => Promise<readonly strin
   return async (signal) => {
     const own = await healthProbe(host, port)(signal);
     if (own.absent !== true) return own;
+    // If the other hosts cannot be listed, this host's failure is reported.
     const others = (await servers().catch(() => [])).filter((address) => address !== host);
     const results = await Promise.all(others.map((address) => healthProbe(address, port)(signal)));
     return results.find(({ healthy }) => healthy) ?? results.find(({ absent }) => absent !== true) ?? own;

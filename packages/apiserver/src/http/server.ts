@@ -195,6 +195,7 @@ function createExchange(request: Request, response: Response, clock: Clock): Exc
   try {
     return new Exchange(request, response, auditId, clock, upgrades.get(request));
   } catch {
+    // The URL cannot be parsed.
     return invalidUrl(url);
   }
 }

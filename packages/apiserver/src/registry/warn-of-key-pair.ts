@@ -64,6 +64,7 @@ function certificateOf({ text }: Block): X509Certificate | undefined {
   try {
     return new X509Certificate(text);
   } catch {
+    // Not a certificate.
     return undefined;
   }
 }
@@ -72,6 +73,7 @@ function keyOf({ text }: Block): KeyObject | undefined {
   try {
     return createPrivateKey(text);
   } catch {
+    // Not a private key.
     return undefined;
   }
 }

@@ -31,6 +31,7 @@ export async function replayEvents(
   signal.addEventListener('abort', onAbort, { once: true });
   const events: CacheEvent[] = [];
   // There may be no more events, in which case the progress notification ends the loop.
+  // A broken stream fails the iteration.
   void stream.created.then(() => stream.requestProgress()).catch(() => undefined);
   try {
     for await (const response of stream) {

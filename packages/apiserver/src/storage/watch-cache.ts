@@ -196,7 +196,7 @@ export class WatchCache {
         log.warn({ err: error, prefix }, 'watch cache is out of sync with the store; relisting');
         this.#reset(statusOfStoreFailure(error));
         const delayMs = backoffMs(failures++, { baseMs: cacheRetryMinMs, maxMs: cacheRetryMaxMs }, random);
-        await sleep(clock, delayMs, this.#stop.signal).catch(() => undefined);
+        await sleep(clock, delayMs, this.#stop.signal).catch(() => undefined); // aborted
       }
     }
     this.#settleFilled.reject(statusOfStoreFailure(this.#stop.signal.reason));
@@ -247,7 +247,7 @@ export class WatchCache {
         if (this.#stop.signal.aborted) return;
         log.warn({ err: error, prefix }, 'store watch failed; resuming from the last revision seen');
       }
-      if (!this.#stop.signal.aborted) await sleep(clock, cacheRetryMinMs, this.#stop.signal).catch(() => undefined);
+      if (!this.#stop.signal.aborted) await sleep(clock, cacheRetryMinMs, this.#stop.signal).catch(() => undefined); // aborted
     }
   }
 

@@ -103,6 +103,7 @@ function parses(parse: (text: string) => unknown, text: string): boolean {
     parse(text);
     return true;
   } catch {
+    // Not an address or CIDR.
     return false;
   }
 }

@@ -94,6 +94,7 @@ function isTime(text: string): boolean {
     parseTimestamp(text);
     return true;
   } catch {
+    // Not a timestamp.
     return false;
   }
 }

@@ -57,6 +57,7 @@ function isQuantity(text: string): boolean {
     parseQuantity(text);
     return true;
   } catch {
+    // Not a quantity.
     return false;
   }
 }

@@ -86,6 +86,7 @@ function parses(text: string): boolean {
     parse(text);
     return true;
   } catch {
+    // Not a version.
     return false;
   }
 }

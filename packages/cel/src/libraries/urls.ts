@@ -72,6 +72,7 @@ function isUrl(text: string): boolean {
     parseUrl(text);
     return true;
   } catch {
+    // Not a URL.
     return false;
   }
 }

@@ -69,12 +69,18 @@ export class Announcer {
         [...this.#interfaces].map(async ([address, device]) => {
           if (!wanted.includes(address)) {
             this.#announced.delete(address);
-            if (this.#held.delete(address)) await removeAddress(device, `${address}/32`);
+            if (this.#held.delete(address)) await this.#release(address, device);
           } else if (refresh || !this.#held.has(address)) await this.#hold(address, device);
         }),
       );
     });
     return this.#work;
+  }
+
+  async #release(address: string, device: NetworkInterface): Promise<void> {
+    await removeAddress(device, `${address}/32`).catch((error: unknown) =>
+      this.#options.log.warn({ address, reason: errorMessage(error) }, 'failed to release a load balancer address; it expires'),
+    );
   }
 
   async #hold(address: string, device: NetworkInterface): Promise<void> {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { APIService, EndpointSlice, IngressClass, KubernetesObject, Service, StorageClass } from '@flotilla/api';
-import { backoffMs, sleep } from '@flotilla/base';
-import type { ApiClient } from '@flotilla/client';
+import { backoffMs, type Logger, silentLogger, sleep } from '@flotilla/base';
+import { type ApiClient, isTransientError } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { openCluster } from '../cluster-client.js';
 import { hasAddon } from '../topology/addon-names.js';
@@ -13,6 +13,8 @@ import { endpointsOf, readyAddresses, sliceOf } from './endpoint-objects.js';
 import { find, lostRace, remove, write } from './objects.js';
 
 const retry = { baseMs: 500, maxMs: 5_000 } as const;
+/** An API server that is unreachable for this many attempts, about a minute, is no longer starting. */
+const quietFailures = 15;
 const dashboardManifest = 'dashboard/manifests/dashboard.yaml';
 const cloudManifest = 'cloud-controller-manager/manifests/rbac.yaml';
 
@@ -58,13 +60,15 @@ export async function applyAddons(
 }
 
 /** `applyAddons` for a host whose API server is still starting: retries until it succeeds. */
-export async function introduceAddons(cluster: Cluster, pki: string): Promise<void> {
+export async function introduceAddons(cluster: Cluster, pki: string, log: Logger = silentLogger): Promise<void> {
   for (let failures = 0; ; failures++) {
     try {
       const client = await openCluster({ kubeconfig: join(pki, kubeconfigNames.admin), stateDir: '' });
       await applyAddons(client, cluster, pki).finally(() => client.close());
       return;
-    } catch {
+    } catch (error) {
+      const isStarting = isTransientError(error) && failures < quietFailures;
+      if (!isStarting) log.warn({ err: error }, 'failed to apply the add-ons; retrying');
       await sleep(systemClock, backoffMs(failures + 1, retry, systemRandom));
     }
   }

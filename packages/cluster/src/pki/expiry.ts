@@ -42,6 +42,7 @@ export function readCertificates(folder: string): KnownCertificate[] {
         const [validFromMs, validUntilMs] = [Date.parse(cert.validFrom), Date.parse(cert.validTo)];
         return [{ name, issuer, isAuthority: cert.ca, validFromMs, validUntilMs }];
       } catch {
+        // Not a certificate, so it has no expiry date.
         return [];
       }
     });

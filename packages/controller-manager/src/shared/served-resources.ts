@@ -108,7 +108,7 @@ export class ServedResources {
     this.#wake = () => woken.abort();
     const stop = () => woken.abort();
     signal.addEventListener('abort', stop, { once: true });
-    await sleep(this.#client.clock, delayMs, woken.signal).catch(() => undefined);
+    await sleep(this.#client.clock, delayMs, woken.signal).catch(() => undefined); // aborted
     signal.removeEventListener('abort', stop);
     this.#wake = () => undefined;
   }

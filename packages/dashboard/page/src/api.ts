@@ -96,6 +96,7 @@ function messageOf(text: string): string | undefined {
   try {
     return (JSON.parse(text) as { message?: string }).message;
   } catch {
+    // Not JSON.
     return text.trim() || undefined;
   }
 }

@@ -18,6 +18,7 @@ export function signIn(value: string): void {
 export function signOut(): void {
   // Close the user's pod pages too. If the token has expired this fails, but they no longer work.
   const headers = { authorization: `Bearer ${token.value}` };
+  // Best effort: the page signs out even if the server is unreachable.
   void fetch('/pod-pages', { method: 'DELETE', headers, keepalive: true }).catch(() => {});
   localStorage.removeItem(key);
   localStorage.removeItem(resourcesKey);

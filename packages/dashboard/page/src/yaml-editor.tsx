@@ -17,6 +17,7 @@ export function YamlEditor({ resource, loaded, onChange }: YamlEditorProps) {
   const [error, setError] = useState<string>();
   const [field, setField] = useState<Field>();
   // Editing works without a schema.
+  // The editor works without a schema; the API server validates on save.
   const schema = useMemo(() => schemaOf(resource).catch(() => undefined), []);
   useEffect(() => {
     const onCursor = (path: readonly string[]) =>

@@ -39,6 +39,7 @@ function read(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
+    // The owner of a port is only a hint in an error message.
     return '';
   }
 }

@@ -145,6 +145,7 @@ export function allowForwarding(): string | undefined {
     writeFileSync(forwarding, '1');
     return undefined;
   } catch {
+    // Whatever the cause, the fix is the same.
     return `${forwarding} contents are not set to 1; sysctl -w net.ipv4.ip_forward=1`;
   }
 }

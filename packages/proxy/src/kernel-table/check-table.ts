@@ -24,6 +24,7 @@ export async function checkTable({ subject, ...table }: SampleTable, run: RunCom
     const message = errorMessage(error).split('\n').slice(0, 2).join(' ');
     // "Could not process rule" comes from the kernel; any other error with a position comes from nft's parser.
     if (!/\d: Error: (?!Could not process rule)/.test(message)) return message;
+    // The version only adds detail to the error below.
     const version = await run('nft', ['--version']).catch(() => 'nft');
     return `${version.trim()} does not understand the rules for ${subject}; install nftables 1.0.6 or newer: ${message}`;
   }

@@ -82,6 +82,7 @@ export class PodGroups {
     try {
       return this.select(namespace, spec.podSelector);
     } catch {
+      // The selector is invalid.
       return this.select(namespace, undefined);
     }
   }

@@ -79,6 +79,7 @@ export class RouteTable {
     try {
       await this.#run('ip', ['-4', 'route', 'get', firstAddress(range)]);
     } catch {
+      // No route. Any other problem also fails the next command.
       await this.#run('ip', ['-4', 'route', 'replace', subnet, 'dev', 'lo', ...tag]);
     }
   }
@@ -88,6 +89,7 @@ export class RouteTable {
     for (const version of ['-4', '-6'] as const) {
       for (const table of ['main', 'local'] as const) {
         const flushed = this.#run('ip', [version, 'route', 'flush', 'table', table, ...tag]);
+        // A kernel without IPv6 has no such routes.
         await (version === '-4' ? flushed : flushed.catch(() => undefined));
       }
     }

@@ -19,6 +19,7 @@ export class LateWatch implements WatchStream {
     });
     this.created = this.#stream.then(({ created }) => created);
     // A caller that does not await `created` gets the error from the iterator.
+    // Callers need not await it: the iteration throws the same error.
     this.created.catch(() => {});
   }
 

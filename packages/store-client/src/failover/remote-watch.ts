@@ -43,6 +43,7 @@ export class RemoteWatch implements WatchStream, AsyncIterator<WatchResponse, un
       this.#rejectCreated = reject;
     });
     // A caller that does not await `created` gets the error from the iterator.
+    // Callers need not await it: the iteration throws the same error.
     this.created.catch(() => {});
   }
 

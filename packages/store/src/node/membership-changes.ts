@@ -113,6 +113,7 @@ export class MembershipChanges {
     const { id, leader: leaderId } = this.#raft.status();
     const leader = members.find((member) => member.id === leaderId);
     if (leader === undefined || leader.id === id) return false;
+    // Without an answer, the learner is not known to lag.
     const asked = this.#ask(leader, `${inSyncPath}?id=${formatId(learner)}`).catch(() => ({}));
     return ((await asked) as InSyncAnswer).inSync === false; // see `answerInSync`
   }

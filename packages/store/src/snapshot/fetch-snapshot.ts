@@ -112,6 +112,7 @@ function messageOf(text: string): string {
     const { error, message } = JSON.parse(text) as { error?: string | { message?: string }; message?: string };
     return message ?? (typeof error === 'object' ? error.message : error) ?? text;
   } catch {
+    // Not JSON.
     return text.trim();
   }
 }

@@ -51,6 +51,7 @@ function runQueueSeconds(pid: number): number {
   try {
     return Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1] ?? 0) / 1e9;
   } catch {
+    // The figure only extends a deadline.
     return 0;
   }
 }

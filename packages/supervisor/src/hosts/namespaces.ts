@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Clock, ConfigError, sleep } from '@flotilla/base';
+import { type Clock, ConfigError, ignoreCodes, sleep } from '@flotilla/base';
 import { checkoutRoot, isAlive, type ProcessIdentity, parseIdentity, signalProcess } from '@flotilla/cluster';
 import { isRoot, unshareFlags } from '../system/unshare-flags.js';
 import type { HostNetworks } from './host-networks.js';
@@ -97,7 +97,7 @@ export class Namespaces {
 function readText(path: string): string {
   try {
     return readFileSync(path, 'utf8');
-  } catch {
-    return '';
+  } catch (error) {
+    return ignoreCodes('ENOENT', 'ENOTDIR')(error) ?? '';
   }
 }

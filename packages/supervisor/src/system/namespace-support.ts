@@ -45,6 +45,7 @@ function readSysctl(name: string): string | undefined {
   try {
     return readFileSync(`/proc/sys/${name}`, 'utf8').trim();
   } catch {
+    // This kernel does not have or show the setting.
     return undefined;
   }
 }

@@ -5,6 +5,7 @@ export function userName(lookUp: () => { readonly username: string } = userInfo)
   try {
     return lookUp().username;
   } catch {
+    // No entry in the user database.
     return String(process.getuid?.());
   }
 }

@@ -135,6 +135,7 @@ function isTimeZone(zone: string): boolean {
     new Intl.DateTimeFormat('en', { timeZone: zone });
     return true;
   } catch {
+    // An unknown time zone.
     return false;
   }
 }

@@ -18,6 +18,7 @@ export async function authenticate(authenticators: readonly Authenticator[], exc
       const user = found instanceof Promise ? await found : found;
       if (user !== undefined) return user;
     } catch {
+      // The next authenticator may accept the credentials; otherwise the response is 401.
       refused = true;
     }
   }

@@ -10,6 +10,7 @@ export function unverifiedPart(token: string, index: 0 | 1): Readonly<Record<str
     // Callers check each field's type.
     return JSON.parse(Buffer.from(parts[index] ?? '', 'base64url').toString('utf8')) as Record<string, unknown>;
   } catch {
+    // Not JSON.
     return undefined;
   }
 }

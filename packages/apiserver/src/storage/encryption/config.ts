@@ -114,6 +114,7 @@ function durationOf(text: string): number {
   try {
     return parseGoDuration(text);
   } catch {
+    // Not a duration.
     return 0;
   }
 }

@@ -1,5 +1,5 @@
 import { hostProcesses, introduceAddons, type ProcessSpec, StateDir } from '@flotilla/cluster';
-import { ConfigError } from '@flotilla/process';
+import { ConfigError, createLogger } from '@flotilla/process';
 import { runSupervisor } from '@flotilla/supervisor';
 import { Option } from 'commander';
 import { addClusterFlags, readClusterFlags } from '../cluster-flags.js';
@@ -36,7 +36,8 @@ export const host: Verb = {
     state.save({ cluster, specs });
     // The first control plane applies the add-ons' objects. Repeating that at each start restores
     // deleted ones.
-    if (name === cluster.controlPlanes[0]?.name) void introduceAddons(cluster, state.pki);
+    if (name === cluster.controlPlanes[0]?.name)
+      void introduceAddons(cluster, state.pki, await createLogger({ name: 'addons', level: 'info', format: 'json' }));
     await runSupervisor(state, { cluster, specs }, { output: 'inherit' });
     return 0;
   },

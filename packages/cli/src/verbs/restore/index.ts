@@ -108,6 +108,7 @@ async function memberAddresses({ host }: Machine, pki: string, store: ProcessSpe
   try {
     return (await members.hosts()).map(({ address }) => address);
   } catch {
+    // The store is usually down when it has to be restored.
     return [...(flagOf(store, 'initial-cluster') ?? '').matchAll(/https:\/\/([^:,]+):\d+/g)].map(([, address = '']) => address);
   } finally {
     await members.close();

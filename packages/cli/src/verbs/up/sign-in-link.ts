@@ -6,5 +6,6 @@ import type { ProcessSpec } from '@flotilla/cluster';
 export async function signInLink(client: ApiClient, specs: readonly ProcessSpec[]): Promise<string | undefined> {
   const dashboard = specs.find(({ component }) => component === 'dashboard');
   if (dashboard === undefined) return undefined;
+  // The summary is useful without the link; "flotilla sign-in" reports the error.
   return createSignInLink(client, `http://${dashboard.address}`).catch(() => undefined);
 }

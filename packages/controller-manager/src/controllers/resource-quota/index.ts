@@ -112,7 +112,7 @@ export const resourceQuotaController: Controller = {
     return async (signal) => {
       const resync = async () => {
         while (!signal.aborted) {
-          await sleep(clock, resyncPeriodMs, signal).catch(() => undefined);
+          await sleep(clock, resyncPeriodMs, signal).catch(() => undefined); // aborted
           enqueue(quotas.list());
         }
       };

@@ -44,6 +44,7 @@ export class Passwords {
     if (this.#pending >= passwordChecksMax) return Promise.reject(storeErrors.tooManyRequests());
     this.#pending++;
     const derived = this.#last.then(() => derive(password, salt, log2n, rounds));
+    // The caller gets the error from `derived`.
     this.#last = derived.catch(() => {}).finally(() => this.#pending--);
     return derived;
   }

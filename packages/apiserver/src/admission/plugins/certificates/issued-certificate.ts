@@ -48,6 +48,7 @@ function isCertificate(pem: string): boolean {
   try {
     return new X509Certificate(pem).raw.length > 0;
   } catch {
+    // Not a certificate.
     return false;
   }
 }

@@ -43,7 +43,7 @@ export class IssuerKeys {
     if (matching().length === 0) await this.refresh();
     else if (this.#options.clock.monotonicMs() - (this.#known?.fetchedAtMs ?? 0) > oidcKeysMaxAgeMs) {
       // In the background, so that a hanging provider delays no request.
-      this.refresh().catch(() => {});
+      this.refresh().catch(() => {}); // the known keys stay in use, and a later request retries
     }
     return matching();
   }

@@ -71,6 +71,7 @@ export class KmsPlugin implements ProviderKey {
   async learn(sealed: Uint8Array): Promise<void> {
     const { lock, seeded } = readSealed(sealed);
     const id = idOf(lock);
+    // The call that started the decryption reports its failure.
     if (this.#seeds.has(id)) return void (await Promise.resolve(this.#seeds.get(id)).catch(() => {}));
     const seed = this.#unlock(lock, seeded);
     this.#remember(id, seed);
