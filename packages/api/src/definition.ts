@@ -146,6 +146,11 @@ export interface Definition<T extends KubernetesObject = KubernetesObject> {
    * @param old the stored object on update, for kinds that do not revalidate unchanged fields
    */
   validate?(draft: Draft<T>, old?: T): readonly FieldError[];
+  /**
+   * Returns the errors of a stored object, which updates may keep. By default these are the errors
+   * of `validate` for an update that changes nothing.
+   */
+  validateStored?(object: Draft<T>): readonly FieldError[];
   /** Additional validation on create. */
   validateCreate?(draft: Draft<T>): readonly FieldError[];
   /** Additional validation on update: immutable fields and allowed transitions. */

@@ -3,6 +3,7 @@ import { type FieldError, firstErrors } from '../errors/field-error.js';
 import { type StatusError, statusErrors } from '../errors/status-error.js';
 import type { Draft, KubernetesObject } from '../objects.js';
 import { validateObjectMeta, validateObjectMetaUpdate } from '../validation/object-meta.js';
+import { ratchetedErrors } from './ratchet.js';
 
 /** @throws StatusError Invalid, with a cause for each field error */
 export function checkCreate(definition: Definition, draft: Draft<KubernetesObject>): void {
@@ -16,19 +17,15 @@ export function checkCreate(definition: Definition, draft: Draft<KubernetesObjec
 
 /** @throws StatusError Invalid */
 export function checkUpdate(definition: Definition, draft: Draft<KubernetesObject>, old: KubernetesObject): void {
-  raise(definition, old.metadata.name ?? '', () => [
-    ...validateObjectMetaUpdate(draft.metadata ?? {}, old.metadata, definition),
-    ...(definition.validate?.(draft, old) ?? []),
-    ...(definition.validateUpdate?.(draft, old) ?? []),
+  checkChange(definition, draft, old, (before) => [
+    ...(definition.validate?.(draft, before) ?? []),
+    ...(definition.validateUpdate?.(draft, before) ?? []),
   ]);
 }
 
 /** @throws StatusError Invalid */
 export function checkStatusUpdate(definition: Definition, draft: Draft<KubernetesObject>, old: KubernetesObject): void {
-  raise(definition, old.metadata.name ?? '', () => [
-    ...validateObjectMetaUpdate(draft.metadata ?? {}, old.metadata, definition),
-    ...(definition.validateStatusUpdate?.(draft, old) ?? []),
-  ]);
+  checkChange(definition, draft, old, (before) => definition.validateStatusUpdate?.(draft, before) ?? []);
 }
 
 /** @throws StatusError Invalid */
@@ -38,10 +35,27 @@ export function checkPartUpdate(
   draft: Draft<KubernetesObject>,
   old: KubernetesObject,
 ): void {
-  raise(definition, old.metadata.name ?? '', () => [
-    ...validateObjectMetaUpdate(draft.metadata ?? {}, old.metadata, definition),
-    ...part.validate(draft, old),
-  ]);
+  checkChange(definition, draft, old, (before) => part.validate(draft, before));
+}
+
+function checkChange(
+  definition: Definition,
+  draft: Draft<KubernetesObject>,
+  old: KubernetesObject,
+  validateKind: (old: KubernetesObject) => readonly FieldError[],
+): void {
+  const name = old.metadata.name ?? '';
+  const validate = (before: KubernetesObject) => [
+    ...validateObjectMetaUpdate(draft.metadata ?? {}, before.metadata, definition),
+    ...validateKind(before),
+  ];
+  // Custom resources ratchet by their schema. In a CRD, one error in a schema hides others.
+  if (definition.schema !== undefined || definition.group === 'apiextensions.k8s.io') {
+    raise(definition, name, () => validate(old));
+    return;
+  }
+  const errors = ratchetedErrors(definition, draft, old, validate);
+  if (errors.length > 0) throw invalidError(definition, name, errors);
 }
 
 function raise(definition: Definition, name: string, validate: () => readonly FieldError[]): void {

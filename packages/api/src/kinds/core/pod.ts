@@ -58,6 +58,7 @@ export const pods = define<Pod>({
 
   prepareForCreate: preparePodForCreate,
   validate: (pod, old) => (old === undefined ? validatePod(pod) : validatePodUpdate(pod, old)),
+  validateStored: validatePod,
   validateCreate: validatePodCreate,
   warnings: (pod, old) => (old === undefined ? warningsOfPod(pod) : []),
   prepareForStatusUpdate: preparePodStatus,
