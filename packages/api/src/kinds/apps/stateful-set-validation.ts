@@ -49,7 +49,7 @@ function asPods({ template = {}, volumeClaimTemplates = [] }: Draft<StatefulSetS
   const names = volumeClaimTemplates.flatMap(({ metadata }) => metadata?.name ?? []);
   const claimed = new Set(names);
   const own = (template.spec?.volumes ?? []).filter(({ name = '' }) => !claimed.has(name));
-  const claims = names.map((name): Draft<Volume> => ({ name, persistentVolumeClaim: { claimName: name } }));
+  const claims = [...claimed].map((name): Draft<Volume> => ({ name, persistentVolumeClaim: { claimName: name } }));
   const { subdomain, hostname, ...rest } = template.spec ?? {};
   return { ...template, spec: { ...rest, volumes: [...claims, ...own] } };
 }

@@ -19,15 +19,17 @@ export const secrets = define<Secret>({
 
   defaults(draft) {
     draft.type ||= 'Opaque';
+    encodeStringData(draft);
   },
 
-  /** Merges `stringData` into `data` as base64, overwriting existing keys. */
-  prepareForCreate: encodeStringData,
-  prepareForUpdate: encodeStringData,
   validate: validateSecret,
   validateUpdate: validateSecretUpdate,
 });
 
+/**
+ * Merges `stringData` into `data` as base64, overwriting existing keys. It is part of defaulting
+ * because mutating admission reads and writes only `data`.
+ */
 function encodeStringData(draft: Draft<Secret>): void {
   if (draft.stringData === undefined) return;
   const data: Record<string, string | undefined> = { ...draft.data };

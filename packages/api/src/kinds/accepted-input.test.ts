@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Secret } from '../generated/types.js';
+import type { Draft } from '../objects.js';
+import { applyDefaults } from '../strategy/prepare.js';
+import { refusal } from '../testing/refusal.js';
+import { kinds } from './kinds.js';
+
+test('stringData is merged into data by defaulting, before admission sees the Secret', () => {
+  const secret: Draft<Secret> = { stringData: { a: 'z' } };
+  applyDefaults(kinds.secrets, secret);
+  assert.deepEqual(secret, { type: 'Opaque', data: { a: 'eg==' } });
+});
+
+test('a StatefulSet may repeat the name of a claim template', () => {
+  const claim = {
+    metadata: { name: 'data' },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+  };
+  const template = { metadata: { labels: { app: 'a' } }, spec: { containers: [{ name: 'c', image: 'db' }] } };
+  const spec = { selector: { matchLabels: { app: 'a' } }, template, volumeClaimTemplates: [claim, claim] };
+  assert.equal(refusal(kinds.statefulSets, { spec }), '');
+});
