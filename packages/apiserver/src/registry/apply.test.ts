@@ -207,6 +207,24 @@ describe('server-side apply', () => {
     );
   });
 
+  test('an applied Scale cannot change the metadata of the scaled object', async () => {
+    const before = await client.create(kinds.deployments, deployment({ replicas: 1 }), options('kubectl'));
+    const metadata = {
+      name: 'web',
+      labels: { extra: 'x' },
+      annotations: { extra: 'x' },
+      finalizers: ['example.com/keep'],
+      ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'gone', uid: 'u' }],
+    };
+    const body = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata, spec: { replicas: 2 } };
+    await apply(kinds.deployments, body, 'hpa', { subresource: 'scale', force: true });
+    const now = await client.get(kinds.deployments, 'web');
+    assert.equal(now.spec.replicas, 2);
+    for (const name of ['labels', 'annotations', 'finalizers', 'ownerReferences']) {
+      assert.deepEqual(now.metadata[name], before.metadata[name], name);
+    }
+  });
+
   test('an apply to the status subresource ignores the spec', async () => {
     await client.create(kinds.deployments, deployment({ replicas: 1 }), options('kubectl'));
     const body = {

@@ -55,9 +55,15 @@ export function withReplicas(definition: Definition, old: KubernetesObject, scal
   return draft;
 }
 
-/** Translates an applied Scale into an apply configuration for the scaled object. */
+/**
+ * Translates an applied Scale into an apply configuration for the scaled object. Of the metadata it
+ * takes only the identity and preconditions, because permission to scale covers nothing else.
+ */
 export function configOfScale(definition: Definition, scale: Record<string, unknown>): Record<string, unknown> {
-  const { metadata = {}, spec } = scale;
+  const { spec } = scale;
+  const { name, namespace, uid, resourceVersion, managedFields } = isRecord(scale['metadata']) ? scale['metadata'] : {};
+  // Drops undefined fields. `managedFields` is passed on for the apply to reject.
+  const metadata = cloneJson({ name, namespace, uid, resourceVersion, managedFields });
   const config = { apiVersion: apiVersionOf(definition), kind: definition.kind, metadata };
   const replicas = isRecord(spec) ? spec['replicas'] : undefined;
   if (typeof replicas === 'number') setAt(config, rulesOf(definition).specReplicasPath, replicas);
