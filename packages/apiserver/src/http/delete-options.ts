@@ -10,7 +10,14 @@ import { dryRunProblems } from './write-options.js';
  * @throws StatusError BadRequest if they cannot be decoded; Invalid with all validation errors
  */
 export function deleteOptions(exchange: Exchange, body: Body): DeleteOptions {
-  const source = isRecord(body.value) ? checkedBody(body.value) : fromQuery(exchange.query);
+  return checkedDeleteOptions(isRecord(body.value) ? checkedBody(body.value) : fromQuery(exchange.query));
+}
+
+/**
+ * Validates decoded DeleteOptions.
+ * @throws StatusError Invalid
+ */
+export function checkedDeleteOptions(source: Readonly<Record<string, unknown>>): DeleteOptions {
   const { gracePeriodSeconds, propagationPolicy, orphanDependents, preconditions } = source;
   const dryRun = Array.isArray(source['dryRun']) ? source['dryRun'] : [];
   const errors = [...policyProblems(propagationPolicy, orphanDependents), ...dryRunProblems(dryRun)];

@@ -25,28 +25,36 @@ const retryAfterSeconds = 10;
 /**
  * Decrements `disruptionsAllowed` of the pod's PodDisruptionBudget, if it has one. The disruption
  * controller restores it once the pod has been replaced.
+ * @returns `exempt-by-status` if the eviction is allowed only while the pod is pending or unready
  * @throws StatusError TooManyRequests if the budget allows no disruption
  */
-export async function spendDisruption(context: RegistryContext, pod: Pod, request: Target, dryRun: boolean): Promise<void> {
-  if (needsNoBudget(pod)) return;
+export async function spendDisruption(
+  context: RegistryContext,
+  pod: Pod,
+  request: Target,
+  dryRun: boolean,
+): Promise<'allowed' | 'exempt-by-status'> {
+  if (isEnding(pod)) return 'allowed';
+  if (pod.status?.phase === 'Pending') return 'exempt-by-status';
   const matching = await budgetsOf(context, pod, request);
   const [budget] = matching;
-  if (budget === undefined) return;
+  if (budget === undefined) return 'allowed';
   if (matching.length > 1) {
     const why = 'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.';
     throw new StatusError(500, '', why);
   }
-  if (!isReady(pod) && mayGoUnready(budget)) return;
+  if (!isReady(pod) && mayGoUnready(budget)) return 'exempt-by-status';
   const target = { namespace: budget.metadata.namespace, name: budget.metadata.name ?? '' };
   const now = timeText(context.clock.wallMs());
   await writeLoop(context, budgets, target, dryRun, async (current) => ({
     write: spent(current as PodDisruptionBudget, pod.metadata.name ?? '', now), // the type of this resource
   }));
+  return 'allowed';
 }
 
-/** Terminating, finished and pending pods can be evicted regardless of the budget. */
-function needsNoBudget({ metadata, status }: Pod): boolean {
-  return metadata.deletionTimestamp !== undefined || ['Succeeded', 'Failed', 'Pending'].includes(status?.phase ?? '');
+/** Terminating and finished pods can be evicted regardless of the budget. */
+function isEnding({ metadata, status }: Pod): boolean {
+  return metadata.deletionTimestamp !== undefined || ['Succeeded', 'Failed'].includes(status?.phase ?? '');
 }
 
 async function budgetsOf(context: RegistryContext, pod: Pod, { namespace, signal }: Target): Promise<PodDisruptionBudget[]> {

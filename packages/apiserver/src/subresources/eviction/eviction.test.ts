@@ -3,8 +3,23 @@ import { after, before, describe, test } from 'node:test';
 import { kinds, type StatusError } from '@flotilla/api';
 import { failure, type Loose, pod, Registries } from '../../testing/registries.js';
 
+function boundMember(target: object, name: string | symbol): unknown {
+  const value: unknown = Reflect.get(target, name);
+  return typeof value === 'function' ? value.bind(target) : value;
+}
+
 describe('pods/eviction and disruption budgets', () => {
-  const registries = new Registries(2);
+  /** Runs once, just before the next write. */
+  let interfere: (() => Promise<void>) | undefined;
+  const registries = new Registries(2, undefined, (store) => {
+    const txn: typeof store.txn = async (...args) => {
+      const work = interfere;
+      interfere = undefined;
+      await work?.();
+      return store.txn(...args);
+    };
+    return new Proxy(store, { get: (_, name) => (name === 'txn' ? txn : boundMember(store, name)) });
+  });
   const client = registries.at();
   before(() => client.namespace());
   after(() => registries.close());
@@ -115,5 +130,36 @@ describe('pods/eviction and disruption budgets', () => {
       spec: { minAvailable: 1, selector: { matchLabels: { app: 'torn' } } },
     });
     assert.match(await failure(evict('torn')), /^500 : This pod has more than one PodDisruptionBudget/);
+  });
+
+  test('checks the budget again if a pending pod becomes ready during its eviction', async () => {
+    await client.create(kinds.pods, pod('starting', { metadata: { labels: { app: 'starting' } }, spec: { nodeName: 'n' } }));
+    await budget('starting', { observedGeneration: 1, currentHealthy: 1, desiredHealthy: 1 });
+    const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
+    interfere = () => client.patch(kinds.pods, 'starting', { status }, { subresource: 'status' });
+    assert.match(await failure(evict('starting')), /^429 /);
+    assert.equal((await client.get(kinds.pods, 'starting')).metadata.deletionTimestamp, undefined);
+  });
+
+  test('checks the budget again if the pod is replaced during its eviction', async () => {
+    await running('db-0', 'none');
+    await budget('db', { observedGeneration: 1, currentHealthy: 1, desiredHealthy: 1 });
+    interfere = async () => {
+      await client.delete(kinds.pods, 'db-0', { gracePeriodSeconds: 0 });
+      await running('db-0', 'db');
+    };
+    assert.match(await failure(evict('db-0')), /^429 /);
+    assert.equal((await client.get(kinds.pods, 'db-0')).metadata.deletionTimestamp, undefined);
+  });
+
+  test('validates deleteOptions as for a delete, and honors orphanDependents', async () => {
+    await running('options', 'options');
+    const evictWith = (deleteOptions: Loose) =>
+      client.create(kinds.pods, { metadata: { name: 'options' }, deleteOptions }, { name: 'options', subresource: 'eviction' });
+    assert.match(await failure(evictWith({ dryRun: ['all'] })), /^422 .*dryRun: Unsupported value/);
+    assert.match(await failure(evictWith({ ignoreStoreReadErrorWithClusterBreakingPotential: true })), /^422 .*pod eviction/);
+    assert.equal((await client.get(kinds.pods, 'options')).metadata.deletionTimestamp, undefined);
+    await evictWith({ orphanDependents: true });
+    assert.deepEqual((await client.get(kinds.pods, 'options')).metadata.finalizers, ['orphan']);
   });
 });

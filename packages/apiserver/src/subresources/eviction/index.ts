@@ -4,18 +4,22 @@ import {
   type Definition,
   type Draft,
   type Eviction,
+  hasReason,
+  invalid,
   isRecord,
   type Pod,
   statusErrors,
   timeText,
 } from '@flotilla/api';
+import { checkedDeleteOptions } from '../../http/delete-options.js';
+import { updateAttemptsMax } from '../../limits.js';
 import { admissionRequest } from '../../registry/admission-request.js';
 import { createdStatus } from '../../registry/answers.js';
 import { deleteObject } from '../../registry/delete.js';
 import { checkPreconditions } from '../../registry/deletion.js';
 import { getObject } from '../../registry/get.js';
 import { writeOptionsObject } from '../../registry/options-object.js';
-import type { RegistryContext } from '../../registry/registry-context.js';
+import { type RegistryContext, resourceOf } from '../../registry/registry-context.js';
 import { writeLoop } from '../../registry/write-loop.js';
 import { decodeBody, fitToTarget } from '../../requests/decode-body.js';
 import type { DeleteOptions, Target } from '../../requests/registry.js';
@@ -49,15 +53,42 @@ export const eviction = handler({
     await context.admission.validate(admitted);
     const { deleteOptions } = draft as Draft<Eviction>; // just decoded as one
     const target = { user: request.user, signal: request.signal, notes: request.notes, namespace: request.namespace, name };
-    const deletion = deleteOptionsOf(deleteOptions, options.dryRun);
-    const { object } = await getObject(context, definition, { ...target, resourceVersion: '' });
-    checkPreconditions(definition, object, deletion);
-    await spendDisruption(context, object as Pod, target, deletion.dryRun); // only pods have this subresource
-    const marked = deletion.dryRun ? deletion : await markEvicted(context, definition, target, deletion);
-    await deleteObject(context, definition, { ...target, options: marked, admitted: true });
-    return createdStatus();
+    const deletion = deleteOptionsOf(name, deleteOptions, options.dryRun);
+    for (let attempt = 1; attempt <= updateAttemptsMax; attempt++) {
+      if (await tryEviction(context, definition, target, deletion)) return createdStatus();
+    }
+    throw statusErrors.serverTimeout(resourceOf(definition), 'evict', 1);
   },
 });
+
+/**
+ * Checks the budget, and deletes only the pod that was checked.
+ * @returns false if the pod was replaced meanwhile, or changed while its status exempted it
+ */
+async function tryEviction(
+  context: RegistryContext,
+  definition: Definition,
+  target: Target & { readonly name: string },
+  options: DeleteOptions,
+): Promise<boolean> {
+  const { object } = await getObject(context, definition, { ...target, resourceVersion: '' });
+  checkPreconditions(definition, object, options);
+  const outcome = await spendDisruption(context, object as Pod, target, options.dryRun); // only pods have this subresource
+  const { uid, resourceVersion } = object.metadata;
+  const preconditions = {
+    uid,
+    resourceVersion: outcome === 'exempt-by-status' ? resourceVersion : options.preconditions?.resourceVersion,
+  };
+  const pinned = { ...options, preconditions };
+  try {
+    const marked = options.dryRun ? pinned : await markEvicted(context, definition, target, pinned);
+    await deleteObject(context, definition, { ...target, options: marked, admitted: true });
+    return true;
+  } catch (error) {
+    if (hasReason(error, 'Conflict')) return false;
+    throw error;
+  }
+}
 
 /**
  * Adds the DisruptionTarget condition (KEP-3329), so that controllers know why the pod ends.
@@ -95,17 +126,13 @@ function evicted(pod: Pod, now: string): Pod {
   return draft as Pod;
 }
 
-function deleteOptionsOf(options: Draft<ApiDeleteOptions> | undefined, dryRun: boolean): DeleteOptions {
-  const { gracePeriodSeconds, propagationPolicy, preconditions } = options ?? {};
-  return {
-    dryRun: dryRun || (options?.dryRun ?? []).includes('All'),
-    gracePeriodSeconds,
-    propagationPolicy: policyOf(propagationPolicy),
-    preconditions,
-  };
-}
-
-function policyOf(policy: string | undefined): DeleteOptions['propagationPolicy'] {
-  if (policy === undefined || policy === 'Orphan' || policy === 'Background' || policy === 'Foreground') return policy;
-  throw statusErrors.badRequest(`propagationPolicy: Unsupported value: ${JSON.stringify(policy)}`);
+/** @throws StatusError Invalid */
+function deleteOptionsOf(name: string, options: Draft<ApiDeleteOptions> | undefined, dryRun: boolean): DeleteOptions {
+  if (options?.ignoreStoreReadErrorWithClusterBreakingPotential === true) {
+    const field = 'deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential';
+    const error = invalid(field, true, 'can not be set for pod eviction, try after removing the option');
+    throw statusErrors.invalid(evictionDefinition, name, [error]);
+  }
+  const checked = checkedDeleteOptions({ ...options });
+  return { ...checked, dryRun: dryRun || checked.dryRun };
 }
