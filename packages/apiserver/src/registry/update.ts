@@ -101,7 +101,7 @@ export async function updateStep(
   if (request.subresource === undefined) warnOfObject(definition, request, draft, old);
   if (request.admitted !== true) await context.admission.validate(admitted);
   const object = draft as KubernetesObject; // validated above
-  if (readyToVanish(object)) return { remove: object, companion: removal(context, definition, object) };
+  if (readyToVanish(object)) return { remove: object, companion: removal(context, definition, old) };
   const needsOwners = owners === 'decided';
   if (companion !== undefined && companion.operations.length > 0) return { write: object, companion, needsOwners };
   return changesNothing(draft, old) ? { keep: true } : { write: object, needsOwners };

@@ -1,4 +1,4 @@
-import { type Draft, invalid, type Service, statusErrors } from '@flotilla/api';
+import { type Draft, equalJson, invalid, type Service, type ServiceSpec, statusErrors } from '@flotilla/api';
 import type { Companion } from '../storage/object-store.js';
 import type { AddressRange } from './address-range.js';
 import type { Allocator } from './allocator.js';
@@ -21,7 +21,7 @@ export class ClusterIps {
    */
   async complete(service: Draft<Service>, old: Service | undefined, owner: string): Promise<Companion> {
     const before = addressOf(old);
-    if (service.spec?.type !== 'ExternalName') await this.#choose(service, before);
+    if (service.spec?.type !== 'ExternalName') await this.#choose(service, old);
     const after = addressOf(service);
     return this.#taken.exchange(before, after, owner);
   }
@@ -30,22 +30,18 @@ export class ClusterIps {
     return this.#taken.release(addressOf(service));
   }
 
-  async #choose(service: Draft<Service>, before: readonly string[]): Promise<void> {
+  async #choose(service: Draft<Service>, old: Service | undefined): Promise<void> {
     const spec = service.spec ?? {};
     service.spec = spec;
-    checkFamilies(service);
+    spec.clusterIP ||= spec.clusterIPs?.[0];
+    checkFamilies(service, old);
     const wanted = spec.clusterIP ?? '';
     // Validation rejects a change of the cluster IP, so only a first one is checked here.
-    if (wanted !== '' && wanted !== 'None' && before.length === 0) await this.#check(service, wanted);
+    if (wanted !== '' && wanted !== 'None' && addressOf(old).length === 0) await this.#check(service, wanted);
     const address = wanted || (await this.#free());
     spec.clusterIP = address;
-    if (wanted === '' || (spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [address];
-    // A headless Service without a selector defaults to dual-stack: its endpoints are managed
-    // manually.
-    const open = address === 'None' && Object.keys(spec.selector ?? {}).length === 0;
-    if ((spec.ipFamilies ?? []).length === 0)
-      spec.ipFamilies = open && spec.ipFamilyPolicy === undefined ? ['IPv4', 'IPv6'] : ['IPv4'];
-    spec.ipFamilyPolicy ??= open ? 'RequireDualStack' : 'SingleStack';
+    if ((spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [address];
+    completeFamilies(spec, old);
   }
 
   async #free(): Promise<string> {
@@ -69,17 +65,39 @@ export class ClusterIps {
   }
 }
 
+/** A headless Service without a selector has manually managed endpoints, of any IP family. */
+function hasManualEndpoints({ clusterIP, selector = {} }: Draft<ServiceSpec>): boolean {
+  return clusterIP === 'None' && Object.keys(selector).length === 0;
+}
+
+/** Defaults `ipFamilyPolicy`, and adds or removes the secondary IP family to match it. */
+function completeFamilies(spec: Draft<ServiceSpec>, old: Service | undefined): void {
+  const isManual = hasManualEndpoints(spec);
+  spec.ipFamilyPolicy ??= isManual ? 'RequireDualStack' : 'SingleStack';
+  const { ipFamilies = [] } = spec;
+  const [primary = 'IPv4'] = ipFamilies;
+  if (spec.ipFamilyPolicy === 'SingleStack' && equalJson(ipFamilies, old?.spec.ipFamilies)) spec.ipFamilies = [primary];
+  if (ipFamilies.length > 1) return;
+  const isDualStack = isManual && spec.ipFamilyPolicy !== 'SingleStack';
+  spec.ipFamilies = isDualStack ? [primary, primary === 'IPv4' ? 'IPv6' : 'IPv4'] : [primary];
+}
+
 /**
  * Rejects IPv6 and required dual-stack, since cluster IPs are IPv4 only. Headless Services without
  * a selector are exempt: they get no IP, and their endpoints are managed manually.
  * @throws StatusError Invalid
  */
-function checkFamilies({ metadata, spec = {} }: Draft<Service>): void {
+function checkFamilies({ metadata, spec = {} }: Draft<Service>, old: Service | undefined): void {
   const { clusterIPs = [], ipFamilies = [], ipFamilyPolicy } = spec;
-  if (clusterIPs[0] === 'None' && Object.keys(spec.selector ?? {}).length === 0) return;
+  if (hasManualEndpoints(spec)) return;
   const errors = ipFamilies.flatMap((family, index) =>
     family === 'IPv6' ? [invalid(`spec.ipFamilies[${index}]`, family, 'not configured on this cluster')] : [],
   );
+  for (const [index, address] of clusterIPs.entries()) {
+    // An address that has an entry in `ipFamilies` is checked against that.
+    if (index < ipFamilies.length || !address.includes(':') || old?.spec.clusterIPs?.includes(address) === true) continue;
+    errors.push(invalid(`spec.clusterIPs[${index}]`, clusterIPs, 'IPv6 is not configured on this cluster'));
+  }
   if (ipFamilyPolicy === 'RequireDualStack') {
     errors.push(invalid('spec.ipFamilyPolicy', ipFamilyPolicy, 'this cluster is not configured for dual-stack services'));
   }

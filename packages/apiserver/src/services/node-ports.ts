@@ -5,7 +5,6 @@ import {
   needsHealthCheck,
   needsNodePorts,
   type Service,
-  type ServicePort,
   statusErrors,
 } from '@flotilla/api';
 import type { Companion } from '../storage/object-store.js';
@@ -32,7 +31,7 @@ export class NodePorts {
   async complete(service: Draft<Service>, old: Service | undefined, owner: string): Promise<Companion> {
     const before = portsOf(old);
     const spec = service.spec ?? {};
-    if (spec.type === 'NodePort' || spec.type === 'LoadBalancer') await this.#choose(service, spec.ports ?? [], before);
+    if (spec.type === 'NodePort' || spec.type === 'LoadBalancer') await this.#choose(service, before, old === undefined);
     if (needsHealthCheck(spec)) spec.healthCheckNodePort = await this.#health(service, before);
     return this.#taken.exchange(before, portsOf(service), owner);
   }
@@ -41,8 +40,17 @@ export class NodePorts {
     return this.#taken.release(portsOf(service));
   }
 
-  async #choose(service: Draft<Service>, ports: readonly Draft<ServicePort>[], before: readonly string[]): Promise<void> {
+  async #choose(service: Draft<Service>, before: readonly string[], isNew: boolean): Promise<void> {
+    const ports = service.spec?.ports ?? [];
     const chosen = portsOf(service);
+    // On create, the protocols of one port share a node port, as load balancers for TCP and UDP
+    // expect. Reversed, so that the first requested one wins.
+    const shared = new Map(
+      ports
+        .filter(({ nodePort = 0 }) => nodePort !== 0)
+        .map(({ port, nodePort }) => [port, nodePort] as const)
+        .reverse(),
+    );
     for (const [i, port] of ports.entries()) {
       const wanted = port.nodePort ?? 0;
       if (wanted !== 0) {
@@ -50,9 +58,9 @@ export class NodePorts {
         continue;
       }
       if (!needsNodePorts(service.spec ?? {})) continue;
-      const name = await this.#free([...chosen, ...before]);
-      port.nodePort = Number(name);
-      chosen.push(name);
+      port.nodePort = (isNew ? shared.get(port.port) : undefined) ?? Number(await this.#free([...chosen, ...before]));
+      shared.set(port.port, port.nodePort);
+      chosen.push(String(port.nodePort));
     }
   }
 
@@ -62,12 +70,18 @@ export class NodePorts {
   async #health(service: Draft<Service>, before: readonly string[]): Promise<number> {
     const wanted = service.spec?.healthCheckNodePort ?? 0;
     if (wanted === 0) return Number(await this.#free([...portsOf(service), ...before]));
-    if (!before.includes(String(wanted))) await this.#check(service, 'spec.healthCheckNodePort', wanted);
+    if (before.includes(String(wanted))) return wanted;
+    const field = 'spec.healthCheckNodePort';
+    if (service.spec?.ports?.some(({ nodePort }) => nodePort === wanted) === true) {
+      throw refused(service, invalid(field, wanted, 'provided port is already allocated'));
+    }
+    await this.#check(service, field, wanted);
     return wanted;
   }
 
   async #free(chosen: readonly string[]): Promise<string> {
-    const name = await this.#taken.choose(this.#to - this.#from + 1, 0, (index) => String(this.#from + index), chosen);
+    const size = this.#to - this.#from + 1;
+    const name = await this.#taken.choose(size, staticBandSize(size), (index) => String(this.#from + index), chosen);
     if (name === undefined) throw statusErrors.internalError('failed to allocate a nodePort: range is full');
     return name;
   }
@@ -82,6 +96,14 @@ export class NodePorts {
       throw refused(service, invalid(field, wanted, 'provided port is already allocated'));
     }
   }
+}
+
+/**
+ * The number of ports at the start of the range that are left for Services that request one: 86 of
+ * the default range. Dynamic allocation uses them only when the rest is full.
+ */
+function staticBandSize(size: number): number {
+  return size <= 16 ? 0 : Math.min(Math.max(16, Math.floor(size / 32)), 128);
 }
 
 function portsOf(service: Draft<Service> | Service | undefined): string[] {

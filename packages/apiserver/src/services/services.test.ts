@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { kinds } from '@flotilla/api';
+import { seededRandom } from '@flotilla/base';
 import { failure, type Loose, Registries, writeOptions } from '../testing/registries.js';
+import { Allocator } from './allocator.js';
+import { NodePorts } from './node-ports.js';
 
 const service = (name: string, spec: Loose = {}) => ({
   apiVersion: 'v1',
@@ -163,5 +166,68 @@ describe('Service cluster IPs and node ports', () => {
     const before = await taken();
     await client.create(kinds.services, service('dry'), { options: { ...writeOptions, dryRun: true } });
     assert.deepEqual(await taken(), before);
+  });
+
+  test('the IP families of a headless Service without a selector follow its policy', async () => {
+    const families = async (name: string, members: object) => {
+      const { spec } = await client.create(kinds.services, service(name, { clusterIP: 'None', selector: {}, ...members }));
+      return spec.ipFamilies;
+    };
+    assert.deepEqual(await families('prefer', { ipFamilyPolicy: 'PreferDualStack' }), ['IPv4', 'IPv6']);
+    assert.deepEqual(await families('six-first', { ipFamilies: ['IPv6'] }), ['IPv6', 'IPv4']);
+    const { spec } = await client.patch(kinds.services, 'prefer', { spec: { ipFamilyPolicy: 'SingleStack' } });
+    assert.deepEqual(spec.ipFamilies, ['IPv4']);
+  });
+
+  test('an address in clusterIPs is allocated or rejected, never ignored', async () => {
+    const listed = await client.create(kinds.services, service('listed', { clusterIPs: ['10.96.0.7'] }));
+    assert.equal(listed.spec.clusterIP, '10.96.0.7');
+    assert.match(
+      await failure(client.patch(kinds.services, 'listed', { spec: { clusterIPs: ['10.96.0.7', 'fd00::7'] } })),
+      /spec\.clusterIPs\[1\]: .*IPv6 is not configured on this cluster$/,
+    );
+  });
+
+  test('the protocols of one port share a node port on create', async () => {
+    const nodePorts = async (udp: object) => {
+      const ports = [
+        { name: 'tcp', port: 53 },
+        { name: 'udp', port: 53, protocol: 'UDP', ...udp },
+      ];
+      const { spec } = await client.create(kinds.services, service('mixed', { type: 'NodePort', ports }));
+      await client.delete(kinds.services, 'mixed');
+      return spec.ports.map((port: Loose) => port.nodePort);
+    };
+    assert.equal(new Set(await nodePorts({})).size, 1);
+    assert.deepEqual(await nodePorts({ nodePort: 30_001 }), [30_001, 30_001]);
+  });
+
+  test('rejects a healthCheckNodePort that is also a node port of the Service', async () => {
+    const ports = [{ port: 80, nodePort: 30_001 }];
+    const spec = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 30_001, ports };
+    assert.match(
+      await failure(client.create(kinds.services, service('twice', spec))),
+      /healthCheckNodePort: .*already allocated$/,
+    );
+  });
+
+  test('releases the stored node port when the update that removes the Service also changes it', async () => {
+    const before = await taken();
+    const metadata = { name: 'last', finalizers: ['example.com/keep'] };
+    await client.create(kinds.services, { ...service('last', { type: 'NodePort' }), metadata });
+    await client.delete(kinds.services, 'last');
+    await client.patch(kinds.services, 'last', { metadata: { finalizers: null }, spec: { type: 'ClusterIP' } });
+    assert.deepEqual(await taken(), before);
+  });
+
+  test('dynamic allocation leaves the first 86 default node ports to Services that request one', async () => {
+    const allocator = new Allocator(registries.store, '/band/', seededRandom(1));
+    const ports = Array.from({ length: 200 }, (_, index) => ({ port: index + 1, nodePort: 0 }));
+    await new NodePorts({ from: 30_000, to: 32_767 }, allocator).complete(
+      { spec: { type: 'NodePort', ports } },
+      undefined,
+      'a/b',
+    );
+    assert.ok(ports.every(({ nodePort }) => nodePort >= 30_086));
   });
 });
