@@ -42,6 +42,11 @@ export const lenientValidatingPolicies: LegacyBehavior = {
   effect: 'ValidatingAdmissionPolicies skip webhook configurations, and may use params that their author cannot read',
 };
 
+export const proxyToAnyEndpoint: LegacyBehavior = {
+  name: 'proxy-to-any-endpoint',
+  effect: 'services/proxy connects to any address in an EndpointSlice, not only to pods of the namespace',
+};
+
 /** To make a behavior stricter, list it here and in "Stricter defaults" of docs/backup.md. */
 export const legacyBehaviors: readonly LegacyBehavior[] = [
   execWithGet,
@@ -50,6 +55,7 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   nominateBoundPod,
   infeasibleResize,
   lenientValidatingPolicies,
+  proxyToAnyEndpoint,
 ];
 
 /** The Namespace whose annotations list the behaviors that a cluster keeps. It cannot be deleted. */

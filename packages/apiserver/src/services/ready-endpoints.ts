@@ -1,9 +1,10 @@
-import { type Definition, type EndpointSlice, kinds } from '@flotilla/api';
+import { type Definition, type EndpointSlice, kinds, type ObjectReference, type Pod } from '@flotilla/api';
 import type { Registry } from '../requests/registry.js';
 
 export interface Endpoint {
   readonly address: string;
   readonly port: number;
+  readonly targetRef?: ObjectReference | undefined;
 }
 
 const definition = kinds.endpointSlices as unknown as Definition; // declared with its own object type
@@ -25,8 +26,23 @@ export async function readyEndpoints(
     const port = slice.ports?.find((item) => (item.name ?? '') === portName)?.port;
     if (port === undefined) continue;
     for (const endpoint of slice.endpoints) {
-      if (endpoint.conditions?.ready !== false) found.push(...endpoint.addresses.map((address) => ({ address, port })));
+      if (endpoint.conditions?.ready !== false)
+        found.push(...endpoint.addresses.map((address) => ({ address, port, targetRef: endpoint.targetRef })));
     }
   }
   return any ? found : undefined;
+}
+
+/** Returns the endpoints whose `targetRef` names a pod of the namespace that has their address. */
+export async function endpointsOfPods(
+  registry: Registry,
+  namespace: string,
+  endpoints: readonly Endpoint[],
+): Promise<readonly Endpoint[]> {
+  const pods = await registry.cached(kinds.pods as unknown as Definition); // declared with its own object type
+  return endpoints.filter(({ address, targetRef }) => {
+    if (targetRef?.namespace !== namespace) return false;
+    const pod = pods.get(namespace, targetRef.name ?? '') as Pod | undefined; // the type of this resource
+    return pod?.status?.podIPs?.some(({ ip }) => ip === address) === true;
+  });
 }

@@ -51,7 +51,7 @@ before(async () => {
     metadata: { name: 's', labels: { 'kubernetes.io/service-name': 's' } },
     addressType: 'IPv4',
     ports: ports.map(({ name, port, targetPort = port }) => ({ name, port: targetPort })),
-    endpoints: [{ addresses: [address] }],
+    endpoints: [{ addresses: [address], targetRef: { kind: 'Pod', namespace: 'default', name: 'p' } }],
   });
 });
 after(async () => {
@@ -90,6 +90,36 @@ test('proxies to pods and Services on any port, including 80 and 443', lowPorts,
       const reply = await server.call(`/api/v1/namespaces/default/${target}/proxy/a/b?c=d`);
       assert.deepEqual([reply.code, reply.text], [200, `${port} /a/b?c=d`]);
     });
+});
+
+test('proxies only to endpoints that are pods of the namespace, unless the cluster keeps the legacy behavior', async (t) => {
+  const other = '127.22.7.7';
+  const backend = createServer(answer).listen(0, other);
+  t.after(() => {
+    backend.closeAllConnections();
+    backend.close();
+  });
+  await once(backend, 'listening');
+  const { port } = backend.address() as AddressInfo;
+  const services = '/api/v1/namespaces/default/services';
+  await server.call(services, { method: 'POST', body: { metadata: { name: 'manual' }, spec: { ports: [{ port: 80 }] } } });
+  const slice = {
+    metadata: { name: 'manual', labels: { 'kubernetes.io/service-name': 'manual' } },
+    addressType: 'IPv4',
+    ports: [{ port }],
+    endpoints: [{ addresses: [other] }, { addresses: [other], targetRef: { kind: 'Pod', namespace: 'default', name: 'p' } }],
+  };
+  await server.call('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', { method: 'POST', body: slice });
+  // The lists wait for the caches.
+  await server.call(services);
+  await server.call('/apis/discovery.k8s.io/v1/endpointslices');
+  const proxied = () => server.call(`${services}/manual/proxy/a`);
+  assert.match((await proxied()).text, /no endpoints available for service/);
+  const body = { metadata: { annotations: { 'legacy.flotilla.local/proxy-to-any-endpoint': 'true' } } };
+  const headers = { 'content-type': 'application/merge-patch+json' };
+  await server.call('/api/v1/namespaces/kube-system', { method: 'PATCH', body, headers });
+  await server.call('/api/v1/namespaces');
+  assert.equal((await proxied()).text, `${port} /a`);
 });
 
 describe('proxied pod responses', () => {

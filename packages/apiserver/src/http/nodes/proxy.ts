@@ -2,8 +2,9 @@ import { posix } from 'node:path';
 import { type Definition, kinds, type Pod, type Service, statusErrors } from '@flotilla/api';
 import { errorMessage, pick, type Random } from '@flotilla/base';
 import type { SubresourceHandler } from '../../http/exchange.js';
+import { keepsLegacy, legacyWarning, proxyToAnyEndpoint } from '../../requests/legacy-behaviors.js';
 import type { Registry, RequestContext } from '../../requests/registry.js';
-import { readyEndpoints } from '../../services/ready-endpoints.js';
+import { endpointsOfPods, readyEndpoints } from '../../services/ready-endpoints.js';
 import type { Exchange } from '../exchange.js';
 import { hasBody } from '../message.js';
 import { passBack } from '../streams/forward-response.js';
@@ -104,12 +105,12 @@ async function podUrl(registry: Registry, target: ProxyTarget, { info }: Exchang
 async function serviceUrl(
   registry: Registry,
   target: ProxyTarget,
-  { info }: Exchange,
+  exchange: Exchange,
   context: RequestContext,
   random: Random,
 ): Promise<string> {
   const services = kinds.services as unknown as Definition; // declared with its own object type
-  const { namespace } = info;
+  const { namespace } = exchange.info;
   const answer = await registry.get(services, { ...context, namespace, name: target.name, resourceVersion: '0' });
   const ports = (answer.object as Service).spec?.ports ?? []; // the type of this resource
   const port =
@@ -119,8 +120,13 @@ async function serviceUrl(
     throw statusErrors.serviceUnavailable(`no service port ${target.port} found for service ${JSON.stringify(target.name)}`);
   }
   const found = (await readyEndpoints(registry, namespace, target.name, port.name ?? '')) ?? [];
-  if (found.length === 0) throw unavailable;
-  const endpoint = pick(random, found);
+  // Otherwise whoever writes EndpointSlices could reach any host from the API server's network.
+  const ofPods = await endpointsOfPods(registry, namespace, found);
+  const isLenient = ofPods.length < found.length && (await keepsLegacy(registry, proxyToAnyEndpoint));
+  if (isLenient) exchange.warn(legacyWarning(proxyToAnyEndpoint));
+  const allowed = isLenient ? found : ofPods;
+  if (allowed.length === 0) throw unavailable;
+  const endpoint = pick(random, allowed);
   return urlOf(target, endpoint.address, endpoint.port);
 }
 
