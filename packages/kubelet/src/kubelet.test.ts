@@ -168,26 +168,6 @@ test('restarts a crashing container and reports CrashLoopBackOff', { timeout }, 
   assert.deepEqual(previous, { code: 200, body: 'oh\n' });
 });
 
-test('with restartPolicy Never, init and app container exit codes decide the final phase', { timeout }, async (t) => {
-  const subject = await testNode(t);
-  await started(subject);
-  const init = (exit: number) => [{ name: 'first', image: 'x', command: ['/bin/sh', '-c', `exit ${exit}`] }];
-  subject.addPod('good', script('exit 0', { restartPolicy: 'Never', initContainers: init(0) }));
-  subject.addPod('bad', script('exit 2', { restartPolicy: 'Never' }));
-  subject.addPod('stuck', script('exit 0', { restartPolicy: 'Never', initContainers: init(1) }));
-  const good = await subject.untilPod('good', ({ status }) => status?.phase === 'Succeeded');
-  const [first] = good.status?.initContainerStatuses ?? [];
-  assert.deepEqual([first?.state?.terminated?.reason, first?.ready], ['Completed', true]);
-  assert.equal(
-    (await subject.untilPod('bad', ({ status }) => status?.phase === 'Failed')) &&
-      main(subject.pod('bad'))?.state?.terminated?.exitCode,
-    2,
-  );
-  await subject.untilPod('stuck', ({ status }) => status?.phase === 'Failed');
-  assert.equal(main(subject.pod('stuck'))?.state?.waiting?.reason, 'PodInitializing');
-  assert.equal(subject.pod('stuck')?.status?.initContainerStatuses?.[0]?.ready, false);
-});
-
 test('an unknown image causes ImagePullBackOff with a message that explains the fix', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
@@ -227,22 +207,6 @@ test('a restarted kubelet adopts running pods and removes those deleted while it
   }
 });
 
-test('restarts a crashed container during an API outage, and reports it afterwards', { timeout }, async (t) => {
-  const subject = await testNode(t);
-  await started(subject);
-  subject.addPod('web', script('exec sleep 600'));
-  const before = await subject.untilPod('web', isReady);
-  const comeBack = loseStore(subject);
-  const [pid] = processes(before);
-  assert.ok(pid !== undefined);
-  process.kill(pid, 'SIGKILL');
-  await until(() => processes(before).some((other) => other !== pid));
-  comeBack();
-  const after = await subject.untilPod('web', (pod) => main(pod)?.restartCount === 1 && isReady(pod));
-  assert.equal(main(after)?.lastState?.terminated?.exitCode, 137);
-  assert.equal(after.status?.podIP, before.status?.podIP);
-});
-
 test('restarts a container with its cached ConfigMap during an API outage', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
@@ -267,24 +231,6 @@ test('restarts a container with its cached ConfigMap during an API outage', { ti
   assert.equal((await subject.get(firstLine, 'admin')).body, 'blue blue\n');
 });
 
-test('rejects a pod whose hostPort is in use, and frees the port when its pod is gone', { timeout }, async (t) => {
-  const subject = await testNode(t);
-  await started(subject);
-  const ports = [{ containerPort: 80, hostPort: 8_000 }];
-  const listening = (text: string): PodSpec => ({ containers: script(text).containers.map((one) => ({ ...one, ports })) });
-  subject.addPod('first', { ...listening('exit 0'), restartPolicy: 'Never' });
-  await subject.untilPod('first', ({ status }) => status?.phase === 'Succeeded');
-  subject.addPod('second', listening('exec sleep 600'));
-  await subject.untilPod('second', isReady);
-  subject.addPod('third', listening('exec sleep 600'));
-  const refused = await subject.untilPod('third', ({ status }) => status?.phase === 'Failed');
-  assert.equal(refused.status?.reason, 'NodePorts');
-  assert.match(refused.status.message ?? '', /^Pod was rejected: Predicate NodePorts failed/);
-  subject.api.storage.delete(kinds.pods, 'default', 'second', {});
-  subject.addPod('fourth', listening('exec sleep 600'));
-  await subject.untilPod('fourth', isReady);
-});
-
 test('a subPathExpr that escapes its volume causes CreateContainerConfigError', { timeout }, async (t) => {
   const subject = await testNode(t);
   await started(subject);
@@ -294,22 +240,6 @@ test('a subPathExpr that escapes its volume causes CreateContainerConfigError', 
   const containers = [{ ...container, env: [{ name: 'WHERE', value: '/etc' }], volumeMounts }];
   subject.addPod('web', { containers, volumes: [{ name: 'v', emptyDir: {} }] });
   await subject.untilPod('web', (pod) => main(pod)?.state?.waiting?.reason === 'CreateContainerConfigError');
-});
-
-test('a pod waits with CreateContainerConfigError until its ConfigMap exists', { timeout }, async (t) => {
-  const subject = await testNode(t);
-  await started(subject);
-  const env = [{ name: 'COLOR', valueFrom: { configMapKeyRef: { name: 'late', key: 'color' } } }];
-  subject.addPod('web', { containers: [{ name: 'main', image: 'x', command: ['/bin/sleep', '600'], env }] });
-  const waiting = await subject.untilPod('web', (pod) => main(pod)?.state?.waiting?.reason === 'CreateContainerConfigError');
-  assert.equal(main(waiting)?.state?.waiting?.message, 'configmap "late" not found');
-  subject.api.storage.put(kinds.configMaps, {
-    apiVersion: 'v1',
-    kind: 'ConfigMap',
-    metadata: { name: 'late', namespace: 'default' },
-    data: { color: 'red' },
-  } as ConfigMap);
-  await subject.untilPod('web', isReady);
 });
 
 test('serves health checks anonymously and requires authentication for other paths', { timeout }, async (t) => {
@@ -331,22 +261,6 @@ test('serves health checks anonymously and requires authentication for other pat
     body: 'pod "web" does not exist\n',
   });
   assert.equal((await subject.get('/nowhere', 'admin')).code, 404);
-});
-
-test('graceful node shutdown terminates running pods and rejects new ones', { timeout }, async (t) => {
-  const subject = await testNode(t, {}, { shutdownGracePeriod: '10s', shutdownGracePeriodCriticalPods: '5s' });
-  await started(subject);
-  subject.addPod('web', script(forever));
-  await subject.untilPod('web', isReady);
-  subject.shutDown();
-  const ended = await subject.untilPod('web', ({ status }) => status?.phase === 'Failed');
-  assert.deepEqual(
-    [ended.status?.reason, ended.status?.message],
-    ['Terminated', 'Pod was terminated in response to imminent node shutdown.'],
-  );
-  assert.equal(readyCondition(subject)?.message, 'node is shutting down');
-  subject.addPod('late', script(forever));
-  assert.equal((await subject.untilPod('late', ({ status }) => status?.phase === 'Failed')).status?.reason, 'NodeShutdown');
 });
 
 /** A pod's PIDs, found by the `POD_UID` variable in their environment. */

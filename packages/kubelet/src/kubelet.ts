@@ -362,6 +362,7 @@ export class Kubelet {
       statuses: this.#statuses,
       volumes,
       endedLogs: this.#endedLogs,
+      withTerminationMessages: this.#host.withTerminationMessages,
       starter,
       backoff,
       hostIp,

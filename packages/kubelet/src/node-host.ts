@@ -1,6 +1,7 @@
 import { EndedLogs } from './logs/ended-logs.js';
 import { PodLogs } from './logs/pod-logs.js';
 import { readMachine, readMachineInfo } from './node/machine.js';
+import { withTerminationMessages } from './status/termination-messages.js';
 import { openCsi } from './volumes/csi/open-csi.js';
 import { VolumeManager, type VolumeManagerOptions } from './volumes/volume-manager.js';
 
@@ -8,6 +9,7 @@ import { VolumeManager, type VolumeManagerOptions } from './volumes/volume-manag
 export const realHost = {
   readMachine,
   readMachineInfo,
+  withTerminationMessages,
   openCsi,
   openVolumes: (options: VolumeManagerOptions) => new VolumeManager(options),
   openPodLogs: (...args: ConstructorParameters<typeof PodLogs>) => new PodLogs(...args),

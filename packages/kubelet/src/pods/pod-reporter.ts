@@ -2,7 +2,6 @@ import type { Pod } from '@flotilla/api';
 import { withHistory } from '../pod-model/history.js';
 import { podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
 import { podStatus } from '../status/pod-status.js';
-import { withTerminationMessages } from '../status/termination-messages.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
 import { hasTerminated, type WorkerState } from './worker-state.js';
 
@@ -43,7 +42,7 @@ export class PodReporter {
 
   /** @param known the pod's runtime state, if it was read since the last change */
   async report(known?: RuntimePod): Promise<void> {
-    const { statuses, probes, clock, runtime, hostIp, runtimePod, volumes, starter, times } = this.#deps;
+    const { statuses, probes, clock, runtime, hostIp, runtimePod, volumes, starter, times, withTerminationMessages } = this.#deps;
     const subject = this.#subject;
     if (subject.isGone()) return;
     const sequence = ++this.#lastBegun;

@@ -9,6 +9,7 @@ import type { RuntimePod } from '../pod-model/pod-state.js';
 import type { CgroupSettings } from '../pod-model/resources.js';
 import type { ProbeManager } from '../probes/probe-manager.js';
 import type { StatusWriter } from '../status/status-writer.js';
+import type { withTerminationMessages } from '../status/termination-messages.js';
 import type { PodTraces } from '../tracing/pod-traces.js';
 import type { VolumeManager } from '../volumes/volume-manager.js';
 import type { PodStarter } from './pod-starter.js';
@@ -31,6 +32,7 @@ export interface PodWorkerDeps {
   readonly statuses: StatusWriter;
   readonly volumes: VolumeManager;
   readonly endedLogs: EndedLogs;
+  readonly withTerminationMessages: typeof withTerminationMessages;
   readonly starter: PodStarter;
   readonly backoff: RestartBackoff;
   readonly cgroups: CgroupSettings;

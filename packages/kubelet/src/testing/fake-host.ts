@@ -58,6 +58,7 @@ export function fakeHost(disk: FakeDisk): NodeHost {
     ...realHost,
     readMachine: async () => machine,
     readMachineInfo: () => machineInfo,
+    withTerminationMessages: async (_pod, runtime) => runtime,
     openCsi(options) {
       const csi = realHost.openCsi(options);
       csi.volumes.recover = async () => {};

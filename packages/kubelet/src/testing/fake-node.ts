@@ -17,6 +17,8 @@ export interface FakeNodeOptions {
   readonly disk: FakeDisk;
   /** `KubeletConfiguration` fields. */
   readonly configuration?: Readonly<Record<string, unknown>>;
+  /** Aborts when the machine is about to shut down. */
+  readonly hostShutdown?: AbortSignal;
 }
 
 /** Runs a kubelet without a server, with the client's clock, randomness and log, until the signal aborts. */
@@ -34,6 +36,6 @@ export function runFakeNode(client: ApiClient, options: FakeNodeOptions, signal:
     log,
     metrics: createMetrics(),
     signal,
-    hostShutdown: new AbortController().signal,
+    hostShutdown: options.hostShutdown ?? new AbortController().signal,
   }).run();
 }

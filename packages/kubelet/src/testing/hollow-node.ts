@@ -59,7 +59,7 @@ export function hollowConfig(
     podInfraContainerImage: '',
     nodeLabels: [],
     registerWithTaints: [],
-    maxPods: 110,
+    maxPods: Number(members['maxPods'] ?? 110),
     nodeStatusUpdateFrequency: 10_000,
     podNetwork: 'loopback',
     clusterDns: [],

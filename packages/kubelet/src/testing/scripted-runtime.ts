@@ -10,6 +10,8 @@ export interface Script {
   readonly exitCode?: number;
   /** It exits this long after SIGTERM; null ignores the signal. Default: 0. */
   readonly termMs?: number | null;
+  /** The code of that exit. Default: 0. */
+  readonly termCode?: number;
 }
 
 /** The `command` of a container that follows the script. */
@@ -20,12 +22,15 @@ export function scriptCommand(script: Script): string[] {
 const killedExitCode = 137;
 
 /**
- * A fake runtime whose containers follow a `Script` on the given clock. `execSync` knows three
- * commands: `true`, `sleep SECONDS`, and `healthy`, which fails in the containers in `unhealthy`.
+ * A fake runtime whose containers follow a `Script` on the given clock. `execSync` knows `true`,
+ * `sleep SECONDS`, and `healthy`, which fails in the containers in `unhealthy`. Any other command
+ * fails, and prints its name.
  */
 export class ScriptedRuntime extends HollowRuntime {
   /** Container IDs. */
   readonly unhealthy = new Set<string>();
+  /** Such as `start main`, `exec main true` and `SIGTERM main`, oldest first. */
+  readonly history: string[] = [];
   /** Called before a container starts. */
   onStart: (container: ContainerStatus) => void = () => {};
   /** Called before a running container gets SIGKILL on the kubelet's behalf. */
@@ -61,6 +66,7 @@ export class ScriptedRuntime extends HollowRuntime {
     if (container.state !== 'CONTAINER_CREATED') return;
     this.#checkReady(container.podSandboxId);
     this.onStart(container);
+    this.history.push(`start ${container.name}`);
     const { runMs, exitCode = 0 } = this.#scripts.get(id) ?? {};
     if (runMs !== undefined) this.clock.after(runMs, () => this.exit(id, exitCode));
     await super.startContainer(id);
@@ -69,8 +75,9 @@ export class ScriptedRuntime extends HollowRuntime {
   override async stopContainer(id: string, deadline?: StopDeadline): Promise<void> {
     if (!this.#isRunning(id) || deadline === undefined) return this.#kill(id);
     const { clock } = this;
-    const { termMs = 0 } = this.#scripts.get(id) ?? {};
-    if (termMs !== null) clock.after(termMs, () => this.exit(id, 0));
+    const { termMs = 0, termCode = 0 } = this.#scripts.get(id) ?? {};
+    this.history.push(`SIGTERM ${this.#nameOf(id)}`);
+    if (termMs !== null) clock.after(termMs, () => this.exit(id, termCode));
     const armKill = () => void clock.after(deadline.atMs - clock.monotonicMs(), () => this.#kill(id));
     armKill();
     deadline.onChange(armKill);
@@ -94,6 +101,7 @@ export class ScriptedRuntime extends HollowRuntime {
 
   override execSync = async (id: string, [program, seconds]: readonly string[], timeoutMs: number): Promise<ExecResult> => {
     if (!this.#isRunning(id)) throw new RuntimeError(`container ${id} is not running`);
+    this.history.push(`exec ${this.#nameOf(id)} ${program}`);
     const output = { stdout: '', stderr: '' };
     if (program === 'true') return { ...output, exitCode: 0 };
     if (program === 'healthy') return { ...output, exitCode: this.unhealthy.has(id) ? 1 : 0 };
@@ -102,6 +110,11 @@ export class ScriptedRuntime extends HollowRuntime {
     await sleep(this.clock, Math.min(sleepMs, timeoutMs));
     return { ...output, exitCode: sleepMs > timeoutMs ? undefined : 0 };
   };
+
+  override exit(id: string, exitCode: number): void {
+    if (this.#isRunning(id)) this.history.push(`exit ${this.#nameOf(id)}`);
+    super.exit(id, exitCode);
+  }
 
   /** Ends every process and sandbox, as a power cut does. The runtime's records survive. */
   reboot(): void {
@@ -117,6 +130,10 @@ export class ScriptedRuntime extends HollowRuntime {
   #checkReady(sandboxId: string): void {
     if (this.state.sandboxes.get(sandboxId)?.state !== 'SANDBOX_READY')
       throw new RuntimeError(`sandbox ${sandboxId} is not running`);
+  }
+
+  #nameOf(id: string): string | undefined {
+    return this.state.containers.get(id)?.name;
   }
 
   #isRunning(id: string): boolean {

@@ -3,8 +3,7 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { kinds, type Node, type Pod, type PodSpec } from '@flotilla/api';
-import { defined, silentLogger, sleep } from '@flotilla/base';
+import { defined, silentLogger } from '@flotilla/base';
 import { ApiClient } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
 import { createMetrics, systemClock, systemRandom } from '@flotilla/process';
@@ -17,9 +16,11 @@ import { Kubelet } from '../kubelet.js';
 import { endedLogsByDefault } from '../limits.js';
 import { openRuntime } from '../open-runtime.js';
 import { stopPods } from '../stop-pods.js';
+import { type NodeObjects, nodeName, nodeObjects } from './node-objects.js';
 
-export interface TestNode {
-  readonly api: FakeCluster;
+export { loseStore, nodeName } from './node-objects.js';
+
+export interface TestNode extends NodeObjects {
   readonly rootDir: string;
   /**
    * Starts a kubelet on the root directory. Call it again to simulate a restart.
@@ -32,15 +33,8 @@ export interface TestNode {
   terminatePods(): Promise<void>;
   /** @returns the status code and body of a GET request to the kubelet's server */
   get(path: string, as: 'admin' | 'nobody'): Promise<{ code: number; body: string }>;
-  addPod(name: string, spec: PodSpec): Pod;
-  pod(name: string): Pod | undefined;
-  node(): Node | undefined;
-  /** Sets the Node's pod CIDR, as the controller manager would. */
-  assignRange(podCIDR: string): void;
-  untilPod(name: string, condition: (pod: Pod) => boolean): Promise<Pod>;
 }
 
-export const nodeName = 'node-t';
 const address = '127.61.0.1';
 
 /**
@@ -71,7 +65,7 @@ export async function testNode(
   });
   let kubelet: Kubelet | undefined;
   const node: TestNode = {
-    api,
+    ...nodeObjects(api),
     rootDir,
     async start(changes = {}) {
       const controller = new AbortController();
@@ -147,40 +141,8 @@ export async function testNode(
         ca: authority.pair.cert,
         ...(as === 'admin' && { cert: pair.cert, key: pair.key }),
       }),
-    addPod: (name, spec) =>
-      api.storage.put(kinds.pods, {
-        apiVersion: 'v1',
-        kind: 'Pod',
-        metadata: { name, namespace: 'default', generation: 1 },
-        spec: { nodeName, ...spec },
-      } as Pod),
-    pod: (name) => api.storage.find(kinds.pods, 'default', name),
-    node: () => api.storage.find(kinds.nodes, '', nodeName),
-    assignRange(podCIDR) {
-      const registered = defined(api.storage.find(kinds.nodes, '', nodeName), 'the node is registered before it gets a range');
-      api.storage.put(kinds.nodes, { ...registered, spec: { ...registered.spec, podCIDR } } as Node);
-    },
-    async untilPod(name, condition) {
-      for (;;) {
-        const pod = api.storage.find(kinds.pods, 'default', name);
-        if (pod !== undefined && condition(pod)) return pod;
-        await sleep(systemClock, 10);
-      }
-    },
   };
   return node;
-}
-
-/**
- * Simulates a store outage: the API server responds with 503 and closes all watches.
- * @returns a function that ends the outage
- */
-export function loseStore({ api }: TestNode): () => void {
-  api.fault = () => ({ code: 503, reason: 'ServiceUnavailable' });
-  api.breakConnections();
-  return () => {
-    api.fault = () => undefined;
-  };
 }
 
 /** Handles SubjectAccessReviews: allows `system:masters` and denies everyone else. */

@@ -10,6 +10,7 @@ import type { PodStarter } from '../pods/pod-starter.js';
 import { PodWorkers, type PodWorkersDeps } from '../pods/pod-workers.js';
 import { RestartBackoff } from '../pods/restart-backoff.js';
 import { StatusWriter, type StatusWriterOptions } from '../status/status-writer.js';
+import { withTerminationMessages } from '../status/termination-messages.js';
 import { StubRuntime } from './stub-runtime.js';
 
 const random = { next: () => 0.5 };
@@ -196,6 +197,7 @@ export class WorkerRig {
         remove: async (pod: Pod) => runtime.call('remove', podUid(pod)),
       },
       endedLogs: { keepRun: async () => {}, keepPod: async () => {} },
+      withTerminationMessages,
       starter: { start, featuresOf: ignore, forget: ignore },
       backoff,
       cgroups: {},
