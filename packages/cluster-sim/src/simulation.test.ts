@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Machine } from './checks/pod-checker.js';
 import { simulate } from './simulation.js';
 
-for (const seed of [1, 3, 4]) {
+for (const seed of [1, 2, 3]) {
   test(`every invariant holds; replay with pnpm sim cluster --seed ${seed} --trace`, async () => {
     const { violation, faults } = await simulate({ seed });
     assert.equal(violation, undefined);

@@ -2,7 +2,7 @@ import type { Wire } from '@flotilla/client';
 
 const eventsPath = /^\/(api|apis\/events\.k8s\.io)\/v1\/namespaces\/[^/]+\/events\b/;
 
-/** Acknowledges writes of Events without storing them. They are a fifth of all writes, and no component reads them. */
+/** Acknowledges writes of Events without storing them. They are frequent, and no component reads them. */
 export function discardingEvents(server: Wire): Wire {
   return {
     send(request, listener) {

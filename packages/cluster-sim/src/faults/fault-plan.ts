@@ -23,10 +23,24 @@ export interface Fate {
 /** Shorter than the client's and the API server's request timeouts, which a wire does not have. */
 const hangMsMax = 45_000;
 
-/** Calls whose failure paths are rarely reached at the general rates. */
+/** Calls whose failure paths are rarely reached at the general rates. Stops count twice. */
 const operations = [
-  ...['stopContainer', 'stopContainer', 'startContainer', 'createContainer', 'runPodSandbox', 'stopPodSandbox'],
-  ...['removePodSandbox', 'podStatus', 'execSync', 'mount', 'unmount', 'remove', 'POST', 'PUT', 'PATCH', 'DELETE'],
+  'stopContainer',
+  'stopContainer',
+  'startContainer',
+  'createContainer',
+  'runPodSandbox',
+  'stopPodSandbox',
+  'removePodSandbox',
+  'podStatus',
+  'execSync',
+  'mount',
+  'unmount',
+  'remove',
+  'POST',
+  'PUT',
+  'PATCH',
+  'DELETE',
 ];
 
 /**

@@ -10,6 +10,7 @@ interface Server {
 
 /** The client's connect timeout. */
 const unreachableMs = 5_000;
+const orphanedWriteMsMax = 100;
 
 /** Connects clients to API servers. Requests and responses are delayed or lost, and watches lag or break. */
 export class FaultyNetwork {
@@ -85,12 +86,12 @@ export class FaultyNetwork {
       },
       fail: reset,
     };
-    // A request that has left is executed even if its client has given up or crashed.
     const arrive = () => {
       server = this.#servers.get(request.server);
       if (server === undefined) return fail('ECONNREFUSED');
       if (fails === 'before') return reset();
-      if (isClosed && request.method === 'GET') return;
+      // A write can outlive its client, but a server that is slow to read it sees the connection close.
+      if (isClosed && (request.method === 'GET' || requestMs > orphanedWriteMsMax)) return;
       const { wire, life } = server;
       if (!isClosed) life.cleanups.add(reset);
       life.enter(() => {
