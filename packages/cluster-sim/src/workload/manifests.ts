@@ -92,11 +92,15 @@ function podSpec(random: Random, restartPolicy: string): PodSpec {
 }
 
 function container(name: string, random: Random, script: Script): Container {
+  const lifecycle = {
+    preStop: { exec: { command: ['sleep', pick(random, ['0', '1', '3'])] } },
+    ...(random.next() < 0.2 && { postStart: { exec: { command: ['true'] } } }),
+  };
   return {
     name,
     image: 'app:0',
     command: scriptCommand({ ...script, termMs: pick(random, [0, 1_500, 4_000, null]) }),
     // The API allows no hooks in an ordinary init container.
-    ...(name !== 'init' && { lifecycle: { preStop: { exec: { command: ['sleep', pick(random, ['0', '1', '3'])] } } } }),
+    ...(name !== 'init' && { lifecycle }),
   };
 }
