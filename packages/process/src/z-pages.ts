@@ -5,7 +5,7 @@ import { kubernetesRelease, kubernetesVersion } from './kubernetes-release.js';
 /** The gates that disable `/flagz` and `/statusz`. Every Kubernetes component acts on them. */
 export const zPageGates: readonly string[] = ['ComponentFlagz', 'ComponentStatusz'];
 
-export interface ZPageResponse {
+interface ZPageResponse {
   readonly code: number;
   readonly text: string;
   readonly headers: Readonly<Record<string, string>>;

@@ -4,7 +4,7 @@ import type { TarEntry } from '@flotilla/images/testing';
 import type { Suite } from './suite.js';
 
 /** A tar entry whose data may come from the file `source` of this machine. */
-export type LayerEntry = TarEntry & { readonly source?: string };
+type LayerEntry = TarEntry & { readonly source?: string };
 export type Layer = readonly LayerEntry[];
 
 export interface Substitute {

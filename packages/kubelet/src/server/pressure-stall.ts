@@ -14,7 +14,7 @@ interface StallLine {
 }
 
 /** Pressure stall information (PSI): for how long some, or all, tasks waited for a resource. */
-export interface Stall {
+interface Stall {
   readonly some: StallLine;
   readonly full: StallLine;
 }
