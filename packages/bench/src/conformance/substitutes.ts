@@ -63,7 +63,6 @@ export function substitutes(suite: Pick<Suite, 'program' | 'data'>): ReadonlyMap
     ...applets.filter((name) => !replaced.has(name)).map((name) => link(`bin/${name}`, 'busybox')),
     ...fullTools.map((name) => program(`bin/${name}`, name)),
     program('bin/nc', 'nc.openbsd'),
-    // Debian's busybox shell drops environment variables with names such as `data-1`.
     link('bin/sh', 'bash'),
     text('etc/passwd', ...users),
     text('etc/group', ...groups),
@@ -94,7 +93,8 @@ export function substitutes(suite: Pick<Suite, 'program' | 'data'>): ReadonlyMap
   return new Map(
     Object.entries({
       agnhost: { layers: [tools, agnhost], config: { Entrypoint: ['/agnhost'], Cmd: ['pause'] } },
-      busybox: shell,
+      // Specs compare the messages of this image's shell.
+      busybox: { ...shell, layers: [tools, [program('bin/sh', 'ash')]] },
       'distroless-iptables': shell,
       etcd: { layers: [tools, [program('usr/local/bin/etcd', 'etcd')]], config: { Cmd: ['etcd'] } },
       'glibc-dns-testing': shell,
