@@ -190,7 +190,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
 
 function authenticatorsOf({ tokens, clock, tls, anonymous, frontProxy, metrics }: ApiServerOptions): readonly Authenticator[] {
   return [
-    ...(frontProxy === undefined ? [] : [frontProxyAuthenticator(frontProxy)]),
+    ...(frontProxy === undefined ? [] : [frontProxyAuthenticator(frontProxy, clock)]),
     clientCertificateAuthenticator(
       authoritiesOf(() => tls.current().ca),
       clock,

@@ -49,7 +49,7 @@ function issuerOf(node: ConfigNode): OidcOptions {
   issuer.text('audienceMatchPolicy');
   return {
     issuerUrl,
-    discoveryUrl: issuer.text('discoveryURL'),
+    discoveryUrl: issuer.text('discoveryURL') || undefined,
     audiences,
     authority: issuer.text('certificateAuthority'),
     algorithms: signingAlgorithms,
@@ -65,8 +65,8 @@ function mappingOf(node: ConfigNode): ClaimMapping {
   const groups = mappings.node('groups');
   return {
     username: claimOf(username),
-    groups: groups === undefined ? undefined : claimOf(groups),
-    uidClaim: mappings.node('uid')?.requiredText('claim'),
+    groups: groups?.text('claim') || groups?.has('prefix') ? claimOf(groups) : undefined,
+    uidClaim: mappings.node('uid')?.text('claim') || undefined,
     required: Object.fromEntries(
       node.nodes('claimValidationRules').map((rule) => [rule.requiredText('claim'), rule.text('requiredValue') ?? '']),
     ),

@@ -7,7 +7,7 @@ import { TestAuthority } from '@flotilla/process/testing';
 import { until } from '@flotilla/testing';
 import { decodeJwt, importJWK, jwtVerify, SignJWT } from 'jose';
 import { type Call, TestServer } from '../testing/api-servers.js';
-import { alicePair, serviceAccountKey, testCa } from '../testing/certificates.js';
+import { alicePair, authority as clientAuthority, serviceAccountKey, testCa } from '../testing/certificates.js';
 import { testFile } from '../testing/files.js';
 import { startOidcIssuer } from '../testing/oidc-issuer.js';
 import type { Loose } from '../testing/registries.js';
@@ -192,6 +192,19 @@ test('trusts front proxy headers only with a front proxy certificate that has an
   assert.equal(await whoAmI({ as: null, headers }), 'Unauthorized');
 });
 
+test('a client certificate is no front proxy certificate, whatever chain comes with it', async () => {
+  const client = clientAuthority.issue({ commonName: 'front-proxy-client' });
+  // Its names link the client's CA to the proxy's CA, but its signatures do not.
+  const link = new TestAuthority('test-ca', new TestAuthority('front-proxy-ca'));
+  const as = { key: client.key, cert: client.cert + link.pair.cert + frontProxy.pair.cert };
+  assert.equal((await whoAmI({ as, headers: { 'x-remote-user': 'carol' } })).username, 'front-proxy-client');
+});
+
+test('whitespace around a token, and text after it, is ignored', async () => {
+  assert.equal((await reviewed('secret-of-bob\n')).user.username, 'bob');
+  assert.equal((await whoAmI(bearer('secret-of-bob more'))).username, 'bob');
+});
+
 test('publishes the CAs and front proxy headers in extension-apiserver-authentication', async () => {
   const data = await authenticationInfo();
   assert.equal(data['requestheader-username-headers'], '["X-Remote-User"]');
@@ -235,6 +248,26 @@ test('a rotated front proxy CA replaces the old one and is published to extensio
   assert.equal(await whoAmI({ as: proxyPair, headers }), 'Unauthorized');
   testFile('front-proxy-ca.crt', frontProxy.pair.cert);
   await until(async () => (await whoAmI({ as: proxyPair, headers })).username === 'carol');
+});
+
+test('an intermediate CA in --client-ca-file verifies its own certificates only', async (t) => {
+  const root = new TestAuthority('company-root');
+  const [ours, sibling] = [new TestAuthority('cluster-ca', root), new TestAuthority('mail-ca', root)];
+  const nested = new TestAuthority('team-ca', ours);
+  testFile('clients.crt', testCa + ours.pair.cert);
+  t.after(async () => {
+    testFile('clients.crt', testCa);
+    await until(async () => (await whoAmI({ as: erin })) === 'Unauthorized');
+  });
+  await until(async () => (await authenticationInfo())['client-ca-file'].includes(ours.pair.cert));
+  const issue = (issuer: TestAuthority, chain: string) => {
+    const { cert, key } = issuer.issue({ commonName: 'erin' });
+    return { cert: cert + chain, key };
+  };
+  const erin = issue(ours, '');
+  assert.equal((await whoAmI({ as: erin })).username, 'erin');
+  assert.equal((await whoAmI({ as: issue(nested, nested.pair.cert) })).username, 'erin');
+  assert.equal(await whoAmI({ as: issue(sibling, sibling.pair.cert + root.pair.cert) }), 'Unauthorized');
 });
 
 test('a pod-bound token carries the pod and node, and is invalid after the pod is deleted', async () => {
@@ -397,12 +430,14 @@ const anonymousTable: readonly (readonly [readonly string[], string, number])[] 
   [['--anonymous-auth=false'], '/version', 401],
   [['--anonymous-auth=true'], '/api/v1/pods', 403],
   [['--anonymous-auth=false'], '/readyz', 401],
+  [['--anonymous-auth=true', '--authorization-mode=AlwaysAllow'], '/api/v1/pods', 401],
 ];
 test('--anonymous-auth allows anonymous requests everywhere, nowhere, or by default on health and version paths', async () => {
   for (const [flags, path, code] of anonymousTable) {
     const own = await TestServer.start(...flags);
-    assert.equal((await own.call(path, { as: null })).code, code, `${flags} ${path}`);
+    const reply = await own.call(path, { as: null });
     await own.close();
+    assert.equal(reply.code, code, `${flags} ${path}`);
   }
 });
 
@@ -496,4 +531,24 @@ test('impersonation ignores empty and unknown headers, and treats an invalid ser
   assert.deepEqual(invalid.groups, ['system:authenticated']);
   const headers = { 'impersonate-user': 'guest', 'impersonate-group': 'system:unauthenticated' };
   assert.match(await whoAmI({ headers }), /forbidden/, 'only authenticated users may review themselves');
+});
+
+test('an edit of --authentication-config replaces the issuers', async (t) => {
+  const write = (audience: string) => {
+    const certificateAuthority = readFileSync(issuer.caFile, 'utf8');
+    const jwt = {
+      issuer: { url: issuer.url, audiences: [audience], certificateAuthority },
+      claimMappings: { username: { claim: 'sub', prefix: '' } },
+    };
+    const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', jwt: [jwt] };
+    return testFile('edited.yaml', JSON.stringify(config));
+  };
+  const own = await TestServer.start(`--authentication-config=${write('before')}`);
+  t.after(() => own.close());
+  const codeOf = async (aud: string, jti: string) =>
+    (await own.call('/api/v1/pods', bearer(await issuer.sign({ aud, jti })))).code;
+  assert.equal(await codeOf('before', '1'), 403);
+  write('after');
+  await until(async () => (await codeOf('after', '2')) === 403);
+  assert.equal(await codeOf('before', '3'), 401);
 });

@@ -18,10 +18,13 @@ import { serviceAccountAuthenticator } from './authenticators/service-account/in
 import { lastUseRecorder } from './authenticators/service-account/last-used.js';
 import { staticTokenAuthenticator } from './authenticators/static-token/index.js';
 import { webhookAuthenticator } from './authenticators/webhook/index.js';
+import type { AuthorizationFlags } from './authorization-flags.js';
 import { boundObject } from './bound-objects.js';
+import { certificateBlocks } from './certificate-blocks.js';
 import type { AuthenticationFlags } from './flags.js';
 import { type IssuerDocuments, issuerDocuments } from './issuer-documents.js';
 import { oidcFlags } from './oidc-flags.js';
+import { reloadingIssuers } from './reloading-issuers.js';
 import { readPublicKeys, readSigningKey } from './service-account-keys.js';
 import type { TokenIssuer } from './token-request.js';
 
@@ -41,6 +44,8 @@ export interface Authentication {
   tokens(registry: Registry): readonly TokenAuthenticator[];
 }
 
+type Flags = AuthenticationFlags & Pick<AuthorizationFlags, 'authorizationMode'>;
+
 interface Tools {
   readonly clock: Clock;
   readonly log: Logger;
@@ -52,7 +57,7 @@ interface Tools {
  * startup.
  * @throws ConfigError
  */
-export function readAuthentication(flags: AuthenticationFlags, tools: Tools): Authentication {
+export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   const { tokenAuthFile, authenticationConfig, anonymousAuth } = flags;
   const config = authenticationConfig === undefined ? undefined : readAuthenticationConfig(authenticationConfig);
   if (config?.anonymous !== undefined && anonymousAuth !== undefined) {
@@ -60,18 +65,22 @@ export function readAuthentication(flags: AuthenticationFlags, tools: Tools): Au
       '--anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file',
     );
   }
-  const fixed = tokenAuthFile === undefined ? [] : [staticTokenAuthenticator(readConfigText(tokenAuthFile), tokenAuthFile)];
-  const issuers = config?.jwt ?? oidcFlags(flags);
+  const fixed =
+    tokenAuthFile === undefined ? [] : [staticTokenAuthenticator(readConfigText(tokenAuthFile), tokenAuthFile, tools.log)];
+  const issuers = oidcFlags(flags);
   const keys = flags.serviceAccountKeyFile.flatMap((path) => readPublicKeys(readConfigText(path), path));
   const proxyAuthority = proxyAuthorityOf(flags, tools.log);
   const frontProxy = proxyAuthority === undefined ? undefined : frontProxyOf(flags, proxyAuthority);
   const webhook = tokenWebhookOf(flags, tools.clock);
+  warnOfSharedAuthority(flags, tools.log);
+  const configured = authenticationConfig && config ? [reloadingIssuers(authenticationConfig, config, tools)] : [];
   return {
-    anonymous: config?.anonymous ?? anonymousOf(anonymousAuth),
+    anonymous: config?.anonymous ?? anonymousOf(flags, tools.log),
     frontProxy,
     info: (clientCa) => infoOf(clientCa, frontProxy),
     close() {
       proxyAuthority?.close();
+      for (const file of configured) file.close();
       void webhook?.close();
     },
     issuerDocuments:
@@ -82,7 +91,7 @@ export function readAuthentication(flags: AuthenticationFlags, tools: Tools): Au
         ...agnostic(fixed),
         ...accounts,
         ...agnostic(ofBootstrap(flags, registry, tools.clock)),
-        ...agnostic(ofIssuers(issuers, tools)),
+        ...agnostic([...ofIssuers(issuers, tools), ...configured]),
         ...(webhook === undefined ? [] : [webhookAuthenticator(webhook, apiAudiences(flags), tools.log)]),
       ];
     },
@@ -128,9 +137,22 @@ function tokenWebhookOf(flags: AuthenticationFlags, clock: Clock): ReviewClient 
   });
 }
 
-function anonymousOf(flag: boolean | undefined): AnonymousAccess {
-  if (flag === undefined) return publicPaths;
-  return flag ? 'everywhere' : 'nowhere';
+function anonymousOf({ anonymousAuth, authorizationMode }: Flags, log: Logger): AnonymousAccess {
+  if (anonymousAuth === undefined) return publicPaths;
+  if (!anonymousAuth) return 'nowhere';
+  if (!authorizationMode.includes('AlwaysAllow')) return 'everywhere';
+  log.warn({}, 'ignoring --anonymous-auth=true: with AlwaysAllow it would give everyone full access; use another authorizer');
+  return publicPaths;
+}
+
+function warnOfSharedAuthority(flags: AuthenticationFlags, log: Logger): void {
+  const { clientCaFile, requestheaderClientCaFile, requestheaderAllowedNames } = flags;
+  if (!clientCaFile || !requestheaderClientCaFile || requestheaderAllowedNames.length > 0) return;
+  const read = (path: string) => certificateBlocks(readConfigText(path)).map((block) => block.replace(/\s/g, ''));
+  const ofClients = read(clientCaFile);
+  if (!read(requestheaderClientCaFile).some((block) => ofClients.includes(block))) return;
+  const problem = '--client-ca-file and --requestheader-client-ca-file share a CA, so any of its clients can act as any user';
+  log.warn({}, `${problem}; set --requestheader-allowed-names`);
 }
 
 function accountTokens(

@@ -7,7 +7,7 @@ export interface TokenKey {
   readonly key: KeyObject;
   /** As Kubernetes computes it: the digest of the public key, base64url. */
   readonly id: string;
-  readonly algorithm: 'RS256' | 'ES256' | 'ES384';
+  readonly algorithm: 'RS256' | 'ES256' | 'ES384' | 'ES512';
 }
 
 const block = /-----BEGIN [A-Z ]+-----[^-]+-----END [A-Z ]+-----/g;
@@ -46,5 +46,6 @@ function algorithmOf(key: KeyObject, path: string): TokenKey['algorithm'] {
   const curve = key.asymmetricKeyDetails?.namedCurve;
   if (key.asymmetricKeyType === 'ec' && curve === 'prime256v1') return 'ES256';
   if (key.asymmetricKeyType === 'ec' && curve === 'secp384r1') return 'ES384';
-  throw new ConfigError(`${path}: a service account key must be RSA, or EC on P-256 or P-384`);
+  if (key.asymmetricKeyType === 'ec' && curve === 'secp521r1') return 'ES512';
+  throw new ConfigError(`${path}: a service account key must be RSA, or EC on P-256, P-384 or P-521`);
 }

@@ -24,6 +24,7 @@ import { Exchange, type Upgrade } from './exchange.js';
 import { createHttp2Server, type Http2Options, type Http2Server } from './http2.js';
 import type { Request, Response } from './message.js';
 import { sendStatus } from './respond.js';
+import { clientTrustAnchors } from './trust-anchors.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -178,7 +179,7 @@ function secureContext({ tls, moreAuthorities, tlsPolicy }: HttpServerOptions) {
   return {
     cert,
     key,
-    ...(authorities.length === 0 ? {} : { ca: authorities }),
+    ...(authorities.length === 0 ? {} : { ca: authorities.flatMap(clientTrustAnchors) }),
     // A resumed session would not show the client's certificate again.
     secureOptions: constants.SSL_OP_NO_TICKET,
     ...tlsPolicy,

@@ -7,7 +7,7 @@ export interface KeyPair {
 }
 
 // Generated on import, since test tables use them. Only tests import this file.
-const authority = new TestAuthority('test-ca');
+export const authority = new TestAuthority('test-ca');
 
 export const testCa = authority.pair.cert;
 export const testCaFile = authority.pair.certFile;

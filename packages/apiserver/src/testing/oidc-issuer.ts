@@ -3,10 +3,14 @@ import type { AddressInfo } from 'node:net';
 import { TestAuthority } from '@flotilla/process/testing';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
-/** A fake OpenID provider over HTTPS that signs any claims. */
-export async function startOidcIssuer() {
+/**
+ * A fake OpenID provider over HTTPS that signs any claims. `/moved` redirects to its discovery
+ * document.
+ * @param options `name` is the issuer in that document, and `parent` signs the provider's CA
+ */
+export async function startOidcIssuer(options: { readonly name?: string; readonly parent?: TestAuthority } = {}) {
   const host = '127.22.7.2';
-  const authority = new TestAuthority('oidc-ca');
+  const authority = new TestAuthority('oidc-ca', options.parent);
   const { cert, key } = authority.issue({ commonName: 'issuer', hosts: [host] });
   let signing = await newKey('first');
   const published = [signing.jwk];
@@ -14,9 +18,10 @@ export async function startOidcIssuer() {
   const server = createServer({ cert, key }, (request, response) => {
     requests += 1;
     const documents: Record<string, object> = {
-      '/.well-known/openid-configuration': { issuer: url, jwks_uri: `${url}/keys` },
+      '/.well-known/openid-configuration': { issuer: options.name ?? url, jwks_uri: `${url}/keys` },
       '/keys': { keys: published },
     };
+    if (request.url === '/moved') return void response.writeHead(302, { location: '/.well-known/openid-configuration' }).end();
     const document = documents[request.url ?? ''];
     response.writeHead(document === undefined ? 404 : 200, { 'content-type': 'application/json' });
     response.end(JSON.stringify(document ?? {}));

@@ -22,18 +22,19 @@ export class TestAuthority {
   readonly #directory = mkdtempSync(join(root(), 'authority-'));
   #issued = 0;
 
-  constructor(commonName = 'test authority') {
-    this.#identity = withKey({ commonName });
-    this.pair = this.#write('ca', this.#identity);
+  /** @param parent signs this CA, which is otherwise a root */
+  constructor(commonName = 'test authority', parent?: TestAuthority) {
+    this.#identity = { ...withKey({ commonName }), isIntermediate: parent !== undefined };
+    this.pair = this.#write('ca', this.#identity, (parent ?? this).#identity);
   }
 
   issue(subject: TestSubject): TestPair {
     return this.#write(String(++this.#issued), withKey(subject));
   }
 
-  #write(name: string, subject: Identity): TestPair {
+  #write(name: string, subject: Identity, issuer: Identity = this.#identity): TestPair {
     const [certFile, keyFile] = [join(this.#directory, `${name}.crt`), join(this.#directory, `${name}.key`)];
-    const cert = createCertificate(subject, this.#identity);
+    const cert = createCertificate(subject, issuer);
     const key = subject.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
     writeFileSync(certFile, cert);
     writeFileSync(keyFile, key, { mode: 0o600 });

@@ -11,6 +11,8 @@ export interface TestSubject {
 /** A subject with its ECDSA key. */
 export interface Identity extends TestSubject {
   readonly privateKey: KeyObject;
+  /** A CA that another CA has signed. */
+  readonly isIntermediate?: boolean;
 }
 
 const dayMs = 86_400_000;
@@ -61,12 +63,12 @@ function alternativeName(host: string): Buffer {
 
 function extensions(subject: Identity, issuer: Identity): Buffer[] {
   const signsCertificates = der(tags.bits, Buffer.of(2, 0b1000_0100)); // digitalSignature and keyCertSign
-  if (subject === issuer)
-    return [
-      extension('basicConstraints', sequence(der(tags.boolean, Buffer.of(0xff)))),
-      extension('keyUsage', signsCertificates),
-      extension('subjectKeyIdentifier', der(tags.octets, keyId(subject))),
-    ];
+  const ofAuthority = [
+    extension('basicConstraints', sequence(der(tags.boolean, Buffer.of(0xff)))),
+    extension('keyUsage', signsCertificates),
+  ];
+  if (subject === issuer) return [...ofAuthority, extension('subjectKeyIdentifier', der(tags.octets, keyId(subject)))];
+  if (subject.isIntermediate === true) return ofAuthority;
   const names = (subject.hosts ?? []).map(alternativeName);
   return [
     extension('basicConstraints', sequence()),

@@ -59,7 +59,7 @@ export async function authenticateToken(
 
 function bearerToken(exchange: Exchange): string | undefined {
   const header = exchange.request.headers.authorization;
-  const match = header === undefined ? null : /^bearer +(\S+)\s*$/i.exec(header);
+  const match = header === undefined ? null : /^bearer +(\S+)/i.exec(header);
   if (match !== null) return match[1];
   if (exchange.upgrade === undefined) return undefined;
   for (const protocol of (exchange.header('sec-websocket-protocol') ?? '').split(',')) {

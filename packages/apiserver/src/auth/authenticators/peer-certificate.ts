@@ -5,6 +5,7 @@ import { certificateBlocks } from '../certificate-blocks.js';
 
 /** A client certificate that the handshake has verified. */
 export interface PeerCertificate {
+  /** Empty if the subject has none. */
   readonly commonName: string;
   /** Empty if the subject has none. */
   readonly uid: string;
@@ -13,8 +14,8 @@ export interface PeerCertificate {
   readonly notAfterMs: number;
   /** SHA-256, hexadecimal. */
   readonly fingerprint: string;
-  /** Fingerprints of the issuer chain, up to the root. */
-  readonly authorities: readonly string[];
+  /** The certificate and its alleged issuers, as DER. The client chose them: see `isSignedBy`. */
+  readonly chain: readonly Buffer[];
 }
 
 /**
@@ -41,15 +42,38 @@ export function peerCertificate(socket: Socket): PeerCertificate | 'none' | 'inv
 /** @param pem returns the current CA bundle, which is parsed again only when the Buffer changes */
 export function authoritiesOf(pem: () => Buffer | undefined): Authorities {
   let parsed: Buffer | undefined;
-  let fingerprints: ReadonlySet<string> = new Set();
-  return ({ authorities }) => {
+  let authorities: readonly X509Certificate[] = [];
+  let verdicts = new WeakMap<PeerCertificate, boolean>();
+  return (certificate) => {
     const current = pem();
     if (current !== parsed) {
       parsed = current;
-      fingerprints = new Set(certificatesIn(current).map(({ fingerprint256 }) => plain(fingerprint256)));
+      authorities = certificatesIn(current);
+      verdicts = new WeakMap();
     }
-    return authorities.some((authority) => fingerprints.has(authority));
+    const verdict = verdicts.get(certificate) ?? isSignedBy(certificate, authorities);
+    verdicts.set(certificate, verdict);
+    return verdict;
   };
+}
+
+/**
+ * Checks every signature up to one of the CAs. Node.js links the certificates that a client sent by
+ * their names alone, so they need not be the chain that the handshake verified.
+ */
+function isSignedBy({ chain }: PeerCertificate, authorities: readonly X509Certificate[]): boolean {
+  let child: X509Certificate | undefined;
+  for (const bytes of chain) {
+    const certificate = new X509Certificate(bytes);
+    if (child !== undefined && !(certificate.ca && hasSigned(certificate, child))) return false;
+    if (authorities.some((authority) => authority.raw.equals(bytes) || hasSigned(authority, certificate))) return true;
+    child = certificate;
+  }
+  return false;
+}
+
+function hasSigned(issuer: X509Certificate, certificate: X509Certificate): boolean {
+  return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 }
 
 function certificatesIn(pem: Buffer | undefined): readonly X509Certificate[] {
@@ -60,29 +84,28 @@ function read(socket: TLSSocket): PeerCertificate | 'none' | 'invalid' {
   const certificate = socket.getPeerCertificate?.(true);
   if (certificate === undefined || certificate === null || Object.keys(certificate).length === 0) return 'none';
   // Contrary to the declared types, a repeated attribute is an array.
-  const { CN, O } = certificate.subject as { readonly CN?: unknown; readonly O?: string | readonly string[] };
-  if (!socket.authorized || typeof CN !== 'string' || CN === '') return 'invalid';
+  const { CN = [], O = [] } = certificate.subject as Readonly<Record<'CN' | 'O', string | readonly string[] | undefined>>;
+  if (!socket.authorized) return 'invalid';
   const uid: unknown = Reflect.get(certificate.subject, uidAttribute);
   if (uid === '' || Array.isArray(uid)) return 'invalid';
-  const organizations = O === undefined ? [] : typeof O === 'string' ? [O] : O;
   return {
-    commonName: CN,
+    // As in Go, the last one counts. Active Directory puts its containers first.
+    commonName: [CN].flat().at(-1) ?? '',
     uid: typeof uid === 'string' ? uid : '',
-    organizations,
+    organizations: [O].flat(),
     notAfterMs: Date.parse(certificate.valid_to),
     fingerprint: plain(certificate.fingerprint256),
-    authorities: chainOf(certificate),
+    chain: chainOf(certificate),
   };
 }
 
-function chainOf(leaf: DetailedPeerCertificate): readonly string[] {
-  const chain: string[] = [];
-  for (let at: DetailedPeerCertificate | undefined = leaf.issuerCertificate; at !== undefined; at = at.issuerCertificate) {
-    const fingerprint = plain(at.fingerprint256);
-    if (chain.includes(fingerprint)) break; // a root is its own issuer
-    chain.push(fingerprint);
+function chainOf(leaf: DetailedPeerCertificate): readonly Buffer[] {
+  const chain = new Map<string, Buffer>();
+  for (let at: DetailedPeerCertificate | undefined = leaf; at !== undefined; at = at.issuerCertificate) {
+    if (chain.has(at.fingerprint256)) break; // a root is its own issuer
+    chain.set(at.fingerprint256, at.raw);
   }
-  return chain;
+  return [...chain.values()];
 }
 
 function plain(fingerprint: string): string {

@@ -26,7 +26,8 @@ export const tokenReview: Review = {
   async answer({ spec }, context) {
     const token = text(spec['token']);
     if (token === '') throw statusErrors.badRequest('token is required for TokenReview in authentication');
-    const identity = await context.authenticateToken(token, texts(spec['audiences'])).catch((error: unknown) => {
+    // A token that was read from a file often ends with a newline.
+    const identity = await context.authenticateToken(token.trimEnd(), texts(spec['audiences'])).catch((error: unknown) => {
       if (error instanceof TokenRejectedError) return error;
       throw error;
     });

@@ -22,7 +22,7 @@ export function clientCertificateAuthenticator(
     if (found !== undefined) return found;
     const certificate = peerCertificate(socket);
     if (certificate === 'none') return undefined;
-    if (certificate === 'invalid') throw statusErrors.unauthorized();
+    if (certificate === 'invalid' || certificate.commonName === '') throw statusErrors.unauthorized();
     const one = { user: userOf(certificate), certificate };
     users.set(socket, one);
     return one;

@@ -29,3 +29,9 @@ test('an open connection loses its identity when its CA is removed', () => {
   isTrusted = false;
   assert.throws(() => authenticate(exchange), { code: 401 });
 });
+
+test('the last of several common names is the username', () => {
+  const { authenticate } = clientCertificateAuthenticator(() => true, new ManualClock());
+  assert.equal((authenticate(requestOf({ CN: ['Users', 'ann'] })) as UserInfo).username, 'ann');
+  assert.throws(() => authenticate(requestOf({ CN: undefined })), { code: 401 });
+});

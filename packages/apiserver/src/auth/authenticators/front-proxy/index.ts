@@ -1,4 +1,5 @@
 import { statusErrors } from '@flotilla/api';
+import type { Clock } from '@flotilla/base';
 import type { ReloadingFile } from '@flotilla/process';
 import { fromHeader } from '../../../http/header-text.js';
 import type { Request } from '../../../http/message.js';
@@ -23,7 +24,7 @@ export interface FrontProxyOptions {
  * Takes the user from request headers if the client certificate is signed by the front proxy CA.
  * The headers are then removed, so that no backend can mistake them for the API server's.
  */
-export function frontProxyAuthenticator(options: FrontProxyOptions): Authenticator {
+export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<Clock, 'wallMs'>): Authenticator {
   const isProxy = authoritiesOf(() => options.authority.current());
   const lower = (names: readonly string[]) => names.map((name) => name.toLowerCase());
   const headers = {
@@ -37,6 +38,8 @@ export function frontProxyAuthenticator(options: FrontProxyOptions): Authenticat
     authenticate({ request }) {
       const certificate = peerCertificate(request.socket);
       if (certificate === 'none' || certificate === 'invalid' || !isProxy(certificate)) return undefined;
+      // A connection may outlive its certificate.
+      if (certificate.notAfterMs < clock.wallMs()) throw statusErrors.unauthorized();
       if (options.allowedNames.length > 0 && !options.allowedNames.includes(certificate.commonName)) {
         throw statusErrors.unauthorized();
       }

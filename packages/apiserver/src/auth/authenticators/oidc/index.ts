@@ -35,7 +35,8 @@ export function oidcAuthenticator(
   return {
     name: 'oidc',
     async authenticateToken(token): Promise<TokenIdentity | undefined> {
-      if (unverifiedPart(token, 1)?.['iss'] !== url) return undefined;
+      const issuer = unverifiedPart(token, 1)?.['iss'];
+      if (!namesOf(url).some((name) => name === issuer)) return undefined;
       keys ??= load(); // loaded on first use
       const claims = await verifiedClaims(token, await keys, options, clock).catch((error: unknown) => {
         log.warn({ err: error, issuer: url }, 'token not accepted');
@@ -47,12 +48,17 @@ export function oidcAuthenticator(
   };
 }
 
+/** The values of `iss` that mean this issuer. Google omits the scheme from some tokens. */
+function namesOf(url: string): string[] {
+  return url === 'https://accounts.google.com' ? [url, 'accounts.google.com'] : [url];
+}
+
 async function verifiedClaims(token: string, keys: IssuerKeys, { issuerUrl, audiences, algorithms }: OidcOptions, clock: Clock) {
   const { jwtVerify } = await import('jose'); // loaded on first use, as many clusters never need it
   const key = await signingKey(token, keys, algorithms);
   const nowMs = clock.wallMs();
   const { payload } = await jwtVerify(token, key, {
-    issuer: issuerUrl,
+    issuer: namesOf(issuerUrl),
     audience: [...audiences],
     algorithms: [...algorithms],
     requiredClaims: ['exp'],

@@ -31,7 +31,10 @@ export class IssuerKeys {
   constructor(options: IssuerOptions) {
     this.#options = options;
     const timeouts = { headersTimeout: oidcRequestTimeoutMs, bodyTimeout: oidcRequestTimeoutMs };
-    this.#agent = new Agent({ ...timeouts, ...(options.authority === undefined ? {} : { connect: { ca: options.authority } }) });
+    this.#agent = new Agent({
+      ...timeouts,
+      ...(options.authority === undefined ? {} : { connect: { ca: options.authority, allowPartialTrustChain: true } }),
+    });
   }
 
   /**
@@ -89,7 +92,8 @@ export class IssuerKeys {
 
   async #json(address: string): Promise<Record<string, unknown>> {
     const signal = AbortSignal.timeout(oidcRequestTimeoutMs);
-    const response = await fetch(address, { signal, dispatcher: this.#agent, redirect: 'manual' });
+    const response = await fetch(address, { signal, dispatcher: this.#agent });
+    if (!response.url.startsWith('https://')) throw new Error(`oidc: ${address}: redirected to a URL that is not https`);
     if (!response.ok) throw new Error(`oidc: ${address}: ${response.status}`);
     const value = await response.json();
     if (!isRecord(value)) throw new Error(`oidc: ${address}: not an object`);

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { createMetrics, metricsText } from '@flotilla/process';
+import { TestAuthority } from '@flotilla/process/testing';
 import { startOidcIssuer } from '../../../testing/oidc-issuer.js';
 import { oidcAuthenticator } from './index.js';
 
@@ -36,3 +37,29 @@ test('OIDC keys follow a rotation, need no IDs, and outlast an outage of the pro
   assert.ok(await groups());
   assert.ok(await groups());
 });
+
+const google = 'https://accounts.google.com';
+const discoveryPath = '/.well-known/openid-configuration';
+const providers = [
+  ['redirects to its discovery document', {}, '/moved', {}],
+  ['is trusted through an intermediate CA', { parent: new TestAuthority('root') }, discoveryPath, {}],
+  ['is Google, which may omit the scheme from the issuer', { name: google }, discoveryPath, { iss: 'accounts.google.com' }],
+] as const;
+
+for (const [what, provider, path, claims] of providers) {
+  test(`accepts the tokens of a provider that ${what}`, async (t) => {
+    const issuer = await startOidcIssuer(provider);
+    t.after(() => issuer.close());
+    const options = {
+      issuerUrl: 'name' in provider ? provider.name : issuer.url,
+      discoveryUrl: `${issuer.url}${path}`,
+      audiences: ['flotilla'],
+      authority: readFileSync(issuer.caFile, 'utf8'),
+      algorithms: ['RS256'],
+      mapping: { username: { claim: 'sub', prefix: '' }, groups: undefined, uidClaim: undefined, required: {} },
+    };
+    const { authenticateToken } = oidcAuthenticator(options, { clock: new ManualClock(), log: silentLogger });
+    assert.equal((await authenticateToken(await issuer.sign(claims), []))?.user.username, 'u-1');
+    assert.equal(await authenticateToken(await issuer.sign({ iss: 'other.example.com' }), []), undefined);
+  });
+}

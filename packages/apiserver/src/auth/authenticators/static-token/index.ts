@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { type Logger, silentLogger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 import type { TokenAuthenticator } from '../authenticator.js';
@@ -7,18 +8,22 @@ import type { TokenAuthenticator } from '../authenticator.js';
  * Authenticates the tokens in `--token-auth-file`, one per line: `token,user,uid` and optionally
  * `"group1,group2"`.
  * @param path used in error messages
- * @throws ConfigError for a line that has too few columns or repeats a token
+ * @throws ConfigError for a line that has too few columns
  */
-export function staticTokenAuthenticator(csv: string, path: string): TokenAuthenticator {
+export function staticTokenAuthenticator(csv: string, path: string, log: Logger = silentLogger): TokenAuthenticator {
   const users = new Map<string, UserInfo>();
   for (const [index, line] of csv.split(/\r?\n/).entries()) {
     if (line.trim() === '' || line.startsWith('#')) continue;
     const [token = '', username = '', uid = '', groups = ''] = parseCsvLine(line);
-    if (token === '' || username === '') {
+    if (token === '') {
+      log.warn({ path, line: index + 1 }, 'ignoring a line with an empty token');
+      continue;
+    }
+    if (username === '') {
       throw new ConfigError(`${path}:${index + 1}: want at least three columns: token, user name, user uid`);
     }
     const key = digest(token);
-    if (users.has(key)) throw new ConfigError(`${path}:${index + 1}: duplicate token`);
+    if (users.has(key)) log.warn({ path, line: index + 1 }, 'duplicate token; the last line counts');
     const named = groups
       .split(',')
       .map((group) => group.trim())

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { test } from 'node:test';
+import { TestAuthority } from '@flotilla/process/testing';
+import type { Exchange } from '../../../http/exchange.js';
+import { frontProxyAuthenticator } from './index.js';
+
+test('rejects a front proxy whose certificate expires while its connection is open', () => {
+  const authority = new TestAuthority('proxy-ca');
+  const bundle = Buffer.from(authority.pair.cert);
+  const certificate = {
+    ...new X509Certificate(authority.issue({ commonName: 'proxy' }).cert).toLegacyObject(),
+    issuerCertificate: new X509Certificate(bundle).toLegacyObject(),
+  };
+  let nowMs = Date.parse(certificate.valid_to);
+  const options = {
+    authority: { current: () => bundle, onChange() {} },
+    allowedNames: [],
+    usernameHeaders: ['x-user'],
+    uidHeaders: [],
+    groupHeaders: [],
+    extraHeaderPrefixes: [],
+  };
+  const { authenticate } = frontProxyAuthenticator(options, { wallMs: () => nowMs });
+  const socket = { authorized: true, getPeerCertificate: () => certificate };
+  const ask = () =>
+    authenticate({ request: { socket, headers: {}, headersDistinct: { 'x-user': ['ann'] } } } as unknown as Exchange);
+  assert.ok(ask());
+  nowMs += 1;
+  assert.throws(ask, { code: 401 });
+});

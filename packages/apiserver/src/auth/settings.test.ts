@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
+import { test } from 'node:test';
+import { silentLogger } from '@flotilla/base';
+import { createMetrics, systemClock } from '@flotilla/process';
+import { Command } from 'commander';
+import { type ApiServerFlags, addFlags } from '../config.js';
+import { testCaFile } from '../testing/certificates.js';
+import { testFile } from '../testing/files.js';
+import { readRemoteServer } from '../webhooks/kubeconfig.js';
+import { readAuthentication } from './authentication.js';
+import { readAuthenticationConfig } from './authentication-config.js';
+import { staticTokenAuthenticator } from './authenticators/static-token/index.js';
+import { readPublicKeys } from './service-account-keys.js';
+
+test('a token file may have an empty or a repeated token, of which the last line counts', async () => {
+  const { authenticateToken } = staticTokenAuthenticator('one,ann,1\n,nobody,2\none,bob,3\n', 'tokens.csv');
+  assert.equal((await authenticateToken('one', []))?.user.username, 'bob');
+  assert.equal(await authenticateToken('', []), undefined);
+});
+
+test('a service account key may be on P-521', () => {
+  const pem = generateKeyPairSync('ec', { namedCurve: 'P-521' }).publicKey.export({ type: 'spki', format: 'pem' });
+  assert.equal(readPublicKeys(pem.toString(), 'sa.pub')[0]?.algorithm, 'ES512');
+});
+
+test('the kubeconfig of a webhook needs no kind, and its empty fields are unset', () => {
+  const config = {
+    'current-context': 'x',
+    clusters: [{ name: 'c', cluster: { server: 'https://hook.example.com', 'certificate-authority': '' } }],
+    users: [{ name: 'u', user: { token: '', tokenFile: '', 'client-key-data': '' } }],
+    contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
+  };
+  const { url, authorization, tls } = readRemoteServer(testFile('bare.kubeconfig', JSON.stringify(config)));
+  assert.deepEqual([url, authorization, tls.ca, tls.key], ['https://hook.example.com', undefined, undefined, undefined]);
+});
+
+test('empty fields of an AuthenticationConfiguration are unset', () => {
+  const jwt = {
+    issuer: { url: 'https://id.example.com', audiences: ['a'], discoveryURL: '' },
+    claimMappings: { username: { claim: 'sub', prefix: '' }, groups: {}, uid: {} },
+  };
+  const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', jwt: [jwt] };
+  const [issuer] = readAuthenticationConfig(testFile('empty.yaml', JSON.stringify(config))).jwt;
+  assert.deepEqual([issuer?.discoveryUrl, issuer?.mapping.groups, issuer?.mapping.uidClaim], [undefined, undefined, undefined]);
+});
+
+test('warns if every client certificate is also that of a front proxy', () => {
+  const warningsOf = (...more: readonly string[]) => {
+    const command = new Command();
+    addFlags(command);
+    command.parse([`--client-ca-file=${testCaFile}`, `--requestheader-client-ca-file=${testCaFile}`, ...more], { from: 'user' });
+    const warnings: unknown[] = [];
+    const log = { ...silentLogger, warn: (_fields: unknown, message?: string) => void warnings.push(message) };
+    readAuthentication(command.opts<ApiServerFlags>(), { clock: systemClock, log, metrics: createMetrics() }).close();
+    return warnings.join();
+  };
+  assert.match(warningsOf(), /share a CA/);
+  assert.equal(warningsOf('--requestheader-allowed-names=proxy'), '');
+});
