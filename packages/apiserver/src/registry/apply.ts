@@ -13,6 +13,7 @@ import {
   type KubernetesObject,
   type Ownership,
   parseApiVersion,
+  StatusError,
   statusErrors,
 } from '@flotilla/api';
 import { updateAttemptsMax } from '../limits.js';
@@ -39,7 +40,7 @@ export async function applyObject(
     try {
       return await applyToPresent(context, definition, request, config);
     } catch (error) {
-      if (!hasReason(error, 'NotFound') || request.subresource !== undefined) throw error;
+      if (!isMissing(error, definition, request.name) || request.subresource !== undefined) throw error;
     }
     try {
       return await applyToNothing(context, definition, request, config);
@@ -48,6 +49,12 @@ export async function applyObject(
     }
   }
   throw statusErrors.serverTimeout(resourceOf(definition), 'patch', 1);
+}
+
+/** Admission may also fail with NotFound, but about another object. */
+function isMissing(error: unknown, { plural }: Definition, name: string): boolean {
+  if (!(error instanceof StatusError) || error.reason !== 'NotFound') return false;
+  return error.details?.kind === plural && error.details.name === name;
 }
 
 async function applyToPresent(
