@@ -46,7 +46,7 @@ export class ExtensionClient {
       agent: this.#agent,
       servername: `${service?.name ?? ''}.${service?.namespace ?? ''}.svc`,
       rejectUnauthorized: !insecureSkipTLSVerify,
-      ...(caBundle === undefined || caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64') }),
+      ...(caBundle === undefined || caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64'), allowPartialTrustChain: true }),
     };
     this.#proxyClient = proxyClient;
   }

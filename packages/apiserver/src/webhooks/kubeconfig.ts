@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { ConfigError } from '@flotilla/process';
-import { type ConfigNode, readConfigDocument, readConfigText } from '../config-document.js';
+import { type ConfigNode, readConfigMapping, readConfigText } from '../config-document.js';
 
 /** The server URL and credentials from a kubeconfig. */
 export interface RemoteServer {
@@ -8,6 +8,7 @@ export interface RemoteServer {
   /** For `tls.connect`. */
   readonly tls: {
     readonly ca?: string;
+    readonly allowPartialTrustChain?: boolean;
     readonly cert?: string;
     readonly key?: string;
     readonly servername?: string;
@@ -22,7 +23,8 @@ export interface RemoteServer {
  * @throws ConfigError
  */
 export function readRemoteServer(path: string): RemoteServer {
-  const config = readConfigDocument(path, 'Config', ['v1']);
+  // A kubeconfig may omit its apiVersion and kind.
+  const config = readConfigMapping(path, 'a kubeconfig');
   const context = named(config, 'contexts', config.text('current-context') ?? '')?.node('context');
   if (context === undefined) throw new ConfigError(`${path}: invalid configuration: no configuration has been provided`);
   const cluster = named(config, 'clusters', context.text('cluster') ?? '')?.node('cluster');
@@ -33,6 +35,7 @@ export function readRemoteServer(path: string): RemoteServer {
   const folder = dirname(path);
   const members = {
     ca: pemOf(cluster, 'certificate-authority', folder),
+    allowPartialTrustChain: true,
     cert: user === undefined ? undefined : pemOf(user, 'client-certificate', folder),
     key: user === undefined ? undefined : pemOf(user, 'client-key', folder),
     servername: cluster.text('tls-server-name'),
@@ -44,7 +47,7 @@ export function readRemoteServer(path: string): RemoteServer {
     tls: Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)),
     get authorization() {
       try {
-        if (user?.text('tokenFile') !== undefined) authorization = authorizationOf(user, folder);
+        if (user?.text('tokenFile')) authorization = authorizationOf(user, folder) ?? authorization;
       } catch {
         // As in client-go, the last token is used while the file is unreadable.
       }
@@ -60,16 +63,16 @@ function named(config: ConfigNode, list: string, name: string): ConfigNode | und
 /** Reads PEM from the base64 field `<member>-data`, or else from the file that `<member>` names. */
 function pemOf(node: ConfigNode, member: string, folder: string): string | undefined {
   const data = node.text(`${member}-data`);
-  if (data !== undefined) return Buffer.from(data, 'base64').toString('utf8');
+  if (data) return Buffer.from(data, 'base64').toString('utf8');
   const path = node.text(member);
-  return path === undefined ? undefined : readConfigText(resolve(folder, path));
+  return path ? readConfigText(resolve(folder, path)) : undefined;
 }
 
 function authorizationOf(user: ConfigNode, folder: string): string | undefined {
   const path = user.text('tokenFile');
-  const token = path === undefined ? user.text('token') : readConfigText(resolve(folder, path)).trim();
-  if (token !== undefined) return `Bearer ${token}`;
+  const token = path ? readConfigText(resolve(folder, path)).trim() : user.text('token');
+  if (token) return `Bearer ${token}`;
   const name = user.text('username');
-  if (name === undefined) return undefined;
+  if (!name) return undefined;
   return `Basic ${Buffer.from(`${name}:${user.text('password') ?? ''}`).toString('base64')}`;
 }

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import { isRecord } from '@flotilla/api';
 import { type Clock, isRetriedReviewStatus, networkErrorText, retry, reviewBackoffMs } from '@flotilla/base';
-import { LazyAgent, requestWith } from '@flotilla/http';
+import { LazyAgent } from '@flotilla/http';
 import { reviewCacheEntriesMax, webhookAnswerBytesMax } from '../limits.js';
 import { HttpStatusError, retryAfterMs } from './http-status-error.js';
 import type { RemoteServer } from './kubeconfig.js';
+import { post } from './post.js';
 
 /** The `status` of a TokenReview or SubjectAccessReview, as a webhook sent it. */
 export type ReviewStatus = Readonly<Record<string, unknown>>;
@@ -79,9 +80,9 @@ export class ReviewClient {
 
   async #attempt(body: string, signal: AbortSignal): Promise<string> {
     const { url, authorization } = this.#options.server;
-    const { origin, pathname, search } = new URL(url);
+    const target = new URL(url);
     const headers = { 'content-type': 'application/json', accept: 'application/json', ...(authorization && { authorization }) };
-    const response = await requestWith(this.#agent, { origin, path: pathname + search, method: 'POST', headers, body, signal });
+    const response = await post(this.#agent, target, { origin: target.origin, headers, body, signal });
     const text = await response.body.text();
     const code = response.statusCode;
     if (code < 200 || code > 299) throw new HttpStatusError(`status code ${code}`, code, response.headers);

@@ -1,11 +1,12 @@
 import { isIP } from 'node:net';
 import { type EndpointSlice, jsonText, parseJson, type Service } from '@flotilla/api';
 import { type Clock, errorMessage, networkErrorText, pick, type Random, retry } from '@flotilla/base';
-import { LazyAgent, requestWith } from '@flotilla/http';
+import { LazyAgent } from '@flotilla/http';
 import type { Tracer } from '@flotilla/tracing';
 import { webhookAnswerBytesMax, webhookClientsMax } from '../limits.js';
 import type { CachedReader } from '../requests/registry.js';
 import { HttpStatusError, retryAfterMs } from './http-status-error.js';
+import { post } from './post.js';
 
 /** Identifies the API server to webhooks. */
 const userAgent = 'kube-apiserver-admission';
@@ -75,10 +76,8 @@ export class WebhookClient {
     const attempt = async () => {
       const address = target.service === undefined ? undefined : await this.#resolve(target.service, reads);
       dialled = address ?? dialled;
-      const answer = await requestWith(this.#agent(target, url.hostname), {
+      const answer = await post(this.#agent(target, url.hostname), url, {
         origin: address === undefined ? url.origin : `https://${address}`,
-        path: `${url.pathname}${url.search}`,
-        method: 'POST',
         headers: {
           ...{ 'content-type': 'application/json', accept: 'application/json, */*', host: url.host, 'user-agent': userAgent },
           ...this.#tracer?.headers(),
@@ -116,13 +115,16 @@ export class WebhookClient {
     const service = (await reads.cached({ group: '', plural: 'services' })).get(namespace, name) as Service | undefined;
     if (service === undefined) throw new ResolutionError(`service ${JSON.stringify(name)} not found`);
     if (service.spec?.type === 'ExternalName') return `${service.spec.externalName ?? ''}:${port}`;
-    const wanted = service.spec?.ports?.find((candidate) => candidate.port === port);
+    const wanted = service.spec?.ports?.find((candidate) => candidate.port === port && (candidate.protocol ?? 'TCP') === 'TCP');
     if (wanted === undefined) throw new ResolutionError(`no service port ${port} found for service ${JSON.stringify(name)}`);
-    const found: string[] = [];
-    for (const object of (await reads.cached({ group: 'discovery.k8s.io', plural: 'endpointslices' })).list(namespace)) {
-      const slice = object as EndpointSlice; // the queried resource determines the type
-      if (slice.metadata.labels?.['kubernetes.io/service-name'] === name) found.push(...readyAddresses(slice, wanted.name ?? ''));
-    }
+    // The queried resource determines the type.
+    const all = (await reads.cached({ group: 'discovery.k8s.io', plural: 'endpointslices' })).list(
+      namespace,
+    ) as Iterable<EndpointSlice>;
+    const slices = [...all].filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === name);
+    const ready = slices.flatMap((slice) => addressesOf(slice, wanted.name ?? '', isReady));
+    // As in kube-proxy, terminating endpoints are the last resort.
+    const found = ready.length > 0 ? ready : slices.flatMap((slice) => addressesOf(slice, wanted.name ?? '', isDraining));
     if (found.length === 0) throw new ResolutionError(`no endpoints available for service ${JSON.stringify(name)}`);
     return pick(this.#random, found);
   }
@@ -137,8 +139,9 @@ export class WebhookClient {
         this.#agents.delete(oldest[0]);
         void oldest[1].close();
       }
-      const ca = caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64') };
-      agent = new LazyAgent({ connect: { ...(isIP(servername) === 0 ? { servername } : {}), ...ca }, pipelining: 1 });
+      const ca = caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64'), allowPartialTrustChain: true };
+      const isAddress = isIP(servername) !== 0 || servername.startsWith('[');
+      agent = new LazyAgent({ connect: { ...(isAddress ? {} : { servername }), ...ca }, pipelining: 1 });
       this.#agents.set(key, agent);
     }
     return agent;
@@ -157,13 +160,21 @@ function urlOf({ url, service }: WebhookTarget): string {
   return `https://${name}.${namespace}.svc:${port}${path.startsWith('/') || path === '' ? path : `/${path}`}`;
 }
 
-function readyAddresses({ ports, endpoints }: EndpointSlice, portName: string): readonly string[] {
+type Endpoint = EndpointSlice['endpoints'][number];
+
+const isReady = ({ conditions }: Endpoint) => conditions?.ready !== false;
+const isDraining = ({ conditions }: Endpoint) => conditions?.serving !== false && conditions?.terminating === true;
+
+function addressesOf(
+  { ports, endpoints }: EndpointSlice,
+  portName: string,
+  isUsable: (endpoint: Endpoint) => boolean,
+): readonly string[] {
   const number = ports?.find((port) => (port.name ?? '') === portName)?.port;
   if (number === undefined) return [];
-  const ready = endpoints.filter(({ conditions }) => conditions?.ready !== false);
-  return ready.flatMap(({ addresses }) =>
-    addresses.map((address) => `${address.includes(':') ? `[${address}]` : address}:${number}`),
-  );
+  return endpoints
+    .filter(isUsable)
+    .flatMap(({ addresses }) => addresses.map((address) => `${address.includes(':') ? `[${address}]` : address}:${number}`));
 }
 
 async function textOf(body: AsyncIterable<Uint8Array>, bytesMax: number): Promise<string> {

@@ -22,7 +22,11 @@ export function matchRules(
   if (matchPolicy !== 'Equivalent') return undefined;
   const equivalents = definitions.filter((other) => other !== definition && other.storagePath === definition.storagePath);
   for (const rule of rules) {
-    const equivalent = equivalents.find((other) => matches(rule, request, other));
+    // A rule keeps guarding a custom resource after its version is no longer served.
+    const unserved = (rule.apiVersions ?? []).flatMap(
+      (version) => definition.unservedVersion?.(`${definition.group}/${version}`) ?? [],
+    );
+    const equivalent = [...equivalents, ...unserved].find((other) => matches(rule, request, other));
     if (equivalent !== undefined) return equivalent;
   }
   return undefined;

@@ -150,5 +150,7 @@ export function rejection(name: string, status: Rejection | undefined): StatusEr
   const deniedBy = `admission webhook ${JSON.stringify(name)} denied the request`;
   const { code, message, reason, details } = status ?? { code: 0, message: '', reason: '', details: undefined };
   const why = message !== '' ? `: ${message}` : reason !== '' ? `: ${reason}` : ' without explanation';
-  return new StatusError(Math.max(code, 400), reason, deniedBy + why, details);
+  // Node.js cannot send a status above 599 over HTTP/2.
+  const isFailure = Number.isInteger(code) && code >= 400 && code <= 599;
+  return new StatusError(isFailure ? code : 400, reason, deniedBy + why, details);
 }

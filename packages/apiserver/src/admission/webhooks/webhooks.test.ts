@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect } from 'node:http2';
 import { after, before, beforeEach, describe, test } from 'node:test';
+import { until } from '@flotilla/testing';
 import { decodeJwt } from 'jose';
-import { TestServer } from '../../testing/api-servers.js';
+import { TestServer, tlsOf } from '../../testing/api-servers.js';
 import { alicePair } from '../../testing/certificates.js';
 import { configMap, type Loose, pod } from '../../testing/registries.js';
 import { patchOf, WebhookServer } from '../../testing/webhook-server.js';
@@ -278,6 +281,51 @@ describe('admission webhooks', () => {
     assert.equal(hook.reviews.length, 1);
     const { request } = hook.reviews[0];
     assert.deepEqual([request.kind.group, request.requestKind.group, request.object.note], ['events.k8s.io', '', 'm']);
+  });
+
+  test('matchPolicy Equivalent matches a version that a CRD no longer serves', async () => {
+    const schema = { openAPIV3Schema: { type: 'object' } };
+    const versions = [
+      { name: 'v1', served: false, storage: false, schema },
+      { name: 'v2', served: true, storage: true, schema },
+    ];
+    await call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+      metadata: { name: 'boats.example.com' },
+      spec: { group: 'example.com', scope: 'Cluster', names: { plural: 'boats', kind: 'Boat' }, versions },
+    });
+    const boats = '/apis/example.com/v2/boats';
+    await until(async () => (await call('GET', boats)).code === 200);
+    const rules = [{ operations: ['CREATE'], apiGroups: ['example.com'], apiVersions: ['v1'], resources: ['boats'] }];
+    hook.reset(() => ({ allowed: false }));
+    await withHooks('validating', [{ rules }], async () => {
+      assert.equal(
+        (await call('POST', boats, { apiVersion: 'example.com/v2', kind: 'Boat', metadata: { name: 'b' } })).code,
+        400,
+      );
+    });
+    assert.equal(hook.reviews[0].request.object.apiVersion, 'example.com/v1');
+  });
+
+  test('a denial whose code is no HTTP status reaches an HTTP/2 client', async (t) => {
+    hook.reset(() => ({ allowed: false, status: { code: 700 } }));
+    const session = connect(server.url, tlsOf(alicePair));
+    t.after(() => session.destroy());
+    await withHooks('validating', [{}], async () => {
+      const stream = session.request({ ':method': 'POST', ':path': maps, 'content-type': 'application/json' });
+      stream.end(JSON.stringify(configMap('odd')));
+      const [headers] = await once(stream, 'response', { signal: AbortSignal.timeout(4000) });
+      assert.equal(headers[':status'], 400);
+    });
+  });
+
+  test('a denial with the reason NotFound ends a server-side apply', async () => {
+    await call('POST', maps, configMap('applied'));
+    hook.reset(() => ({ allowed: false, status: { code: 404, reason: 'NotFound' } }));
+    await withHooks('validating', [{ rules: [{ ...configMapRule, operations: ['UPDATE'] }] }], async () => {
+      const headers = { 'content-type': 'application/apply-patch+yaml' };
+      const denied = await call('PATCH', `${maps}/applied?fieldManager=me`, configMap('applied'), { headers });
+      assert.deepEqual([denied.code, hook.reviews.length], [404, 1]);
+    });
   });
 
   test('applies patches in order and reinvokes webhooks with reinvocationPolicy IfNeeded', async () => {

@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { seededRandom } from '@flotilla/base';
+import { systemClock } from '@flotilla/process';
+import { TestAuthority } from '@flotilla/process/testing';
+import type { Loose } from '../testing/registries.js';
+import { WebhookClient, type WebhookTarget } from './webhook-client.js';
+
+const address = '127.22.7.2';
+const redirects: Readonly<Record<string, string>> = { '/old': '/new/', '/loop': '/loop', '/away': 'https://127.22.7.3/new' };
+
+/** Starts a webhook that responds with the path and the body of the request. */
+async function open(t: TestContext, authority = new TestAuthority('webhook-ca'), host = address) {
+  const { cert, key } = authority.issue({ commonName: 'hook', hosts: [host, 'hook.default.svc'] });
+  const server = createServer({ cert, key }, async (request, response) => {
+    const [path = ''] = (request.url ?? '').split('?');
+    const body = (await request.toArray()).join('');
+    const location = redirects[path];
+    if (location === undefined) response.end(JSON.stringify({ path, body }));
+    else response.writeHead(308, { location }).end();
+  });
+  await once(server.listen(0, host), 'listening');
+  const client = new WebhookClient(systemClock, seededRandom(1));
+  t.after(() => client.close().then(() => server.close()));
+  const caBundle = Buffer.from(authority.pair.cert).toString('base64');
+  const call = (target: WebhookTarget, service?: Loose, slice?: Loose) => {
+    const reads = { cached: () => ({ get: () => service, list: () => [slice] }) };
+    return client.call({ ...target, caBundle }, 7, 10_000, reads, t.signal);
+  };
+  const { port } = server.address() as AddressInfo;
+  return { call, port, origin: `https://${address}:${port}` };
+}
+
+test('drops the trailing slash of a path', async (t) => {
+  const { call, origin } = await open(t);
+  assert.deepEqual(await call({ url: `${origin}/admit/` }), { path: '/admit', body: '7' });
+  assert.deepEqual(await call({ url: `${origin}/` }), { path: '/', body: '7' });
+});
+
+test('follows a limited number of redirects, on the same host only', async (t) => {
+  const { call, origin } = await open(t);
+  assert.deepEqual(await call({ url: `${origin}/old` }), { path: '/new/', body: '7' });
+  for (const path of ['/loop', '/away']) await assert.rejects(call({ url: `${origin}${path}` }), /status code 308/);
+});
+
+test('caBundle may hold only an intermediate CA', async (t) => {
+  const { call, origin } = await open(t, new TestAuthority('intermediate', new TestAuthority('root')));
+  assert.ok(await call({ url: origin }));
+});
+
+test('a URL may name an IPv6 address', async (t) => {
+  const { call, port } = await open(t, undefined, '::ffff:7f16:702');
+  assert.ok(await call({ url: `https://[::ffff:7f16:702]:${port}` }));
+});
+
+test('a Service resolves to its TCP port, and to terminating endpoints that still serve if none is ready', async (t) => {
+  const { call, port } = await open(t);
+  const ports = [
+    { name: 'quic', port: 443, protocol: 'UDP' },
+    { name: 'https', port: 443, protocol: 'TCP' },
+  ];
+  const slice = (conditions: object) => ({
+    metadata: { labels: { 'kubernetes.io/service-name': 'hook' } },
+    ports: [{ name: 'https', port }],
+    endpoints: [{ addresses: [address], conditions }],
+  });
+  const ask = (conditions: object) =>
+    call({ service: { namespace: 'default', name: 'hook' } }, { spec: { ports } }, slice(conditions));
+  assert.ok(await ask({ ready: true }));
+  assert.ok(await ask({ ready: false, serving: true, terminating: true }));
+  await assert.rejects(ask({ ready: false, serving: false, terminating: true }), /no endpoints available/);
+});
