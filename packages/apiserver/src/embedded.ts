@@ -5,7 +5,7 @@ import type { KeyValueStore } from '@flotilla/store-client';
 import { Command } from 'commander';
 import { staticTokenAuthenticator } from './auth/authenticators/static-token/index.js';
 import { type ApiServerFlags, addFlags } from './config.js';
-import type { HttpServerOptions } from './http/server.js';
+import { type HttpServer, type HttpServerOptions, startHttpServer } from './http/server.js';
 import { startWireServer } from './http/wire-server.js';
 import { runApiServer } from './run.js';
 
@@ -18,6 +18,8 @@ export interface EmbeddedApiServerOptions {
   readonly tokens: string;
   /** If given, the server opens no port and needs no certificate, and passes its wire here. */
   readonly onWire?: ((wire: Wire) => void) | undefined;
+  /** With `onWire`: also serves HTTPS, as the flags configure it. */
+  readonly alsoHttps?: boolean;
   /** Called once `/readyz` succeeds. */
   onReady(port: number): void;
 }
@@ -30,21 +32,28 @@ const noTls: ReloadingTls = {
 
 /** Runs an API server on the caller's store until the context's signal aborts. */
 export function runEmbeddedApiServer(options: EmbeddedApiServerOptions, context: DaemonContext): Promise<void> {
-  const { args, store, tokens, onWire, onReady } = options;
+  const { args, store, tokens, onWire, alsoHttps = false, onReady } = options;
+  const isWireOnly = onWire !== undefined && !alsoHttps;
   const command = new Command().exitOverride();
   addFlags(command);
   // Placeholders for required flags whose values are not used.
-  const unused = ['--etcd-servers=http://embedded', ...(onWire ? ['--tls-cert-file=-', '--tls-private-key-file=-'] : [])];
+  const unused = ['--etcd-servers=http://embedded', ...(isWireOnly ? ['--tls-cert-file=-', '--tls-private-key-file=-'] : [])];
   const flags = command.parse([...unused, ...args], { from: 'user' }).opts<ApiServerFlags>();
-  const listen = async (http: HttpServerOptions) => {
+  const listen = async (http: HttpServerOptions): Promise<HttpServer> => {
     const server = await startWireServer(http);
     onWire?.(server);
-    return server;
+    if (isWireOnly) return server;
+    const https = await startHttpServer(http);
+    const close = async () => {
+      await Promise.all([https.close(), server.close()]);
+    };
+    return { ...https, close };
   };
   return runApiServer(flags, context, {
     store,
     tokens: [staticTokenAuthenticator(tokens, 'tokens')],
     onReady,
-    ...(onWire && { listen, tls: noTls }),
+    ...(onWire && { listen }),
+    ...(isWireOnly && { tls: noTls }),
   });
 }

@@ -24,6 +24,8 @@ export interface ManagerSettings {
   readonly nodeStartupGracePeriodMs?: number;
   /** Undefined means Kubernetes' defaults. */
   readonly nodeEviction?: NodeEvictionSettings;
+  /** Whether a node is known to be down, so that its grace period is skipped. For test clusters. */
+  readonly isNodeLost?: (nodeName: string) => boolean;
   readonly terminatedPodsMax: number;
   /** The PEM bundle that is published as `kube-root-ca.crt` in every namespace. */
   readonly rootCa: string | undefined;

@@ -53,6 +53,8 @@ export interface KubeletDeps {
   readonly runtime: ContainerRuntime;
   /** Default: the real machine. */
   readonly host?: NodeHost;
+  /** Rewrites each pod from the API before it runs, for a simulated node. */
+  readonly adaptPod?: ((pod: Pod) => Pod) | undefined;
   readonly credentials?: NodeCredentials;
   readonly clock: Clock;
   readonly random: Random;
@@ -220,7 +222,7 @@ export class Kubelet {
   }
 
   async #runPods(): Promise<void> {
-    const { signal } = this.#deps;
+    const { signal, adaptPod = (pod: Pod) => pod } = this.#deps;
     const workers = this.#workers;
     // A consistent list: pods missing from a stale cache would be removed as orphans.
     const pods = this.#factory.informer(resourceTypes.pods, {
@@ -228,11 +230,11 @@ export class Kubelet {
       initialResourceVersion: '',
     });
     await this.#services.synced(signal);
-    const seen = (pod: Pod) => (isMirror(pod) ? this.#staticPods.seen(pod) : workers.update(withApiSource(pod)));
+    const seen = (pod: Pod) => (isMirror(pod) ? this.#staticPods.seen(pod) : workers.update(withApiSource(adaptPod(pod))));
     pods.addHandler({
       added: seen,
       updated: (_before, pod) => seen(pod),
-      deleted: (pod) => void (isMirror(pod) ? this.#staticPods.gone(pod) : workers.remove(pod)),
+      deleted: (pod) => void (isMirror(pod) ? this.#staticPods.gone(pod) : workers.remove(adaptPod(pod))),
     });
     await pods.synced(signal);
     void this.#staticPods.run(signal);

@@ -56,12 +56,16 @@ export function runScheduler(context: ComponentContext, access: ApiAccess, leade
   );
 }
 
-/** @param controllers as `--controllers` takes them */
+/**
+ * @param controllers as `--controllers` takes them
+ * @param overrides replace the default settings
+ */
 export function runControllerManager(
   context: ComponentContext,
   access: ApiAccess,
   leaderElect: boolean,
   controllers: readonly string[] = ['*'],
+  overrides: Partial<Parameters<typeof runEmbeddedControllers>[2]> = {},
 ): Promise<void> {
   const settings = {
     clusterCidrs: ['10.244.0.0/16'],
@@ -72,6 +76,7 @@ export function runControllerManager(
     terminatedPodsMax: 12_500,
     rootCa: undefined,
     signing: undefined,
+    ...overrides,
   };
   return asLeader(context, access, 'kube-controller-manager', leaderElect, (client, signal) =>
     runEmbeddedControllers(client, controllers, settings, signal),

@@ -2,7 +2,7 @@
 import type { ApiClient } from '@flotilla/client';
 import { createMetrics } from '@flotilla/process';
 import type { ContainerRuntime } from '@flotilla/runtimes';
-import { Kubelet } from '../kubelet.js';
+import { Kubelet, type KubeletDeps } from '../kubelet.js';
 import { type FakeDisk, fakeHost } from './fake-host.js';
 import { hollowConfig } from './hollow-node.js';
 
@@ -13,6 +13,7 @@ export interface FakeNodeOptions {
   readonly name: string;
   readonly address: string;
   readonly rootDir: string;
+  readonly adaptPod?: KubeletDeps['adaptPod'];
   readonly runtime: ContainerRuntime;
   readonly disk: FakeDisk;
   /** `KubeletConfiguration` fields. */
@@ -31,6 +32,7 @@ export function runFakeNode(client: ApiClient, options: FakeNodeOptions, signal:
     client,
     runtime,
     host: fakeHost(disk),
+    adaptPod: options.adaptPod,
     clock,
     random,
     log,

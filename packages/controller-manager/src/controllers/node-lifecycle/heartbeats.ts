@@ -14,9 +14,12 @@ interface Seen {
 export class Heartbeats {
   readonly #clock: Clock;
   readonly #seen = new Map<string, Seen>();
+  readonly #isLost: (nodeName: string) => boolean;
 
-  constructor(clock: Clock) {
+  /** @param isLost whether a node counts as silent regardless of its last heartbeat */
+  constructor(clock: Clock, isLost: (nodeName: string) => boolean = () => false) {
     this.#clock = clock;
+    this.#isLost = isLost;
   }
 
   /** @returns whether this is a new heartbeat */
@@ -36,6 +39,7 @@ export class Heartbeats {
    * gets the full grace period after a failover.
    */
   silentMs(nodeName: string): number {
+    if (this.#isLost(nodeName)) return Number.POSITIVE_INFINITY;
     const seen = this.#seen.get(nodeName);
     return seen === undefined ? 0 : this.#clock.monotonicMs() - seen.atMs;
   }

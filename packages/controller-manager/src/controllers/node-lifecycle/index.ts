@@ -15,7 +15,7 @@ export const nodeLifecycleController: Controller = {
   name: 'node-lifecycle-controller',
   alias: 'nodelifecycle',
   start({ client, informers, clock, log, settings, recorder, newController }) {
-    const heartbeats = new Heartbeats(clock);
+    const heartbeats = new Heartbeats(clock, settings.isNodeLost);
     const nodes = informers.informer(resourceTypes.nodes);
     const leases = informers.informer(resourceTypes.leases, { namespace: nodeLeaseNamespace });
     const pods = informers.informer(resourceTypes.pods);
