@@ -67,10 +67,11 @@ const allowed = {
     'sim',
     'store-client',
   ],
+  'test-cluster': ['api', 'base', 'client', 'cluster', 'cluster-sim', 'kubelet', 'pki', 'process', 'runtimes', 'store-client'],
   cluster: ['base', 'api', 'client', 'process', 'pki'],
   supervisor: ['base', 'cluster', 'http', 'images', 'process', 'runtimes'],
   machine: ['base', 'api', 'client', 'cluster', 'pki', 'process', 'runtimes', 'supervisor'],
-  cli: ['base', 'api', 'client', 'cluster', 'images', 'machine', 'process', 'runtimes', 'supervisor', 'why'],
+  cli: ['base', 'api', 'client', 'cluster', 'images', 'machine', 'process', 'runtimes', 'supervisor', 'test-cluster', 'why'],
 };
 
 /** Packages that all others may import. */
@@ -257,7 +258,7 @@ module.exports = {
       comment: 'production code imports no test utilities',
       from: {
         path: '^packages/',
-        pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/(e2e|sim|cluster-sim|bench)/',
+        pathNot: '\\.test\\.ts$|/testing/|/simulation/|/contract/|^packages/(e2e|sim|cluster-sim|test-cluster|bench)/',
       },
       to: { path: '^packages/[^/]+/src/.*testing/|^packages/testing/' },
     },

@@ -275,6 +275,9 @@ importers:
       '@flotilla/supervisor':
         specifier: workspace:*
         version: link:../supervisor
+      '@flotilla/test-cluster':
+        specifier: workspace:*
+        version: link:../test-cluster
       '@flotilla/why':
         specifier: workspace:*
         version: link:../why
@@ -1362,6 +1365,46 @@ importers:
       fastify:
         specifier: 5.12.8
         version: 5.12.8
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
+  packages/test-cluster:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@flotilla/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@flotilla/cluster-sim':
+        specifier: workspace:*
+        version: link:../cluster-sim
+      '@flotilla/kubelet':
+        specifier: workspace:*
+        version: link:../kubelet
+      '@flotilla/pki':
+        specifier: workspace:*
+        version: link:../pki
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../process
+      '@flotilla/runtimes':
+        specifier: workspace:*
+        version: link:../runtimes
+      '@flotilla/store-client':
+        specifier: workspace:*
+        version: link:../store-client
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*

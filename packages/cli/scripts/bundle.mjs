@@ -61,18 +61,33 @@ const shared = {
   plugins: [ownFiles, nativeAddons(addons)],
 };
 rmSync(output, { recursive: true, force: true });
-const main = await build({
-  ...shared,
-  entryPoints: {
-    main: join(cli, 'dist/main.js'),
-    ...Object.fromEntries(daemonNames.map((name) => [name, join(packages, name, 'dist/main.js')])),
-  },
-  outdir: output,
-  splitting: true,
-});
+const [main, testing] = await Promise.all([
+  build({
+    ...shared,
+    entryPoints: {
+      main: join(cli, 'dist/main.js'),
+      ...Object.fromEntries(daemonNames.map((name) => [name, join(packages, name, 'dist/main.js')])),
+    },
+    outdir: output,
+    splitting: true,
+    external: ['#test-cluster'],
+  }),
+  // `flotilla/testing` is built apart: as one more entry point, it would split the daemons' chunks further.
+  build({
+    ...shared,
+    entryPoints: { testing: join(packages, 'test-cluster/dist/index.js') },
+    outdir: output,
+    splitting: true,
+    chunkNames: 'testing-[hash]',
+    sourcemap: false,
+  }),
+]);
+const testingTypes = readFileSync(join(packages, 'test-cluster/dist/types.d.ts'), 'utf8');
+writeFileSync(join(output, 'testing.d.ts'), `${testingTypes}export declare const startCluster: StartCluster;\n`);
 // Each in one file: there is one such process for each container.
 const beside = await build({ ...shared, entryPoints: [...programs], outdir: output, entryNames: '[name]' });
-const inputs = [...[main, beside].flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...(await buildPage())];
+const inputs = [...[main, testing, beside].flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...(await buildPage())];
 writeFileSync(join(output, 'LICENSES.txt'), licensesOf([...inputs, ...(await copyNativeAddons(output, addons))]));
 // The daemons of the bundle lie beside it; see "imports" in package.json.
-writeFileSync(join(output, 'package.json'), JSON.stringify({ type: 'module', imports: { '#daemon/*': './*.js' } }));
+const imports = { '#daemon/*': './*.js', '#test-cluster': './testing.js' };
+writeFileSync(join(output, 'package.json'), JSON.stringify({ type: 'module', imports }));

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ApiClient } from '@flotilla/client';
-import { findResource, resourceMapper } from './resources.js';
+import { resourceMapper } from '@flotilla/cluster';
+import { findResource } from './resources.js';
 
 function setUp() {
   const kinds = ['Widget'];

@@ -1,5 +1,5 @@
-import { definitions, type KubernetesObject, type ResourceNames } from '@flotilla/api';
-import { type ApiClient, discover, discoverVersion, type ServedResource } from '@flotilla/client';
+import { definitions, type ResourceNames } from '@flotilla/api';
+import { type ApiClient, discover, type ServedResource } from '@flotilla/client';
 import { ConfigError } from '@flotilla/process';
 
 const discoveryTimeoutMs = 30_000;
@@ -34,24 +34,6 @@ function isNamed({ group, version, kind, plural, singular, shortNames = [] }: Na
   const [name = '', ...suffix] = word.toLowerCase().split('.');
   const inGroup = suffix.length === 0 || [group, `${version}.${group}`].includes(suffix.join('.'));
   return inGroup && [plural, singular, kind.toLowerCase(), ...shortNames].includes(name);
-}
-
-/**
- * @returns a function that finds the resource of a manifest's object, and throws a ConfigError with kubectl's message if there is none.
- *   It requests each group version once, and again only for a kind that is missing: an earlier object may have been its CRD.
- */
-export function resourceMapper(client: ApiClient): (object: KubernetesObject) => Promise<ServedResource> {
-  const cache = new Map<string, readonly ServedResource[]>();
-  return async ({ apiVersion, kind }) => {
-    const cached = () => cache.get(apiVersion)?.find((candidate) => candidate.kind === kind);
-    const [, group = '', version] = /^(?:([a-z0-9][-a-z0-9.]*)\/)?([a-z0-9][-a-z0-9]*)$/.exec(apiVersion) ?? [];
-    if (cached() === undefined && version !== undefined)
-      cache.set(apiVersion, await discoverVersion(client, group, version, AbortSignal.timeout(discoveryTimeoutMs)));
-    const resource = cached();
-    if (resource === undefined)
-      throw new ConfigError(`no matches for kind "${kind}" in version "${apiVersion}"; ensure CRDs are installed first`);
-    return resource;
-  };
 }
 
 /** As kubectl prints it: `pod`, `deployment.apps`. */

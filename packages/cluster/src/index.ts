@@ -1,6 +1,6 @@
 export { addonsEverywhere, applyAddons, introduceAddons, put } from './addons/addons.js';
 export { applyObject, checkAppliedName } from './addons/manifests.js';
-export { readManifests } from './addons/read-manifests.js';
+export { parseManifests, readManifests } from './addons/read-manifests.js';
 export { checkoutRoot, defaultStateDir, flotillaCommand, ownName } from './checkout.js';
 export { openCluster } from './cluster-client.js';
 export { inKubeconfig, isDue, readCertificates, userInKubeconfig } from './pki/expiry.js';
@@ -17,6 +17,7 @@ export {
   residentBytes,
   signalProcess,
 } from './process-identity.js';
+export { resourceMapper } from './resource-mapper.js';
 export { shellQuote } from './shell-quote.js';
 export { hasAdminKubeconfig, isMachine, type SavedCluster, StateDir } from './state-dir.js';
 export {

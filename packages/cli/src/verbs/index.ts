@@ -11,6 +11,7 @@ export const verbs: Readonly<Record<string, () => Promise<Verb | VerbGroup>>> = 
   doctor: async () => (await import('./doctor/index.js')).doctor,
   env: async () => (await import('./env/index.js')).env,
   'sign-in': async () => (await import('./sign-in/index.js')).signIn,
+  'test-cluster': async () => (await import('./test-cluster/index.js')).testCluster,
   get: async () => (await import('./get/index.js')).get,
   apply: async () => (await import('./apply/index.js')).apply,
   delete: async () => (await import('./delete/index.js')).deleteVerb,

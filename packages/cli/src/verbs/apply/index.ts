@@ -1,8 +1,8 @@
 import { hasReason, type KubernetesObject } from '@flotilla/api';
 import type { ApiClient, ServedResource } from '@flotilla/client';
-import { checkAppliedName, openCluster, readManifests } from '@flotilla/cluster';
+import { checkAppliedName, openCluster, readManifests, resourceMapper } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { displayName, resourceMapper } from '../../resources.js';
+import { displayName } from '../../resources.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 

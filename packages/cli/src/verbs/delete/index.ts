@@ -1,6 +1,6 @@
-import { openCluster, readManifests } from '@flotilla/cluster';
+import { openCluster, readManifests, resourceMapper } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
-import { displayName, findResources, resourceMapper } from '../../resources.js';
+import { displayName, findResources } from '../../resources.js';
 import { addKubeconfigFlag } from '../kubeconfig-flag.js';
 import type { Verb } from '../verb.js';
 

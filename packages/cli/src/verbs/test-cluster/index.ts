@@ -1,0 +1,69 @@
+import { createInterface } from 'node:readline';
+import { isRecord } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import { ConfigError } from '@flotilla/process';
+import type { ClusterOptions, TestCluster } from '#test-cluster';
+import type { Verb } from '../verb.js';
+
+const methods = ['apply', 'setPodFate', 'failNode', 'recoverNode'] as const;
+
+export const testCluster: Verb = {
+  name: 'test-cluster',
+  description: 'Run an in-memory cluster with simulated nodes until interrupted; prints one line of JSON when it is ready',
+  stateless: true,
+  options(command) {
+    const repeated = (path: string, earlier: readonly string[] = []) => [...earlier, path];
+    command
+      .option('--nodes <count>', 'number of simulated nodes (default: 1)', numeric)
+      .option('-f, --filename <path>', 'manifest file or directory to apply; may be repeated', repeated)
+      .option('--webhook-port <port>', "redirect the manifests' webhooks from their Services to this port of 127.0.0.1", numeric)
+      .option('--toleration-seconds <seconds>', 'how long pods stay on a failed node (default: 300)', numeric)
+      .option('--stdin', 'read JSON commands from standard input, and stop when it closes');
+  },
+  async run(_, { stdin, filename, nodes, webhookPort, tolerationSeconds }) {
+    const interrupted = new Promise<void>((resolve) => {
+      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => resolve());
+    });
+    // A bundle of its own, so that the daemons' chunks do not depend on it.
+    const { startCluster } = await import('#test-cluster');
+    const log = (line: string) => console.error(line);
+    const options = { nodes, manifests: filename, webhookPort, tolerationSeconds, log } as ClusterOptions; // startCluster checks them
+    const cluster = await startCluster(options).catch((error: unknown) => {
+      throw new ConfigError(errorMessage(error)); // that bundle has its own error classes
+    });
+    try {
+      const { kubeconfigPath, server, webhookCertDir, nodeNames } = cluster;
+      console.log(JSON.stringify({ kubeconfigPath, server, webhookCertDir, nodeNames }));
+      await Promise.race([interrupted, ...(stdin === true ? [serveCommands(cluster)] : [])]);
+    } finally {
+      await cluster.stop();
+    }
+    return 0;
+  },
+};
+
+/** Other text is passed on, so that the error can quote it. */
+function numeric(text: string): number | string {
+  return /^\d+$/.test(text) ? Number(text) : text;
+}
+
+/** Responds to each line of standard input with `{}` or `{"error":"…"}`. */
+async function serveCommands(cluster: TestCluster): Promise<void> {
+  for await (const line of createInterface({ input: process.stdin })) {
+    if (line.trim() === '') continue;
+    try {
+      await runCommand(cluster, JSON.parse(line));
+      console.log('{}');
+    } catch (error) {
+      console.log(JSON.stringify({ error: errorMessage(error) }));
+    }
+  }
+}
+
+async function runCommand(cluster: TestCluster, command: unknown): Promise<void> {
+  const { method: name, params } = isRecord(command) ? command : {};
+  const method = methods.find((known) => known === name);
+  if (method === undefined || !Array.isArray(params))
+    throw new Error(`invalid command; send {"method":…,"params":[…]} with one of the methods ${methods.join(', ')}`);
+  await Reflect.apply(cluster[method], cluster, params);
+}

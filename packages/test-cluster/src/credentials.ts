@@ -1,0 +1,27 @@
+import { users } from '@flotilla/cluster-sim/assembly';
+import { Authority, createSigningKey, type KeyPair } from '@flotilla/pki';
+
+const validDays = 365;
+const loopback = ['localhost', '127.0.0.1'];
+
+export interface Credentials {
+  readonly ca: KeyPair;
+  readonly apiServer: KeyPair;
+  readonly admin: KeyPair;
+  readonly webhook: KeyPair;
+  readonly serviceAccounts: { readonly privateKey: string; readonly publicKey: string };
+}
+
+/** Every cluster has its own CA, so its credentials are useless for any other. */
+export async function createCredentials(): Promise<Credentials> {
+  const nowMs = Date.now();
+  const { authority, pair: ca } = await Authority.create('flotilla-test-ca', validDays, nowMs);
+  const serving = (commonName: string) => authority.issue({ commonName, hosts: loopback, usages: ['server'], validDays }, nowMs);
+  const [apiServer, webhook, admin, serviceAccounts] = await Promise.all([
+    serving('kube-apiserver'),
+    serving('webhook'),
+    authority.issue({ commonName: users.admin.name, organizations: users.admin.groups, usages: ['client'], validDays }, nowMs),
+    createSigningKey(),
+  ]);
+  return { ca, apiServer, admin, webhook, serviceAccounts };
+}

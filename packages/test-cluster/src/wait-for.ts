@@ -1,0 +1,26 @@
+import { sleep } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+
+const pollMs = 25;
+const timeoutMs = 60_000;
+
+/** The administrator's client, and a signal that aborts when the cluster stops or a component crashes. */
+export interface Admin {
+  readonly client: ApiClient;
+  readonly signal: AbortSignal;
+}
+
+/** @param what completes "timed out waiting until …" */
+export async function waitFor({ client, signal }: Admin, what: string, isDone: () => Promise<boolean>): Promise<void> {
+  const { clock } = client;
+  const deadlineMs = clock.monotonicMs() + timeoutMs;
+  for (;;) {
+    const askedAtMs = clock.monotonicMs();
+    if (await isDone()) return;
+    const nowMs = clock.monotonicMs();
+    if (nowMs > deadlineMs)
+      throw new Error(`timed out waiting until ${what}; set the option "log" to see the components' warnings`);
+    // On a busy machine, polling must leave the CPU to the work that it waits for.
+    await sleep(clock, Math.max(pollMs, nowMs - askedAtMs), signal);
+  }
+}
