@@ -11,10 +11,12 @@ import { daemonNames } from '../dist/daemons.js';
 import { directImports } from './direct-imports.mjs';
 import { licensesOf } from './licenses.mjs';
 import { copyNativeAddons, nativeAddons } from './native-addons.mjs';
+import { publishBundle } from './publish-bundle.mjs';
 
 const cli = dirname(dirname(fileURLToPath(import.meta.url)));
 const packages = dirname(cli);
-const output = join(cli, 'bundle');
+/** At the same depth as bundle/, so that relative paths stay valid when its files move there. */
+const output = join(cli, 'bundle.next');
 
 /** Scripts that run as processes of their own, which somebody names by `new URL('./shim.js', import.meta.url)`. */
 const programs = new Set();
@@ -91,3 +93,4 @@ writeFileSync(join(output, 'LICENSES.txt'), licensesOf([...inputs, ...(await cop
 // The daemons of the bundle lie beside it; see "imports" in package.json.
 const imports = { '#daemon/*': './*.js', '#test-cluster': './testing.js' };
 writeFileSync(join(output, 'package.json'), JSON.stringify({ type: 'module', imports }));
+publishBundle(output, join(cli, 'bundle'));
