@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { ConfigError, silentLogger } from '@flotilla/base';
+import { ConfigError, ignoreCodes, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { hasAdminKubeconfig, type SavedCluster, StateDir } from './state-dir.js';
@@ -8,10 +8,10 @@ import { apiUrl } from './topology/cluster.js';
 /** Opens a client for the cluster that the parsed flags `stateDir` and `kubeconfig` select. */
 export async function openCluster(options: Readonly<Record<string, unknown>>): Promise<ApiClient> {
   const state = new StateDir(String(options['stateDir']));
-  const saved = state.load();
+  const saved = options['kubeconfig'] === undefined ? loadIfOurs(state) : undefined;
   const connection = await loadKubeconfig(String(options['kubeconfig'] ?? defaultKubeconfig(state, saved)));
   // On a control plane, commands work while the cluster's endpoint is down.
-  const own = options['kubeconfig'] === undefined && saved?.machine?.controlPlane === true ? [apiUrl(saved.cluster)] : [];
+  const own = saved?.machine?.controlPlane === true ? [apiUrl(saved.cluster)] : [];
   return new ApiClient({
     connection: { ...connection, servers: [...new Set([...connection.servers, ...own])] },
     clock: systemClock,
@@ -19,6 +19,16 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
     log: silentLogger,
     userAgent: 'flotilla/0.1.0',
   });
+}
+
+/** With `KUBECONFIG` set, another user's state directory is no obstacle. */
+function loadIfOurs(state: StateDir): SavedCluster | undefined {
+  try {
+    return state.load();
+  } catch (error) {
+    if (!process.env['KUBECONFIG']) throw error;
+    return ignoreCodes('EACCES')(error);
+  }
 }
 
 function defaultKubeconfig(state: StateDir, saved: SavedCluster | undefined): string {

@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
-import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
+import { ignoreCodes } from '@flotilla/base';
 import { ConfigError, writeFileAtomic } from '@flotilla/process';
 import { identify, isAlive, type ProcessIdentity, readIdentity } from './process-identity.js';
 import type { Cluster } from './topology/cluster.js';
 import type { Machine } from './topology/machine.js';
-import type { ProcessSpec } from './topology/process-spec.js';
+import type { ExtraArgs, ProcessSpec } from './topology/process-spec.js';
 import type { StoreHost } from './topology/store-host.js';
 
 const supervisorSocket = 'supervisor.sock';
@@ -19,6 +20,17 @@ export interface SavedCluster {
   readonly machine?: Machine;
   /** Set by `init-store`, instead of `machine`. */
   readonly storeHost?: StoreHost;
+  /** Set by `up`. Absent in the state directories of older versions. */
+  readonly up?: UpRecord;
+}
+
+/** What `up` remembers besides the topology. */
+interface UpRecord {
+  /** Undefined if an older version created the cluster. */
+  readonly bare?: boolean | undefined;
+  readonly extraArgs: ExtraArgs;
+  /** Nodes that no longer run, and that may still be in the API. */
+  readonly removedNodes?: readonly string[];
 }
 
 /** Whether `init`, `join` or `init-store` created it, as opposed to `up`. */
@@ -148,8 +160,17 @@ export class StateDir {
   }
 
   #read(): SavedCluster | undefined {
-    if (!existsSync(this.#saved)) return undefined;
-    return JSON.parse(readFileSync(this.#saved, 'utf8')) as SavedCluster; // written by `save` alone
+    try {
+      const saved = JSON.parse(readFileSync(this.#saved, 'utf8')) as SavedCluster | null; // checked below
+      if (saved?.cluster instanceof Object && Array.isArray(saved.specs) && saved.specs.every((spec) => spec instanceof Object))
+        return saved;
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) return ignoreCodes('ENOENT', 'ENOTDIR')(error);
+    }
+    throw new ConfigError(
+      `${this.#saved} is damaged; restore it from a backup. For a local cluster, you can instead delete the file, ` +
+        'then run "flotilla down" and "flotilla up" with the original flags, which keeps the data',
+    );
   }
 
   /** A kubelet's root directory is always `<state directory>/data/<name>`. */
@@ -171,6 +192,11 @@ export class StateDir {
     const identity = identify(pid);
     if (identity === undefined) return;
     writeFileAtomic(this.#supervisor, JSON.stringify(identity), { durable: false });
+  }
+
+  /** When the supervisor was last started, if that is known. */
+  get supervisorStartedMs(): number | undefined {
+    return statSync(this.#supervisor, { throwIfNoEntry: false })?.mtimeMs;
   }
 
   /** @returns undefined when no supervisor runs */

@@ -1,8 +1,9 @@
+import { setImmediate } from 'node:timers/promises';
 import { defaultStateDir } from '@flotilla/cluster';
-import { ConfigError } from '@flotilla/process';
 import { Command, CommanderError } from 'commander';
 import { namedStateDir } from '../cluster-name.js';
 import { daemonNames } from '../daemons.js';
+import { errorLine } from './error-line.js';
 import { verbs } from './index.js';
 import type { Verb, VerbOptions } from './verb.js';
 
@@ -14,6 +15,10 @@ const helpGroups: Readonly<Record<string, readonly string[]>> = {
   'Used by Docker Compose and systemd:': ['certificates', 'host', 'supervise'],
 };
 
+const printingVerbs = ['get', 'logs', 'env', 'version', 'completion'];
+/** These log as daemons do, with stack traces. */
+const supervisingVerbs = ['host', 'supervise'];
+
 /**
  * Parses the command line, runs one command, and exits with its exit code. An error is printed on
  * standard error, with exit code 1.
@@ -23,6 +28,10 @@ export async function runVerb(argv: readonly string[]): Promise<never> {
   process.umask(0o022);
   const [given = '', ...rest] = argv;
   const first = given === '--version' ? 'version' : given;
+  if (!supervisingVerbs.includes(first)) {
+    handleOutputErrors(first);
+    process.on('uncaughtException', fail);
+  }
   // Help, completion and the suggestion for a mistyped command need all commands.
   const wanted = Object.hasOwn(verbs, first) && first !== 'completion' ? verbs[first] : undefined;
   let exitCode = 0;
@@ -33,9 +42,9 @@ export async function runVerb(argv: readonly string[]): Promise<never> {
     await program.parseAsync(first === given ? argv : [first, ...rest], { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) process.exit(error.exitCode);
-    process.stderr.write(`${errorLine(error)}\n`);
-    process.exit(1);
+    fail(error);
   }
+  await setImmediate(); // a failed write is reported asynchronously
   process.exit(exitCode);
 }
 
@@ -87,16 +96,17 @@ function addVerb(
   });
 }
 
-/**
- * Formats an error as kubectl does: the server's reason and message, or the plain message.
- * Unexpected errors get their stack trace.
- */
-function errorLine(error: unknown): string {
-  if (!(error instanceof Error)) return `Error: ${String(error)}`;
-  const reason = 'reason' in error && typeof error.reason === 'string' ? ` from server (${error.reason})` : '';
-  const isDisks = 'code' in error && ['ENOSPC', 'EDQUOT', 'EROFS'].includes(String(error.code));
-  if (error instanceof ConfigError || reason !== '' || error.name === 'ConnectionError' || isDisks) {
-    return `Error${reason}: ${error.message}`;
-  }
-  return error.stack ?? error.message;
+function fail(error: unknown): never {
+  process.stderr.write(`${errorLine(error)}\n`);
+  process.exit(1);
+}
+
+/** A closed pipe, as after `| head`, ends a command that only prints. Any other command finishes its work. */
+function handleOutputErrors(verb: string): void {
+  process.stderr.on('error', () => {}); // there is nowhere to report it
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (!printingVerbs.includes(verb)) return;
+    if (error.code === 'EPIPE') process.exit(0);
+    fail(error);
+  });
 }

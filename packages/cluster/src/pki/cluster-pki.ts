@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { proxyIdentity } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import { Authority, type CertificateRequest, createSigningKey, type KeyPair } from '@flotilla/pki';
 import { ConfigError } from '@flotilla/process';
 import { addressAt, parseCidr } from '../topology/addresses.js';
@@ -187,7 +188,14 @@ class Writer {
       throw new ConfigError(
         `${join(this.#folder, name)}.crt exists, but ${name}.key is missing; the CA key is needed to sign certificates, so copy it to the same directory`,
       );
-    const known = existing === undefined ? undefined : await Authority.load(existing);
+    const known =
+      existing === undefined
+        ? undefined
+        : await Authority.load(existing).catch((error: unknown) => {
+            throw new ConfigError(
+              `cannot load ${join(this.#folder, name)}.crt and its key: ${errorMessage(error)}; restore both from a backup`,
+            );
+          });
     if (known === undefined || known.validFromMs > this.#nowMs) {
       const { authority, pair } = await Authority.create(commonName, authorityDays, this.#nowMs);
       this.#writePair(name, pair);
@@ -233,7 +241,8 @@ class Writer {
   }
 
   async #lasts(authority: Authority, cert: string): Promise<boolean> {
-    if (this.#all || (await authority.validUntilMs(cert, this.#nowMs)) === undefined) return false;
+    // A certificate that cannot be parsed is replaced.
+    if (this.#all || (await authority.validUntilMs(cert, this.#nowMs).catch(() => undefined)) === undefined) return false;
     const { validFrom, validTo } = new X509Certificate(cert);
     return !isDue({ validFromMs: Date.parse(validFrom), validUntilMs: Date.parse(validTo) }, this.#nowMs);
   }

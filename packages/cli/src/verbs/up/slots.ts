@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { errorMessage } from '@flotilla/base';
 import { defaultStateDir, type Instance, StateDir, tryListen } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 
@@ -43,7 +44,16 @@ function reservedSlots(): readonly number[] {
   const parent = dirname(defaultStateDir);
   return (existsSync(parent) ? readdirSync(parent) : [])
     .filter((name) => name.startsWith(`${basename(defaultStateDir)}-`))
-    .flatMap((name) => new StateDir(join(parent, name)).load()?.cluster.instance?.slot ?? []);
+    .flatMap((name) => slotOf(new StateDir(join(parent, name))) ?? []);
+}
+
+function slotOf(state: StateDir): number | undefined {
+  try {
+    return state.load()?.cluster.instance?.slot;
+  } catch (error) {
+    console.error(`Warning: the ports of the cluster in ${state.root} are not reserved: ${errorMessage(error)}`);
+    return undefined;
+  }
 }
 
 async function isFree(slot: number): Promise<boolean> {
