@@ -181,10 +181,10 @@ describe('flotilla up, status, env, down', () => {
     for (const pid of pids) assert.throws(() => process.kill(pid, 0), `pid ${pid} is gone`);
     const left = await run('pgrep', ['-af', cluster.stateDir]);
     assert.equal(left.stdout, '', 'nothing of the cluster runs');
-    const resized = await cluster.up(['--nodes=2']);
+    const resized = await cluster.up(['--control-planes=1']);
     assert.equal(resized.code, 1);
-    assert.match(resized.stderr, /different topology: it was created with --nodes=3;/);
-    const again = await cluster.up();
+    assert.match(resized.stderr, /different topology: it was created with --control-planes=3, which cannot change;/);
+    const again = await cluster.flotilla('up'); // it remembers the flags
     assert.equal(again.code, 0, again.stdout + again.stderr);
     assert.match(again.stdout, /cluster found/);
     assert.equal((await cluster.kubectl(['get', 'deployment', 'hello', '-o', 'name'])).trim(), 'deployment.apps/hello');

@@ -14,7 +14,6 @@ function clusterOf(args: readonly string[], slot?: number) {
 
 test('reports the original value of each topology flag that a later "up" omits or changes', () => {
   for (const flag of [
-    '--nodes=5',
     '--control-planes=1',
     '--cluster-cidr=10.200.0.0/16',
     '--service-cluster-ip-range=10.97.0.0/16',
@@ -33,7 +32,8 @@ test('reports the original value of each topology flag that a later "up" omits o
   ]);
 });
 
-test('ports may change, and a new name may move the published addresses of namespace hosts only', () => {
+test('ports and nodes may change, and a new name may move the published addresses of namespace hosts only', () => {
+  assert.deepEqual(changedFlags(clusterOf([]), clusterOf(['--nodes=5']), false), []);
   assert.deepEqual(changedFlags(clusterOf([]), clusterOf(['--api-port=7443']), false), []);
   assert.deepEqual(changedFlags(clusterOf([]), clusterOf([], 1), true), []);
   assert.notDeepEqual(changedFlags(clusterOf(['--hosts=loopback']), clusterOf(['--hosts=loopback'], 1), true), []);

@@ -11,7 +11,6 @@ export function changedFlags(existing: Cluster, wanted: Cluster, renamed: boolea
   const rangeFlag = namespaces ? '--outside-cidr' : '--control-plane-cidr';
   const flagsOf = ({ controlPlanes, nodes, clusterCidr, serviceCidr, externalStore }: Cluster) => [
     `--control-planes=${controlPlanes.length}`,
-    `--nodes=${nodes.length}`,
     `--cluster-cidr=${clusterCidr}`,
     `--service-cluster-ip-range=${serviceCidr}`,
     externalStore === undefined ? 'no --etcd-servers' : `--etcd-servers=${externalStore.endpoints.join()}`,

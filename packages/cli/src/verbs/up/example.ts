@@ -25,6 +25,14 @@ export async function runExample(context: WaitContext, client: ApiClient, cluste
   progress.step(`${url} responds: ${answer}`);
 }
 
+/** Whether the example's Deployment exists. */
+export async function hasExample(client: ApiClient): Promise<boolean> {
+  const { items } = await client
+    .resource(resourceTypes.deployments)
+    .list({ namespace: client.defaultNamespace, fieldSelector: 'metadata.name=hello' });
+  return items.length > 0;
+}
+
 async function podMilestones(client: ApiClient): Promise<readonly string[]> {
   const { items } = await client
     .resource(resourceTypes.pods)

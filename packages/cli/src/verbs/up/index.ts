@@ -12,15 +12,18 @@ import {
 import { stopCluster } from '../down/stop-cluster.js';
 import type { Verb } from '../verb.js';
 import { bringUp, nodesReady, pageReady } from './bring-up.js';
-import { runExample } from './example.js';
+import { hasExample, runExample } from './example.js';
 import { addUpOptions, readUpOptions, type UpOptions } from './options.js';
 import { checkAddressesFree, checkWritable } from './preflight.js';
 import { prepare } from './prepare.js';
 import { Progress } from './progress.js';
+import { withRememberedFlags } from './remembered-flags.js';
+import { drain, NodesInUseError, nodesToRemove, removeNodes } from './resize.js';
+import { checkRunningFlags, restartWarning, unappliedFlagsWarning } from './running.js';
 import { signInLink } from './sign-in-link.js';
 import { chooseInstance } from './slots.js';
 import { summary } from './summary.js';
-import { retrying, startupDeadline, type WaitContext } from './wait.js';
+import { retrying, startupDeadline, until, type WaitContext } from './wait.js';
 
 const interruptedExitCode = 130;
 
@@ -32,23 +35,44 @@ export const up: Verb = {
   async run(_, given) {
     requireLinux();
     const state = new StateDir(String(given['stateDir']));
-    const options = readUpOptions(given, await chooseInstance(given['name']?.toString(), state.load()?.cluster.instance));
+    const before = state.load();
+    const local = isMachine(before) ? undefined : before;
+    const instance = await chooseInstance(given['name']?.toString(), before?.cluster.instance);
+    const options = readUpOptions(local === undefined ? given : withRememberedFlags(given, local, state), instance);
     const progress = new Progress(systemClock);
-    let saved = await runningCluster(state);
-    if (saved === undefined) {
-      saved = await startCluster(options, state, progress);
-      if (saved === undefined) return interruptedExitCode;
-    } else {
-      if (options.disabledAddons !== undefined && options.disabledAddons.join() !== (saved.cluster.disabledAddons ?? []).join())
-        throw new ConfigError('--disable: the cluster is running with other add-ons; run "flotilla down" first');
-      const finished = isMachine(saved) || existsSync(state.upFinished);
-      console.log(finished ? 'The cluster is already up.' : 'The cluster is already up; finishing its setup.');
-      if (!finished) await finishSetup(options, state, saved, progress, new AbortController().signal);
-    }
-    await printSummary(state, saved, options.bare);
+    const running = await runningCluster(state);
+    if (running !== undefined && local !== undefined) checkRunningFlags(options, running);
+    else if (running !== undefined && given['nodes'] !== undefined)
+      throw new ConfigError('--nodes: this is a cluster of machines; add nodes with "flotilla join"');
+    const isResized = local !== undefined && options.loopbackCluster.nodes.length !== local.cluster.nodes.length;
+    const saved =
+      running === undefined || isResized
+        ? await startCluster(options, state, progress, running)
+        : await confirmRunning(options, state, running, progress);
+    if (saved === undefined) return interruptedExitCode;
+    await printSummary(state, saved, (options.bare ?? state.load()?.up?.bare) === true);
     return 0;
   },
 };
+
+async function confirmRunning(
+  options: UpOptions,
+  state: StateDir,
+  saved: SavedCluster,
+  progress: Progress,
+): Promise<SavedCluster> {
+  const finished = isMachine(saved) || existsSync(state.upFinished);
+  console.log(finished ? 'The cluster is already up.' : 'The cluster is already up; finishing its setup.');
+  if (isMachine(saved)) return saved;
+  const running = readUpOptions(withRememberedFlags({ stateDir: state.root }, saved, state), saved.cluster.instance);
+  for (const warning of [unappliedFlagsWarning(options, running), restartWarning(state)])
+    if (warning !== undefined) console.error(warning);
+  const current = saved.up === undefined ? saved : { ...saved, up: { ...saved.up, bare: options.bare } };
+  if (current.up?.bare !== saved.up?.bare) state.save(current);
+  const wantsExample = options.bare === false && saved.up?.bare === true;
+  if (!finished || wantsExample) await finishSetup(options, state, current, progress, new AbortController().signal);
+  return current;
+}
 
 /** @returns undefined if no supervisor runs, after waiting for one that is shutting down */
 async function runningCluster(state: StateDir): Promise<SavedCluster | undefined> {
@@ -69,12 +93,30 @@ async function runningCluster(state: StateDir): Promise<SavedCluster | undefined
   return saved;
 }
 
-/** @returns undefined after SIGINT or SIGTERM, which stop what was started */
-async function startCluster(options: UpOptions, state: StateDir, progress: Progress): Promise<SavedCluster | undefined> {
+/**
+ * @param running the cluster, if it runs with another number of nodes
+ * @returns undefined after SIGINT or SIGTERM, which stop what was started
+ */
+async function startCluster(
+  options: UpOptions,
+  state: StateDir,
+  progress: Progress,
+  running: SavedCluster | undefined,
+): Promise<SavedCluster | undefined> {
   const interrupted = new AbortController();
   const interrupt = () => interrupted.abort(new Error('interrupted'));
   process.once('SIGINT', interrupt);
   process.once('SIGTERM', interrupt);
+  const before = state.load();
+  if (running !== undefined) {
+    try {
+      await stopForResize(options, state, running, progress, interrupted.signal);
+    } catch (error) {
+      if (!interrupted.signal.aborted) throw error;
+      console.log('Interrupted: the size is unchanged.');
+      return undefined;
+    }
+  }
   try {
     checkWritable(state.root);
     const saved = await prepare(options, state, progress);
@@ -86,6 +128,10 @@ async function startCluster(options: UpOptions, state: StateDir, progress: Progr
     await finishSetup(options, state, saved, progress, interrupted.signal);
     return saved;
   } catch (error) {
+    if (error instanceof NodesInUseError && before !== undefined) {
+      await stopCluster(state);
+      state.save(before);
+    }
     if (!interrupted.signal.aborted) throw error;
     console.log('Interrupted: stopping what was started …');
     await stopCluster(state);
@@ -93,25 +139,52 @@ async function startCluster(options: UpOptions, state: StateDir, progress: Progr
   }
 }
 
+/** Drains the nodes that go, and stops the cluster: its hosts and port forwards are fixed while it runs. */
+async function stopForResize(
+  options: UpOptions,
+  state: StateDir,
+  running: SavedCluster,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<void> {
+  const count = options.loopbackCluster.nodes.length;
+  const leaving = nodesToRemove(running, count);
+  if (leaving.length > 0) {
+    const client = await openCluster({ stateDir: state.root });
+    await drain(waitContext(options, state, signal), client, leaving).finally(() => client.close());
+    progress.step(`${leaving.join(', ')} drained`);
+  }
+  progress.step(`restarting the cluster to change the number of nodes from ${running.cluster.nodes.length} to ${count}`);
+  await stopCluster(state);
+}
+
+function waitContext({ timeoutMs }: UpOptions, state: StateDir, signal: AbortSignal): WaitContext {
+  return { state, control: new ControlClient(state), deadline: startupDeadline(timeoutMs), signal };
+}
+
 /** Everything that follows the start of the supervisor. Each step can be repeated. */
 async function finishSetup(
   options: UpOptions,
   state: StateDir,
-  { cluster, specs }: SavedCluster,
+  saved: SavedCluster,
   progress: Progress,
   signal: AbortSignal,
 ): Promise<void> {
-  const context: WaitContext = {
-    state,
-    control: new ControlClient(state),
-    deadline: startupDeadline(options.timeoutMs),
-    signal,
-  };
+  const { cluster, specs, up: record } = saved;
+  const context = waitContext(options, state, signal);
   const client = await bringUp(context, cluster, progress);
   try {
+    if (record?.removedNodes !== undefined) {
+      const { removedNodes, ...rest } = record;
+      await retrying('nodes to be removed', context, () => removeNodes(client, state, removedNodes));
+      state.save({ ...saved, up: rest });
+      progress.step(`${removedNodes.join(', ')} removed`);
+    }
     await retrying('the add-ons to be applied', context, () => applyAddons(client, cluster, state.pki));
     await nodesReady(context, client, cluster, progress);
-    if (!options.bare) await runExample(context, client, cluster, progress);
+    const bare = options.bare ?? !(await until('the API', context, () => hasExample(client)));
+    if (record !== undefined && record.bare === undefined) state.save({ ...saved, up: { bare, extraArgs: record.extraArgs } });
+    if (!bare) await runExample(context, client, cluster, progress);
     if (specs.some(({ component }) => component === 'dashboard')) await pageReady(context);
   } finally {
     await client.close();

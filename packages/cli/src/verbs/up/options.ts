@@ -18,7 +18,8 @@ import { dashboardPortOffset, slotDefaults } from './slots.js';
 
 export interface UpOptions {
   readonly stateDir: string;
-  readonly bare: boolean;
+  /** Undefined for a cluster of an older version: it keeps its example if it has one. */
+  readonly bare: boolean | undefined;
   /** Undefined: namespaces where the machine allows them, else loopback addresses. */
   readonly hosts: HostKind | undefined;
   /** The cluster that the flags describe, with hosts of either kind. */
@@ -48,9 +49,10 @@ const flagName = (name: string) => `--${name.replace(/[A-Z]/g, (letter) => `-${l
 export function addUpOptions(command: Command): void {
   listFlag(command, 'disable', disableFlagDescription);
   command
-    .option('--bare', 'do not deploy the example application', false)
-    .option('--nodes <count>', 'number of nodes', '3')
-    .option('--control-planes <count>', 'number of control planes, each with a store member; must be odd', '3')
+    .option('--bare', 'do not deploy the example application')
+    .option('--no-bare', 'deploy the example application in a cluster that was created with --bare')
+    .option('--nodes <count>', 'number of nodes; another number resizes the cluster (default: 3)')
+    .option('--control-planes <count>', 'number of control planes, each with a store member; must be odd (default: 3)')
     .option('--etcd-servers <urls>', 'an external etcd to use instead of store members: https://host:port,…')
     .option('--etcd-cafile <file>', 'CA certificate that verifies the etcd servers')
     .option('--etcd-certfile <file>', 'client certificate for the etcd servers')
@@ -58,6 +60,7 @@ export function addUpOptions(command: Command): void {
     .option('--api-port <port>', 'port of the API on 127.0.0.1 (default: 6443, or a free port with --name)')
     .option('--stats-port <port>', "the load balancer's statistics page (default: 8404, or a free port with --name)")
     .option('--dashboard-port <port>', 'port of the dashboard on 127.0.0.1 (default: 76 after --stats-port, so 8480)')
+    .option('--dashboard', 'run the dashboard in a cluster that was created with --no-dashboard')
     .option('--no-dashboard', 'do not run the dashboard')
     .option(
       '--hosts <kind>',
@@ -75,17 +78,16 @@ export function addUpOptions(command: Command): void {
     )
     .option(
       '--registries <file>',
-      'mirrors and certificates of image registries: {"docker.io": {"mirrors": ["http://localhost:5000"]}}',
+      'mirrors and certificates of image registries: {"docker.io": {"mirrors": ["http://localhost:5000"]}}, or none',
     )
     .option(
       '--tracing-endpoint <host:port>',
-      'an OpenTelemetry collector, such as Jaeger, that receives the traces of all requests and pod starts',
+      'an OpenTelemetry collector, such as Jaeger, that receives the traces of all requests and pod starts, or none',
     )
     .option(
       '--component-arg <component:flag>',
-      'an additional flag for every process of a component: controller-manager:--v=4',
+      'an additional flag for every process of a component: controller-manager:--v=4, or none',
       collect,
-      [],
     )
     .option('--timeout <seconds>', 'give up after this long (default: after 120 s without progress)');
 }
@@ -93,7 +95,14 @@ export function addUpOptions(command: Command): void {
 /** @throws ConfigError for an invalid number or CIDR */
 export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOptions {
   const defaults = slotDefaults(instance?.slot ?? 0);
-  const given: VerbOptions = { apiPort: defaults.apiPort, statsPort: defaults.statsPort, ...flags };
+  const given: VerbOptions = {
+    nodes: 3,
+    controlPlanes: 3,
+    bare: false,
+    apiPort: defaults.apiPort,
+    statsPort: defaults.statsPort,
+    ...flags,
+  };
   const count = (name: string, min: number, max: number): number => {
     const value = Number(given[name]);
     if (!Number.isInteger(value) || value < min || value > max) {
@@ -139,7 +148,7 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
   ]);
   return {
     stateDir: String(given['stateDir']),
-    bare: given['bare'] === true,
+    bare: given['bare'] === undefined ? undefined : given['bare'] === true,
     hosts,
     namespaceCluster: inNamespaces,
     loopbackCluster,
@@ -149,15 +158,20 @@ export function readUpOptions(flags: VerbOptions, instance?: Instance): UpOption
     dashboardPort: readDashboardPort(given, count),
     disabledAddons: parseDisabledAddons(given['disable'] as readonly string[] | undefined), // a list flag
     extraArgs: readExtraArgs([
-      ...(given['registries'] === undefined ? [] : [`kubelet:--registries=${readableFile(given['registries'])}`]),
-      ...(given['componentArg'] as readonly string[]), // `collect` makes the list
+      ...(isOff(given['registries']) ? [] : [`kubelet:--registries=${readableFile(given['registries'])}`]),
+      ...((given['componentArg'] ?? []) as readonly string[]).filter((text) => !isOff(text)), // `collect` makes the list
     ]),
     timeoutMs: given['timeout'] === undefined ? undefined : count('timeout', 1, 3_600) * 1_000,
   };
 }
 
+/** `none` clears a remembered flag. */
+function isOff(value: unknown): boolean {
+  return value === undefined || value === 'none';
+}
+
 function readTracingEndpoint({ tracingEndpoint: endpoint }: VerbOptions): Pick<Cluster, 'tracingEndpoint'> {
-  if (endpoint === undefined) return {};
+  if (isOff(endpoint)) return {};
   if (!/^(\[[\da-f:]+\]|[^\s:/@]+):\d+$/i.test(String(endpoint)) || !URL.canParse(`tcp://${endpoint}`))
     throw new ConfigError(`--tracing-endpoint: want host:port, such as localhost:4317, not "${endpoint}"`);
   return { tracingEndpoint: String(endpoint) };
@@ -239,7 +253,7 @@ function readableFile(given: unknown): string {
   return path;
 }
 
-function collect(text: string, before: readonly string[]): readonly string[] {
+function collect(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, text];
 }
 

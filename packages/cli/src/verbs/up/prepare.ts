@@ -1,11 +1,12 @@
 import { writeFileSync } from 'node:fs';
-import { type Cluster, isMachine, localProcesses, namespaceProcesses, type SavedCluster, type StateDir } from '@flotilla/cluster';
+import { type Cluster, isMachine, type SavedCluster, type StateDir } from '@flotilla/cluster';
 import { ConfigError, systemClock } from '@flotilla/process';
 import { Internet, namespacesProblem } from '@flotilla/supervisor';
 import { changedFlags } from './changed-flags.js';
 import type { UpOptions } from './options.js';
+import { processesOf } from './processes.js';
 import type { Progress } from './progress.js';
-import { prepareTracing } from './tracing.js';
+import { nodesToRemove } from './resize.js';
 
 /** Writes the certificates, kubeconfigs and topology. Existing valid certificates are kept. */
 export async function prepare(options: UpOptions, state: StateDir, progress: Progress): Promise<SavedCluster> {
@@ -18,16 +19,13 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
   const cluster = { ...(await chooseCluster(options, before)), ...(disabledAddons.length > 0 && { disabledAddons }) };
   // A new name, as for a copy that is to run beside its original, changes the published addresses and so the certificates.
   const renamed = before !== undefined && before.cluster.instance?.name !== cluster.instance?.name;
-  const changed = before === undefined ? [] : changedFlags(before.cluster, cluster, renamed);
-  if (changed.length > 0)
-    throw new ConfigError(
-      `${options.stateDir} contains a cluster with a different topology: it was created with ${changed.join(', ')}; ` +
-        'use the same flags or another --state-dir, or delete it with "flotilla down --wipe"',
-    );
+  if (before !== undefined) refuseOtherTopology(options, before.cluster, cluster, renamed);
   for (const warning of options.ignoredFlags[cluster.bridge === undefined ? 'loopback' : 'namespaces'])
     console.error(`Warning: ${warning}`);
   const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
-  const saved = { cluster, specs: processesOf(cluster, options, state) };
+  const removedNodes = before === undefined ? [] : nodesToRemove(before, cluster.nodes.length);
+  const up = { bare: options.bare, extraArgs: options.extraArgs, ...(removedNodes.length > 0 && { removedNodes }) };
+  const saved = { cluster, specs: processesOf(cluster, options, state), up };
   const written = await ensureStatePki(state, cluster, systemClock.wallMs(), renamed);
   state.save(saved);
   if (cluster.bridge !== undefined) writeFileSync(state.resolvConf, Internet.resolvConf);
@@ -48,14 +46,12 @@ async function chooseCluster(options: UpOptions, before: SavedCluster | undefine
   throw new ConfigError(`cannot create hosts from namespaces: ${problem.cause}. Fix: ${problem.fix}`);
 }
 
-function processesOf(cluster: Cluster, { extraArgs, apiPort, statsPort: stats, dashboardPort }: UpOptions, state: StateDir) {
-  const { pki, data, wayOut, resolvConf, controlSocket } = state;
-  const tracing = prepareTracing(cluster, state);
-  if (cluster.bridge === undefined)
-    return localProcesses(cluster, { pki, data, controlSocket, tracing }, extraArgs, { stats, dashboard: dashboardPort });
-  return namespaceProcesses(cluster, { pki, data, wayOut, resolvConf, controlSocket, tracing }, extraArgs, {
-    api: apiPort,
-    stats,
-    dashboard: dashboardPort,
-  });
+/** @throws ConfigError if the flags differ from the cluster in a way that cannot be applied */
+export function refuseOtherTopology({ stateDir }: UpOptions, existing: Cluster, wanted: Cluster, renamed: boolean): void {
+  const changed = changedFlags(existing, wanted, renamed);
+  if (changed.length === 0) return;
+  throw new ConfigError(
+    `${stateDir} contains a cluster with a different topology: it was created with ${changed.join(', ')}, which cannot change; ` +
+      'omit the flag, use another --state-dir, or delete the cluster with "flotilla down --wipe"',
+  );
 }

@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { type SavedCluster, StateDir } from '@flotilla/cluster';
+import { Command } from 'commander';
+import { addUpOptions, readUpOptions, type UpOptions } from './options.js';
+import { processesOf } from './processes.js';
+import { withRememberedFlags } from './remembered-flags.js';
+import { nodesToRemove } from './resize.js';
+import { unappliedFlagsWarning } from './running.js';
+
+const file = fileURLToPath(import.meta.url);
+const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-')));
+after(() => rmSync(state.root, { recursive: true }));
+
+function read(args: readonly string[], saved?: SavedCluster): UpOptions {
+  const command = new Command().exitOverride();
+  addUpOptions(command);
+  const given = { stateDir: state.root, ...command.parse(args, { from: 'user' }).opts() };
+  return readUpOptions(saved === undefined ? given : withRememberedFlags(given, saved, state));
+}
+
+/** What an older version saves: the flags themselves are not recorded. */
+function savedBy(options: UpOptions): SavedCluster {
+  const cluster = options.hosts === 'loopback' ? options.loopbackCluster : options.namespaceCluster;
+  return { cluster, specs: processesOf(cluster, options, state) };
+}
+
+test('up without flags recreates the same cluster from its topology and processes', () => {
+  for (const args of [
+    [],
+    ['--nodes=5', '--control-planes=1', '--no-dashboard', '--api-port=7443', '--stats-port=9000'],
+    [
+      '--outside-cidr=127.40.0.0/18',
+      '--cluster-cidr=10.9.0.0/16',
+      '--service-cluster-ip-range=10.8.0.0/20',
+      '--dashboard-port=1234',
+    ],
+    ['--hosts=loopback', '--api-port=7443', '--stats-port=9000'],
+    ['--control-plane-cidr=127.77.2.0/23', '--control-planes=1', '--cluster-cidr=127.78.0.0/16'],
+    ['--etcd-servers=https://a:2379', `--etcd-cafile=${file}`, '--control-planes=2', '--tracing-endpoint=localhost:4317'],
+    [`--registries=${file}`, '--component-arg=kubelet:--max-pods=9', '--component-arg=proxy:--proxy-mode=userspace'],
+  ]) {
+    const saved = savedBy(read(args));
+    assert.deepEqual(savedBy(read([], saved)), saved, args.join(' '));
+    assert.deepEqual(savedBy(read(args, saved)), saved, args.join(' '));
+  }
+});
+
+test("flags that only an earlier release generated are not taken for the user's", () => {
+  const former = ['--etcd-compaction-interval=1h', '--default-watch-cache-size=512'];
+  const saved = savedBy(read([...former, '--v=4'].map((arg) => `--component-arg=apiserver:${arg}`)));
+  assert.deepEqual(read([], saved).extraArgs, { apiserver: ['--v=4'] });
+});
+
+test('a given flag replaces or clears the remembered one', () => {
+  const first = read([
+    '--bare',
+    '--no-dashboard',
+    '--component-arg=kubelet:--v=4',
+    '--tracing-endpoint=a:1',
+    `--registries=${file}`,
+  ]);
+  const saved = { ...savedBy(first), up: { bare: first.bare, extraArgs: first.extraArgs } };
+  assert.equal(read([], saved).bare, true);
+  assert.equal(unappliedFlagsWarning(read(['--nodes=4'], saved), first), undefined);
+  assert.match(unappliedFlagsWarning(read(['--api-port=1'], saved), first) ?? '', /cannot change --api-port;/);
+  const cleared = read(
+    ['--no-bare', '--dashboard', '--component-arg=none', '--tracing-endpoint=none', '--registries=none'],
+    saved,
+  );
+  assert.deepEqual(savedBy(cleared), savedBy(read([])));
+  assert.equal(cleared.bare, false);
+});
+
+test('the nodes of an interrupted resize are still removed, unless they return', () => {
+  const saved = { ...savedBy(read(['--nodes=2'])), up: { extraArgs: {}, removedNodes: ['node-3', 'node-4'] } };
+  assert.deepEqual(nodesToRemove(saved, 1), ['node-2', 'node-3', 'node-4']);
+  assert.deepEqual(nodesToRemove(saved, 3), ['node-4']);
+  assert.deepEqual(nodesToRemove(saved, 5), []);
+});

@@ -1,0 +1,114 @@
+import {
+  type Cluster,
+  type ExtraArgs,
+  outsideAddress,
+  type ProcessSpec,
+  type SavedCluster,
+  type StateDir,
+} from '@flotilla/cluster';
+import type { VerbOptions } from '../verb.js';
+import { processesOf } from './processes.js';
+import { dashboardPortOffset } from './slots.js';
+
+const registriesFlag = '--registries=';
+
+/**
+ * Completes the flags of `up` with those of the existing cluster. They are derived from its
+ * topology and processes, so that this also works for older state directories.
+ */
+export function withRememberedFlags(given: VerbOptions, saved: SavedCluster, state: StateDir): VerbOptions {
+  const { cluster } = saved;
+  const { externalStore, tracingEndpoint } = cluster;
+  // A new name brings its own ports and published addresses.
+  const renamed = given['name'] !== undefined && given['name'] !== cluster.instance?.name;
+  const otherHosts = given['hosts'] === (cluster.bridge === undefined ? 'namespaces' : 'loopback');
+  const { dashboard, ...ports } = portFlags(saved);
+  const remembered = {
+    nodes: cluster.nodes.length,
+    controlPlanes: cluster.controlPlanes.length,
+    ...(!otherHosts && rangeFlags(cluster, renamed)),
+    ...(!renamed && ports),
+    ...(given['dashboardPort'] === undefined && { dashboard }),
+    etcdServers: externalStore?.endpoints.join(),
+    etcdCafile: externalStore?.caFile,
+    etcdCertfile: externalStore?.certFile,
+    etcdKeyfile: externalStore?.keyFile,
+    tracingEndpoint,
+    ...componentFlags(saved.up?.extraArgs ?? extraArgsOf(saved, state)),
+  };
+  const defined = Object.entries(remembered).filter(([, value]) => value !== undefined);
+  return { ...Object.fromEntries(defined), bare: saved.up?.bare, ...given };
+}
+
+/** Host n has the first address of the n-th /24 of its range. */
+function rangeFlags({ bridge, controlPlanes, nodes, clusterCidr, serviceCidr }: Cluster, renamed: boolean): VerbOptions {
+  const [controlPlanesStart = 0, nodesStart = 0] = [controlPlanes, nodes].map(
+    ([first]) => first && addressNumber(outsideAddress(first)) - 257,
+  );
+  const common = { clusterCidr, serviceClusterIpRange: serviceCidr };
+  if (bridge === undefined) return { ...common, controlPlaneCidr: cidrOf(controlPlanesStart, controlPlanes.length * 256 + 2) };
+  return renamed ? common : { ...common, outsideCidr: cidrOf(nodesStart, 2 * (controlPlanesStart - nodesStart)) };
+}
+
+function addressNumber(address: string): number {
+  return address.split('.').reduce((sum, octet) => sum * 256 + Number(octet), 0);
+}
+
+/** The smallest CIDR at `start` that has `size` addresses. */
+function cidrOf(start: number, size: number): string {
+  return `${[24, 16, 8, 0].map((shift) => (start >>> shift) & 255).join('.')}/${32 - Math.ceil(Math.log2(size))}`;
+}
+
+function portFlags({ cluster, specs }: SavedCluster): VerbOptions {
+  const find = (name: string) => specs.find(({ component }) => component === name);
+  const portOf = (address: string | undefined) => (address === undefined ? undefined : Number(address.split(':').at(-1)));
+  const statsPort = portOf(find('loadbalancer')?.health.url);
+  const dashboardPort = portOf(find('dashboard')?.address);
+  const isDefault = statsPort !== undefined && dashboardPort === statsPort + dashboardPortOffset;
+  return {
+    apiPort: portOf(cluster.adminUrl) ?? cluster.apiPort,
+    statsPort,
+    dashboardPort: isDefault ? undefined : dashboardPort,
+    dashboard: dashboardPort !== undefined || isFirstRelease(specs),
+  };
+}
+
+/** The first release had neither a dashboard nor `--proxy-mode=auto`. */
+function isFirstRelease(specs: readonly ProcessSpec[]): boolean {
+  return specs.some(({ component, args }) => component === 'proxy' && !args.includes('--proxy-mode=auto'));
+}
+
+function componentFlags(extraArgs: ExtraArgs): VerbOptions {
+  const all = Object.entries(extraArgs).flatMap(([component, args = []]) => args.map((arg) => `${component}:${arg}`));
+  const registries = all.find((text) => text.startsWith(`kubelet:${registriesFlag}`));
+  return {
+    registries: registries?.slice(`kubelet:${registriesFlag}`.length),
+    componentArg: all.filter((text) => text !== registries),
+  };
+}
+
+/** Recovers `--component-arg` and `--registries`, which were appended to the generated flags. */
+function extraArgsOf({ cluster, specs }: SavedCluster, state: StateDir): ExtraArgs {
+  const ports = { apiPort: 1, statsPort: 2, dashboardPort: 3 }; // only the names of flags matter
+  const generated = processesOf(cluster, { ...ports, extraArgs: {} }, state);
+  const nameOf = (arg: string) => arg.split('=')[0];
+  const extraArgs: Record<string, readonly string[]> = {};
+  for (const { name, component, args } of specs) {
+    const known = generated.find((spec) => spec.name === name)?.args;
+    if (known === undefined || component in extraArgs) continue;
+    const first = args.findIndex((arg, i) => {
+      if (formerDefaults.includes(arg)) return false;
+      const isRepeated = args.slice(0, i).some((earlier) => nameOf(earlier) === nameOf(arg));
+      const isLaterDefault = isFirstRelease(specs) && laterDefaults.includes(nameOf(arg) ?? '');
+      return isRepeated || isLaterDefault || !known.some((own) => nameOf(own) === nameOf(arg));
+    });
+    extraArgs[component] = first === -1 ? [] : args.slice(first);
+  }
+  return extraArgs;
+}
+
+/** Flags that earlier releases generated, and that the current one may not. */
+const formerDefaults = ['--etcd-compaction-interval=1h', '--default-watch-cache-size=512'];
+
+/** Tuning flags that the first release did not generate, so that its user must have given them. */
+const laterDefaults = ['--eviction-hard', '--etcd-compaction-interval', '--default-watch-cache-size', '--snapshot-count'];
