@@ -121,6 +121,10 @@ export const watchBatchEventsMax = 500;
 export const watchReplayEventsMax = 10_000;
 /** Kubernetes' bookmark period: how stale the resourceVersion of an idle watcher may become. */
 export const bookmarkPeriodMs = 60_000;
+/** How long before its timeout a watch gets a last bookmark, as in Kubernetes. */
+export const lastBookmarkLeadMs = 2_000;
+/** How often the default FlowSchemas and priority levels are restored, as in Kubernetes. */
+export const flowConfigPeriodMs = 60_000;
 
 /** How long a read waits for its cache to reach the revision it must see: Kubernetes' blockTimeout. */
 export const freshWaitMsMax = 3_000;

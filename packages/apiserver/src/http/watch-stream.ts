@@ -1,8 +1,8 @@
 import type { Duplex } from 'node:stream';
 import { type Definition, statusErrors } from '@flotilla/api';
-import { type Clock, type Random, randomInt } from '@flotilla/base';
+import { type Cancel, type Clock, type Random, randomInt } from '@flotilla/base';
 import { WebSocket, WebSocketServer } from 'ws';
-import { readerStallMs, watchBufferBytesMax, watchTimeoutMaxMs, watchTimeoutMinMs } from '../limits.js';
+import { lastBookmarkLeadMs, readerStallMs, watchBufferBytesMax, watchTimeoutMaxMs, watchTimeoutMinMs } from '../limits.js';
 import type { WatchAnswer } from '../storage/watch-event.js';
 import { drained } from './drained.js';
 import { ClientGoneError, type Exchange } from './exchange.js';
@@ -57,7 +57,7 @@ export class WatchStreams {
     const timeoutMs = this.#timeoutMs(exchange);
     const answer = await start();
     this.#open.add(answer);
-    const cancelTimeout = this.#clock.after(timeoutMs, () => answer.close());
+    const cancelTimeout = closeAfter(answer, timeoutMs, this.#clock);
     if (this.#closing) answer.close();
     let sink: Sink | undefined;
     try {
@@ -117,6 +117,17 @@ export class WatchStreams {
       });
     });
   }
+}
+
+/** Ends a watch at its timeout. A bookmark before that lets the client resume from a recent revision. */
+export function closeAfter(answer: WatchAnswer, timeoutMs: number, clock: Clock): Cancel {
+  const cancelClose = clock.after(timeoutMs, () => answer.close());
+  if (timeoutMs <= lastBookmarkLeadMs) return cancelClose;
+  const cancelBookmark = clock.after(timeoutMs - lastBookmarkLeadMs, () => answer.requestBookmark?.());
+  return () => {
+    cancelClose();
+    cancelBookmark();
+  };
 }
 
 /** Browsers cannot set headers on a WebSocket, so a token may come as a subprotocol: it is never echoed. */

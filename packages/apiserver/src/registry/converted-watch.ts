@@ -23,6 +23,10 @@ export class ConvertedWatch implements WatchAnswer {
     this.#stored.close();
   }
 
+  requestBookmark(): void {
+    this.#stored.requestBookmark?.();
+  }
+
   async *[Symbol.asyncIterator](): AsyncIterator<readonly WatchEvent[]> {
     try {
       for await (const batch of this.#stored) {

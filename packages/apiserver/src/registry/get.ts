@@ -1,5 +1,6 @@
 import { type Definition, hasCause, statusErrors } from '@flotilla/api';
 import type { GetRequest, ObjectAnswer } from '../requests/registry.js';
+import { tooLarge } from '../storage/fresh-waiters.js';
 import type { StoredObject } from '../storage/stored-object.js';
 import { shownAnswer } from './answers.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
@@ -20,8 +21,14 @@ export async function readObject(
   const key = keys.object(definition, request.namespace, request.name);
   const freshness = freshnessOfGet(request.resourceVersion);
   const cache = caches.existing(definition);
-  // Do not start a watch cache for a get: read the store unless a cache already exists.
-  if (cache === undefined) return objects.get(key);
+  // A get neither starts a watch cache nor waits for one to fill.
+  if (cache === undefined || !cache.isFilled) {
+    if (freshness.kind === 'notOlderThan') {
+      const current = await caches.revision.read();
+      if (current < freshness.revision) throw tooLarge(freshness.revision, current);
+    }
+    return objects.get(key);
+  }
   if (freshness.kind === 'any') return (await cache.snapshot()).objects.get(key);
   const revision = freshness.kind === 'consistent' ? await caches.revision.read() : freshness.revision;
   try {

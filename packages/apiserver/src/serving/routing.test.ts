@@ -121,3 +121,9 @@ test('a webhook cannot rename the object that a PUT creates', async (t) => {
   assert.equal(json.message, 'the name of the object (other) does not match the name on the URL (wanted)');
   await server.call(`${configurations}/rename`, { method: 'DELETE' });
 });
+
+test('rejects a get with the export parameter', async () => {
+  const { code, json } = await server.call('/api/v1/namespaces/default?export=true');
+  assert.deepEqual([code, json.message], [400, 'the export parameter, deprecated since v1.14, is no longer supported']);
+  assert.equal((await server.call('/api/v1/namespaces/default?export=false')).code, 200);
+});

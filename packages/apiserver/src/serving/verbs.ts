@@ -62,6 +62,9 @@ export async function runVerb(
 
 function runGet(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectAnswer> {
   const { name, subresource } = exchange.info;
+  if (booleanParameter(exchange.query, 'export') === true) {
+    throw statusErrors.badRequest('the export parameter, deprecated since v1.14, is no longer supported');
+  }
   const resourceVersion = exchange.query.get('resourceVersion') ?? '';
   return registry.get(definition, { ...target, name, subresource: subresource || undefined, resourceVersion });
 }

@@ -25,6 +25,8 @@ export interface WatcherOptions {
   onClose(watcher: CacheWatcher): void;
   /** Called when the watcher is terminated because its queue is full. */
   onSlow(): void;
+  /** Asks the source of the events to call `bookmark` with its revision. */
+  onBookmarkRequest(watcher: CacheWatcher): void;
 }
 
 const initialEventsEnd = 'k8s.io/initial-events-end';
@@ -74,6 +76,10 @@ export class CacheWatcher implements WatchAnswer {
     if (revision <= this.#lastRevision) return;
     this.#lastRevision = revision;
     this.#push(this.#bookmarkEvent(revision, false));
+  }
+
+  requestBookmark(): void {
+    if (this.#options.bookmarks && !this.#ended) this.#options.onBookmarkRequest(this);
   }
 
   /** Ends the watch with an ERROR event after the queued events. */

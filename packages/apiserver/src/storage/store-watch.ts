@@ -8,7 +8,7 @@ import { eventOf } from './replay.js';
 import { statusOfStoreFailure, tooOld } from './store-failure.js';
 import type { WatchAnswer } from './watch-event.js';
 
-export type StoreWatchOptions = Omit<WatcherOptions, 'onClose' | 'onSlow'>;
+export type StoreWatchOptions = Omit<WatcherOptions, 'onClose' | 'onSlow' | 'onBookmarkRequest'>;
 
 /** Serves a client's watch of an uncached resource with a dedicated store watch. */
 export function watchStore(store: KeyValueStore, clock: Clock, options: StoreWatchOptions): WatchAnswer {
@@ -20,7 +20,7 @@ export function watchStore(store: KeyValueStore, clock: Clock, options: StoreWat
     cancelProgress();
     stream.cancel();
   };
-  const watcher = new CacheWatcher({ ...options, onClose, onSlow() {} });
+  const watcher = new CacheWatcher({ ...options, onClose, onSlow() {}, onBookmarkRequest: () => stream.requestProgress() });
   const scheduleProgress = () => {
     cancelProgress = clock.after(bookmarkPeriodMs, () => {
       stream.requestProgress();

@@ -35,7 +35,7 @@ export interface WatchCacheOptions {
 }
 
 /** A watcher's callbacks to its cache. */
-type Notices = 'onClose' | 'onSlow';
+type Notices = 'onClose' | 'onSlow' | 'onBookmarkRequest';
 
 /** All objects of a resource at a revision. Events mutate it, so do not await while reading it. */
 export interface Snapshot {
@@ -142,14 +142,15 @@ export class WatchCache {
    * @throws StatusError Expired if that revision has been compacted
    */
   async watchAfter(revision: number, options: Omit<WatcherOptions, 'after' | 'initial' | Notices>): Promise<CacheWatcher> {
-    await this.#filled;
     const { store, prefix } = this.#options;
     for (;;) {
+      await this.#filled;
       const recent = this.#state.window.after(revision);
       if (recent !== undefined) return this.#register({ ...options, initial: [], after: revision }, recent);
       const until = this.#state.revision;
       const past = await replayEvents(store, prefix, revision, until, options.signal);
-      const since = this.#state.window.after(until);
+      // If a relist began meanwhile, the window is empty, and the events up to its end never come.
+      const since = this.#isFilled ? this.#state.window.after(until) : undefined;
       if (since !== undefined) return this.#register({ ...options, initial: [], after: revision }, [...past, ...since]);
     }
   }
@@ -171,6 +172,7 @@ export class WatchCache {
       onSlow: () => {
         this.counts.terminated++;
       },
+      onBookmarkRequest: (asking) => asking.bookmark(this.#state.revision),
     });
     for (const event of backlog) watcher.offer(event);
     if (options.signal.aborted) return watcher;

@@ -32,4 +32,6 @@ export interface WatchEvent {
  */
 export interface WatchAnswer extends AsyncIterable<readonly WatchEvent[]> {
   close(): void;
+  /** Sends a bookmark soon, if the client allows them and it has a newer revision to report. */
+  requestBookmark?(): void;
 }

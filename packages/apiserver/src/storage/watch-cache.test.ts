@@ -1,0 +1,97 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { kinds } from '@flotilla/api';
+import { ManualClock } from '@flotilla/base';
+import type { KeyValueStore, WatchRequest } from '@flotilla/store-client';
+import { until } from '@flotilla/testing';
+import { closeAfter } from '../http/watch-stream.js';
+import { cacheRetryMaxMs, lastBookmarkLeadMs } from '../limits.js';
+import { breakableWatches } from '../testing/breakable-watches.js';
+import { configMap, failure, Registries, seen, take } from '../testing/registries.js';
+
+/** A registry on a manual clock, whose replays from the store's history wait for `endReplay`. */
+async function open(t: TestContext) {
+  const clock = new ManualClock();
+  const broken = breakableWatches();
+  const replay = { hasStarted: false, hasEnded: false, release: () => {} };
+  const released = new Promise<void>((resolve) => (replay.release = resolve));
+  const holdReplays = (store: KeyValueStore, request: WatchRequest) => {
+    const stream = store.watch(request);
+    return {
+      created: stream.created,
+      requestProgress: () => stream.requestProgress(),
+      cancel() {
+        replay.hasEnded = true;
+        stream.cancel();
+      },
+      async *[Symbol.asyncIterator]() {
+        replay.hasStarted = true;
+        await released;
+        yield* stream;
+      },
+    };
+  };
+  const wrap = (store: KeyValueStore): KeyValueStore => {
+    const breakable = broken.wrap(store);
+    const watch = (request: WatchRequest) => (request.prevKv === true ? holdReplays(store, request) : breakable.watch(request));
+    return new Proxy(breakable, { get: (target, name) => (name === 'watch' ? watch : Reflect.get(target, name)) });
+  };
+  const registries = new Registries(1, clock, wrap);
+  t.after(() => registries.close());
+  const client = registries.at();
+  await client.namespace();
+  const endReplay = async () => {
+    replay.release();
+    await until(() => replay.hasEnded);
+  };
+  return { clock, client, broken, replay, endReplay };
+}
+
+test('a watch that starts while the cache relists misses no event', { timeout: 30_000 }, async (t) => {
+  const { clock, client, broken, replay, endReplay } = await open(t);
+  const { resourceVersion } = (await client.create(kinds.configMaps, configMap('a'))).metadata;
+  await client.create(kinds.configMaps, configMap('b'));
+  const starting = client.watch(kinds.configMaps, { resourceVersion });
+  await until(() => replay.hasStarted);
+  await broken.compactedAway('configmaps');
+  await client.create(kinds.configMaps, configMap('c'));
+  await endReplay();
+  clock.advance(cacheRetryMaxMs);
+  await client.list(kinds.configMaps, { resourceVersion: '0' });
+  const watch = await starting;
+  await client.create(kinds.configMaps, configMap('d'));
+  assert.deepEqual(seen(await take(watch, 2)).slice(0, 2), ['ADDED b', 'ADDED c']);
+});
+
+test('a get reads the store while the cache relists', { timeout: 30_000 }, async (t) => {
+  const { client, broken } = await open(t);
+  await client.create(kinds.configMaps, configMap('a'));
+  await client.list(kinds.configMaps);
+  await broken.compactedAway('configmaps');
+  await new Promise(setImmediate);
+  for (const resourceVersion of ['', '0', '1']) {
+    assert.equal((await client.get(kinds.configMaps, 'a', { resourceVersion })).metadata.name, 'a');
+  }
+  const future = client.get(kinds.configMaps, 'a', { resourceVersion: '999999' });
+  assert.match(await failure(future), /^504 Timeout: .*Too large resource version: 999999/);
+});
+
+for (const [way, openRegistries] of Registries.ways) {
+  test(`a watch ${way} gets a bookmark before its timeout`, { timeout: 30_000 }, async (t) => {
+    const clock = new ManualClock();
+    const registries = openRegistries(1, clock);
+    t.after(() => registries.close());
+    const client = registries.at();
+    await client.namespace();
+    const watch = await client.watch(kinds.configMaps, { labelSelector: 'never=matches', allowWatchBookmarks: true });
+    closeAfter(watch, 5_000, clock);
+    const written = await client.create(kinds.configMaps, configMap('a'));
+    await client.list(kinds.configMaps);
+    const batches = watch[Symbol.asyncIterator]();
+    clock.advance(5_000 - lastBookmarkLeadMs);
+    const [{ type, object }] = (await batches.next()).value;
+    assert.deepEqual([type, object.metadata.resourceVersion], ['BOOKMARK', written.metadata.resourceVersion]);
+    clock.advance(lastBookmarkLeadMs);
+    assert.equal((await batches.next()).done, true);
+  });
+}
