@@ -38,7 +38,7 @@ import { conversionMetrics } from './crd/conversion-metrics.js';
 import { CustomResources } from './crd/custom-resources.js';
 import { servedDefinitions } from './crd/served-definitions.js';
 import { createRegistry } from './create-registry.js';
-import { ensureFlowConfig } from './flow-control/ensure-flow-config.js';
+import { ensureFlowConfig, keepFlowConfig } from './flow-control/ensure-flow-config.js';
 import { followFlowConfig } from './flow-control/follow-config.js';
 import { openFlowControl } from './flow-control/open.js';
 import type { SubresourceHandler } from './http/exchange.js';
@@ -193,7 +193,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
         onLeaseLost: () => server.shedWatches(),
         signal,
       };
-      const tasks = [keepKubernetesService(service)];
+      const tasks = [keepKubernetesService(service), keepFlowConfig({ ...background, signal })];
       if (flags.etcdCompactionInterval > 0) {
         tasks.push(compactPeriodically(store, flags.etcdCompactionInterval, { clock, log, signal }, flags.historyRetention));
       }

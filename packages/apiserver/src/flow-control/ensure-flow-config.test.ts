@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
+import { ManualClock, silentLogger } from '@flotilla/base';
+import { until } from '@flotilla/testing';
+import { flowConfigPeriodMs } from '../limits.js';
 import { type Loose, Registries } from '../testing/registries.js';
-import { defaultFlowSchemas, ensureFlowConfig } from './ensure-flow-config.js';
+import { defaultFlowSchemas, ensureFlowConfig, keepFlowConfig } from './ensure-flow-config.js';
 import { autoupdateSpec } from './suggested.js';
 
 test('resets default FlowSchemas, deletes obsolete ones and keeps those that users own', async (t) => {
@@ -41,4 +44,21 @@ test('resets default FlowSchemas, deletes obsolete ones and keeps those that use
     assert.equal((await client.get(kinds.flowSchemas, name)).spec.matchingPrecedence, 8);
   assert.deepEqual(await names(), [...shipped, 'own', 'taken-over'].sort());
   assert.deepEqual((await client.get(kinds.flowSchemas, 'probes')).spec, probes.spec);
+});
+
+test('recreates a deleted default FlowSchema and priority level within a minute', async (t) => {
+  const registries = new Registries();
+  t.after(() => registries.close());
+  const client = registries.at();
+  const clock = new ManualClock();
+  await ensureFlowConfig(client.registry, client.signal);
+  void keepFlowConfig({ registry: client.registry, clock, log: silentLogger, signal: client.signal });
+  const count = async (kind: Loose) => (await client.list(kind, { fieldSelector: 'metadata.name=global-default' })).items.length;
+  for (const kind of [kinds.flowSchemas, kinds.priorityLevelConfigurations] as readonly Loose[]) {
+    await client.delete(kind, 'global-default');
+    assert.equal(await count(kind), 0);
+    clock.advance(flowConfigPeriodMs);
+    await until(() => clock.pending === 1);
+    assert.equal(await count(kind), 1);
+  }
 });

@@ -7,7 +7,9 @@ import {
   kinds,
   type PriorityLevelConfiguration,
 } from '@flotilla/api';
+import { type Clock, type Logger, sleep } from '@flotilla/base';
 import { ensureObjects, type Reconciled } from '../bootstrap/ensure.js';
+import { flowConfigPeriodMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import { autoupdateSpec, mandatoryLevels, mandatorySchemas, suggestedFlowSchemas, suggestedPriorityLevels } from './suggested.js';
@@ -38,6 +40,25 @@ export async function ensureFlowConfig(registry: Registry, signal: AbortSignal):
   ] as const) {
     // The cast widens the kind's type.
     await removeOutdated(registry, definition as unknown as Definition, shipped, signal);
+  }
+}
+
+interface KeepOptions {
+  readonly registry: Registry;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+}
+
+/** Repeats `ensureFlowConfig` until the signal aborts, so that deleted defaults return. */
+export async function keepFlowConfig({ registry, clock, log, signal }: KeepOptions): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      await sleep(clock, flowConfigPeriodMs, signal);
+      await ensureFlowConfig(registry, signal);
+    } catch (error) {
+      if (!signal.aborted) log.warn({ err: error }, 'failed to restore the default FlowSchemas and priority levels');
+    }
   }
 }
 
