@@ -33,7 +33,10 @@ after(async () => {
 });
 
 async function startExtension(): Promise<Server> {
-  const resources = [{ name: 'flunders', singularName: 'flunder', namespaced: true, kind: 'Flunder', verbs: ['get', 'list'] }];
+  const resources = [
+    { name: 'flunders', singularName: 'flunder', namespaced: true, kind: 'Flunder', verbs: ['get', 'list'] },
+    { name: 'pods/load', singularName: '', namespaced: true, kind: 'MetricValueList', verbs: ['get'] },
+  ];
   const list = { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: 'wardle.example.com/v1alpha1', resources };
   const answers: Record<string, object> = {
     [flunders]: list,
@@ -92,6 +95,12 @@ const apiService = (more: Loose = {}) => ({
     ...more,
   },
 });
+
+async function mergePatch(path: string, patch: object): Promise<void> {
+  const headers = { 'content-type': 'application/merge-patch+json' };
+  const { code, text } = await server.call(path, { method: 'PATCH', headers, body: JSON.stringify(patch) });
+  assert.equal(code, 200, text);
+}
 
 async function available(): Promise<Loose> {
   const { json } = await server.call(`${services}/v1alpha1.wardle.example.com`);
@@ -308,6 +317,43 @@ test('rejects a serving certificate from an untrusted CA unless insecureSkipTLSV
   await until(async () => (await available())?.reason === 'FailedDiscoveryCheck');
   assert.equal((await patch({ insecureSkipTLSVerify: true })).code, 200);
   await until(async () => (await available())?.status === 'True');
+});
+
+test('aggregated discovery lists a subresource whose parent resource is not served', async () => {
+  const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+  const { json } = await server.call('/apis', { headers: { accept } });
+  const { resources } = json.items.find(({ metadata }: Loose) => metadata.name === 'wardle.example.com').versions[0];
+  const { responseKind, verbs, subresources } = resources.find(({ resource }: Loose) => resource === 'pods');
+  assert.deepEqual([responseKind.kind, verbs], ['', []]);
+  assert.deepEqual([subresources[0].subresource, subresources[0].responseKind.kind], ['load', 'MetricValueList']);
+});
+
+test('checks availability again as soon as the endpoints or the Service change', { timeout: 25_000 }, async () => {
+  const slice = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/sample-1';
+  const setReady = (ready: boolean) => mergePatch(slice, { endpoints: [{ addresses: [address], conditions: { ready } }] });
+  await setReady(false);
+  await until(async () => (await available()).reason === 'MissingEndpoints');
+  await setReady(true);
+  await until(async () => (await available()).reason === 'Passed');
+  await server.call('/api/v1/namespaces/default/services/sample', { method: 'DELETE' });
+  await until(async () => (await available()).reason === 'ServiceNotFound');
+});
+
+test("reverts an edit of a CRD's APIService, unless its automanaged label is removed", async () => {
+  await establish(server, cronTabs());
+  const path = `${services}/v1.stable.example.com`;
+  const spec = async () => (await server.call(path)).json.spec;
+  await until(async () => (await spec()) !== undefined);
+  const original = await spec();
+  await mergePatch(path, { spec: { versionPriority: 7, service: { namespace: 'default', name: 'absent' } } });
+  await until(async () => (await spec()).service === undefined);
+  assert.deepEqual(await spec(), original);
+  const labels = { 'kube-aggregator.kubernetes.io/automanaged': null };
+  await mergePatch(path, { metadata: { labels }, spec: { versionPriority: 7 } });
+  // Syncs run in order, so this one follows any that the edit caused.
+  await server.call(`${services}/v1.apps`, { method: 'DELETE' });
+  await until(async () => (await server.call(`${services}/v1.apps`)).code === 200);
+  assert.equal((await spec()).versionPriority, 7);
 });
 
 test('rejects an APIService with an invalid name, priorities and TLS settings', async () => {

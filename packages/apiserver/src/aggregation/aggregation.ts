@@ -10,10 +10,11 @@ import { apiServiceDefinition, isReportedAvailable, writeAvailability } from './
 import { checkAvailability } from './check-availability.js';
 import { ExtensionClient, type ProxyClient } from './extension-client.js';
 import { type ExtensionDocuments, sameDocuments } from './extension-documents.js';
+import { followEndpoints } from './follow-endpoints.js';
 import { forward } from './forward.js';
-import { alwaysAvailable, reconcileLocalServices } from './local-services.js';
+import { alwaysAvailable, isManaged, reconcileLocalServices } from './local-services.js';
 import { inOrder, type Priority } from './priorities.js';
-import { resolveService } from './resolve-service.js';
+import { resolveService, servicePortOf } from './resolve-service.js';
 
 export interface AggregationOptions {
   readonly registry: Registry;
@@ -41,7 +42,11 @@ interface Extension {
   available: boolean;
   documents: ExtensionDocuments | undefined;
   failures: number;
+  /** Cancels the next check; undefined while one runs. */
   cancel: Cancel | undefined;
+  /** Whether the endpoints changed during the running check. */
+  isOutdated: boolean;
+  readonly stop: AbortController;
 }
 
 /**
@@ -56,6 +61,9 @@ export class Aggregation {
   #versions: readonly ExtensionVersion[] = [];
   #locals: Promise<void> = Promise.resolve();
   #cancelRetry: Cancel | undefined;
+  #hasSyncedLocals = false;
+  /** UIDs of managed APIServices that already pointed to a Service at startup. */
+  readonly #redirected = new Set<string | undefined>();
 
   constructor(options: AggregationOptions) {
     this.#options = options;
@@ -78,6 +86,14 @@ export class Aggregation {
       delete: (gone: GoneObject) => this.#forget(gone),
     };
     await follow({ registry, definition: apiServiceDefinition, follower, signal, clock, random, log });
+    for (const service of this.#known.values()) {
+      if (!isManaged(service) || service.spec.service === undefined) continue;
+      this.#redirected.add(service.metadata.uid);
+      log.warn(
+        { apiService: service.metadata.name },
+        'keeping an automanaged APIService that points to a Service; remove its label',
+      );
+    }
     const unsubscribe = catalogue.onChange(() => this.#registerLocals());
     signal.addEventListener('abort', unsubscribe);
     await this.#registerLocals();
@@ -92,8 +108,7 @@ export class Aggregation {
     const { registry, random } = this.#options;
     const extension = this.#extensionFor(exchange.info.path);
     if (extension === undefined || !extension.available) return respondText(exchange, 503, 'service unavailable\n');
-    const { namespace = '', name = '', port = 443 } = extension.service.spec.service ?? {};
-    const endpoint = await resolveService(registry, { namespace, name, port }, random);
+    const endpoint = await resolveService(registry, servicePortOf(extension.service), random);
     if ('reason' in endpoint) return respondText(exchange, 503, 'service unavailable\n');
     return forward(exchange, extension.client, endpoint);
   }
@@ -111,6 +126,7 @@ export class Aggregation {
     const name = service.metadata.name ?? '';
     const before = this.#known.get(name);
     this.#known.set(name, service);
+    if (before !== undefined && this.#hasSyncedLocals && isManaged(service)) void this.#registerLocals();
     if (service.spec.service === undefined) {
       this.#drop(name);
       this.#report(service, alwaysAvailable);
@@ -119,9 +135,12 @@ export class Aggregation {
       const { documents, available = isReportedAvailable(service) } = this.#extensions.get(name) ?? {};
       this.#drop(name);
       const client = new ExtensionClient(service, this.#options.proxyClient);
-      const extension = { service, client, available, documents, failures: 0, cancel: undefined };
+      const stop = new AbortController();
+      const extension = { service, client, available, documents, failures: 0, cancel: undefined, isOutdated: false, stop };
       this.#extensions.set(name, extension);
       this.#changed();
+      if (this.#options.signal.aborted) return;
+      followEndpoints(servicePortOf(service), { ...this.#options, signal: stop.signal }, () => this.#recheck(name, extension));
       this.#check(name, extension);
     }
   }
@@ -142,13 +161,22 @@ export class Aggregation {
     this.#changed();
   }
 
-  #end({ client, cancel }: Extension): void {
+  #end({ client, cancel, stop }: Extension): void {
     cancel?.();
+    stop.abort();
     client.close();
+  }
+
+  #recheck(name: string, extension: Extension): void {
+    if (extension.cancel === undefined) extension.isOutdated = true;
+    else this.#check(name, extension);
   }
 
   #check(name: string, extension: Extension): void {
     const { registry, random, clock, signal, log } = this.#options;
+    extension.cancel?.();
+    extension.cancel = undefined;
+    extension.isOutdated = false;
     checkAvailability(extension.service, extension.client, registry, random, extension.documents)
       .then(({ condition, documents }) => {
         if (this.#extensions.get(name) !== extension || signal.aborted) return;
@@ -166,6 +194,7 @@ export class Aggregation {
       )
       .finally(() => {
         if (this.#extensions.get(name) !== extension || signal.aborted) return;
+        if (extension.isOutdated) return this.#check(name, extension);
         const limits = { baseMs: extensionRetryMinMs, maxMs: extensionRetryMaxMs };
         const delayMs = extension.failures > 0 ? backoffMs(extension.failures, limits, random) : extensionCheckPeriodMs;
         extension.cancel = clock.after(delayMs, () => this.#check(name, extension));
@@ -195,12 +224,15 @@ export class Aggregation {
     const { clock, signal, log } = this.#options;
     this.#locals = this.#locals.then(async () => {
       if (signal.aborted) return;
-      await reconcileLocalServices(this.#known, this.#options).catch((error: unknown) => {
+      try {
+        await reconcileLocalServices(this.#known, { isFirst: !this.#hasSyncedLocals, kept: this.#redirected }, this.#options);
+        this.#hasSyncedLocals = true;
+      } catch (error) {
         if (signal.aborted) return;
         log.warn({ err: error }, 'failed to sync local APIServices');
         this.#cancelRetry?.();
         this.#cancelRetry = clock.after(extensionRetryMaxMs, () => void this.#registerLocals());
-      });
+      }
     });
     return this.#locals;
   }

@@ -4,7 +4,7 @@ import { extensionCheckEndpointsMax } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import type { ExtensionClient } from './extension-client.js';
 import { type ExtensionDocuments, readDocuments } from './extension-documents.js';
-import { serviceEndpoints } from './resolve-service.js';
+import { serviceEndpoints, servicePortOf } from './resolve-service.js';
 
 export type Availability = Omit<APIServiceCondition, 'lastTransitionTime'>;
 
@@ -19,14 +19,14 @@ export interface Checked {
  * @param before the documents from the previous check
  */
 export async function checkAvailability(
-  { spec }: APIService,
+  service: APIService,
   client: ExtensionClient,
   registry: Registry,
   random: Random,
   before: ExtensionDocuments | undefined,
 ): Promise<Checked> {
-  const { namespace = '', name = '', port = 443 } = spec.service ?? {};
-  const endpoints = await serviceEndpoints(registry, { namespace, name, port });
+  const { spec } = service;
+  const endpoints = await serviceEndpoints(registry, servicePortOf(service));
   if ('reason' in endpoints) return { condition: { type: 'Available', status: 'False', ...endpoints }, documents: undefined };
   const gv = { group: spec.group ?? '', version: spec.version ?? '' };
   const first = randomInt(random, 0, endpoints.length);

@@ -79,7 +79,7 @@ function resourcesOf(list: unknown, gv: GroupVersion): readonly Discoverable[] {
   const entries = (isRecord(list) && Array.isArray(list['resources']) ? list['resources'] : []).flatMap((one) =>
     entryOf(one, gv),
   );
-  return entries
+  return [...entries, ...missingParents(entries)]
     .filter(({ name }) => !name.includes('/'))
     .map(({ name, singularName, ...rest }) => ({
       ...rest,
@@ -96,6 +96,20 @@ function resourcesOf(list: unknown, gv: GroupVersion): readonly Discoverable[] {
           verbs,
         })),
     }));
+}
+
+/**
+ * Placeholders, without a kind or verbs, for resources of which only subresources are served, as in
+ * the custom metrics API. Aggregated discovery can list a subresource only below a resource.
+ */
+function missingParents(entries: readonly Entry[]): readonly Entry[] {
+  const names = new Set(entries.map(({ name }) => name));
+  return entries.flatMap((entry) => {
+    const [name = ''] = entry.name.split('/');
+    if (names.has(name)) return [];
+    names.add(name);
+    return [{ ...entry, name, singularName: '', kind: '', verbs: [], shortNames: [], categories: [] }];
+  });
 }
 
 function entryOf(value: unknown, gv: GroupVersion): readonly Entry[] {

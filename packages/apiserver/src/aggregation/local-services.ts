@@ -28,11 +28,27 @@ export interface LocalServicesDeps {
   catchUp(signal: AbortSignal): Promise<void>;
 }
 
+interface Sync {
+  /** Only the first sync resets or deletes the APIServices of built-in group versions. */
+  readonly isFirst: boolean;
+  /** UIDs of APIServices whose specs are not reset. */
+  readonly kept: ReadonlySet<string | undefined>;
+}
+
+export function isManaged({ metadata }: APIService): boolean {
+  const mode = metadata.labels?.[managedLabel];
+  return mode === 'true' || mode === 'onstart';
+}
+
 /**
- * Creates missing APIServices for locally served group versions, and deletes those of custom
- * resources that are no longer served.
+ * Creates missing APIServices for locally served group versions, resets the specs of managed ones,
+ * and deletes those that are no longer served.
  */
-export async function reconcileLocalServices(known: ReadonlyMap<string, APIService>, deps: LocalServicesDeps): Promise<void> {
+export async function reconcileLocalServices(
+  known: ReadonlyMap<string, APIService>,
+  { isFirst, kept }: Sync,
+  deps: LocalServicesDeps,
+): Promise<void> {
   const { registry, catalogue, signal } = deps;
   const wanted = new Map(localVersions(catalogue).map((gv) => [nameOf(gv), gv]));
   const missing = [...wanted].filter(([name]) => !known.has(name)).map(([, gv]) => localService(gv, isCustom(catalogue, gv)));
@@ -41,9 +57,14 @@ export async function reconcileLocalServices(known: ReadonlyMap<string, APIServi
       another(registry.create(apiServiceDefinition, { user: apiServerUser, signal, body, options: writeOptions })),
     ),
   );
-  const left = [...known.values()].filter(({ metadata, spec }) => {
-    return spec.service === undefined && metadata.labels?.[managedLabel] === 'true' && !wanted.has(metadata.name ?? '');
-  });
+  const managed = [...known.values()].filter((service) =>
+    isFirst ? isManaged(service) : service.metadata.labels?.[managedLabel] === 'true',
+  );
+  for (const service of managed) {
+    const gv = wanted.get(service.metadata.name ?? '');
+    if (gv !== undefined && !kept.has(service.metadata.uid)) await resetSpec(service, gv, deps);
+  }
+  const left = managed.filter(({ metadata, spec }) => spec.service === undefined && !wanted.has(metadata.name ?? ''));
   if (left.length === 0) return;
   await deps.catchUp(signal);
   const served = new Set(localVersions(catalogue).map(nameOf));
@@ -54,6 +75,15 @@ export async function reconcileLocalServices(known: ReadonlyMap<string, APIServi
     const request = { user: apiServerUser, signal, name, options: { dryRun: false, preconditions } };
     await another(registry.delete(apiServiceDefinition, request));
   }
+}
+
+async function resetSpec(service: APIService, gv: GroupVersion, { registry, signal }: LocalServicesDeps): Promise<void> {
+  const spec = localSpec(gv);
+  const { service: backend, groupPriorityMinimum, versionPriority } = service.spec;
+  if (backend === undefined && groupPriorityMinimum === spec.groupPriorityMinimum && versionPriority === spec.versionPriority)
+    return;
+  const request = { user: apiServerUser, signal, name: nameOf(gv), body: { ...service, spec }, options: writeOptions };
+  await another(registry.update(apiServiceDefinition, request));
 }
 
 /**
@@ -74,13 +104,17 @@ function isCustom({ definitions }: Catalogue, gv: GroupVersion): boolean {
 }
 
 function localService(gv: GroupVersion, custom: boolean): object {
-  const priority = localPriority(gv);
   return {
     apiVersion: 'apiregistration.k8s.io/v1',
     kind: 'APIService',
     metadata: { name: nameOf(gv), labels: { [managedLabel]: custom ? 'true' : 'onstart' } },
-    spec: { ...gv, groupPriorityMinimum: priority.group, versionPriority: priority.version },
+    spec: localSpec(gv),
   };
+}
+
+function localSpec(gv: GroupVersion): APIService['spec'] {
+  const priority = localPriority(gv);
+  return { ...gv, groupPriorityMinimum: priority.group, versionPriority: priority.version };
 }
 
 function nameOf({ group, version }: GroupVersion): string {

@@ -1,4 +1,4 @@
-import { type Definition, kinds, type Service } from '@flotilla/api';
+import { type APIService, type Definition, kinds, type Service } from '@flotilla/api';
 import { pick, type Random } from '@flotilla/base';
 import type { Registry } from '../requests/registry.js';
 import { type Endpoint, readyEndpoints } from '../services/ready-endpoints.js';
@@ -16,6 +16,11 @@ export interface Unreachable {
 }
 
 const definition = kinds.services as unknown as Definition; // declared with its own object type
+
+export function servicePortOf({ spec }: APIService): ServicePort {
+  const { namespace = '', name = '', port = 443 } = spec.service ?? {};
+  return { namespace, name, port };
+}
 
 /** Picks a random ready endpoint of a Service port, so no route to cluster IPs is needed. */
 export async function resolveService(registry: Registry, target: ServicePort, random: Random): Promise<Endpoint | Unreachable> {

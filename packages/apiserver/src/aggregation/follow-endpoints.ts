@@ -1,0 +1,34 @@
+import { type Definition, fieldSelectorText, kinds } from '@flotilla/api';
+import { type FollowOptions, follow } from '../auth/followed-resource.js';
+import { type ServicePort, serviceEndpoints } from './resolve-service.js';
+
+// Both are declared with their own object types.
+const services = kinds.services as unknown as Definition;
+const endpointSlices = kinds.endpointSlices as unknown as Definition;
+
+/**
+ * Calls `changed` whenever the ready endpoints of a Service port change, or the reason why there
+ * are none, until the signal aborts.
+ */
+export function followEndpoints(
+  target: ServicePort,
+  options: Omit<FollowOptions, 'definition' | 'follower' | 'selection'>,
+  changed: () => void,
+): void {
+  const { namespace, name } = target;
+  // If the read fails, so does the availability check, which logs the error.
+  const read = () => serviceEndpoints(options.registry, target).then(JSON.stringify, () => '');
+  let known = read();
+  const compare = () => {
+    const before = known;
+    known = read();
+    void Promise.all([before, known]).then(([was, is]) => {
+      if (was !== is && !options.signal.aborted) changed();
+    });
+  };
+  const follower = { set: compare, delete: compare };
+  const fieldSelector = fieldSelectorText([{ field: 'metadata.name', operator: '=', value: name }]);
+  void follow({ ...options, definition: services, follower, selection: { namespace, fieldSelector } });
+  // No label selector: an APIService may name a Service that is not a valid label value.
+  void follow({ ...options, definition: endpointSlices, follower, selection: { namespace } });
+}

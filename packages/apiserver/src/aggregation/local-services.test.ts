@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { kinds } from '@flotilla/api';
+import { LiveCatalogue } from '../catalogue/catalogue.js';
+import { type Loose, Registries } from '../testing/registries.js';
+import { reconcileLocalServices } from './local-services.js';
+
+test('only the first sync resets and deletes the APIServices of built-in group versions', async (t) => {
+  const registries = new Registries();
+  t.after(() => registries.close());
+  const client = registries.at();
+  const create = (group: string, more: object = {}) =>
+    client.create(kinds.apiServices, {
+      metadata: { name: `v1.${group}`, labels: { 'kube-aggregator.kubernetes.io/automanaged': 'onstart' } },
+      spec: { group, version: 'v1', groupPriorityMinimum: 7, versionPriority: 7, ...more },
+    });
+  await create('apps');
+  await create('removed.k8s.io');
+  const redirected = await create('batch', { service: { namespace: 'default', name: 'jobs' } });
+  const catalogue = new LiveCatalogue([kinds.deployments, kinds.jobs] as readonly Loose[]);
+  const deps = { registry: client.registry, catalogue, signal: client.signal, catchUp: async () => {} };
+  const list = async () =>
+    new Map<string, Loose>((await client.list(kinds.apiServices)).items.map((one: Loose) => [one.metadata.name, one]));
+  const sync = async (isFirst: boolean) => {
+    await reconcileLocalServices(await list(), { isFirst, kept: new Set([redirected.metadata.uid]) }, deps);
+    const after = await list();
+    return ['apps', 'removed.k8s.io', 'batch'].map((group) => after.get(`v1.${group}`)?.spec.versionPriority);
+  };
+  assert.deepEqual(await sync(false), [7, 7, 7]);
+  assert.deepEqual(await sync(true), [15, undefined, 7]);
+});
