@@ -10,4 +10,6 @@ export type Discoverable = Pick<
 > & {
   /** The storage version's kind. Absent if the resource is not stored, or not as a served kind. */
   readonly stored?: GroupVersionKind | undefined;
+  /** Whether a CustomResourceDefinition defines the resource. */
+  readonly isCustom?: boolean | undefined;
 };

@@ -29,6 +29,25 @@ export function ruleCheck(schema: StructuralSchema): RuleCheck {
   };
 }
 
+/**
+ * Runs the rules on the defaults of a schema. A default must pass as an unchanged value and as a
+ * new one. The fields of the errors are relative to the schema's root.
+ */
+export function defaultErrors(root: RuleNode): FieldError[] {
+  const run = new Run();
+  const failures = () => run.errors.length + run.forgiven.length;
+  const check = (node: RuleNode, path: string) => {
+    const visit = { value: node.schema.default, path: `${path}.default`, unchanged: () => false };
+    const before = failures();
+    run.visit(node, { ...visit, old: visit.value });
+    if (failures() === before) run.visit(node, { ...visit, old: undefined });
+    if (node.items !== undefined) check(node.items, `${path}.items`);
+    for (const [name, property] of node.properties) check(property, `${path}.properties[${name}]`);
+  };
+  check(root, '');
+  return [...run.errors, ...run.forgiven];
+}
+
 /** A value to validate. */
 interface Visit {
   readonly value: unknown;

@@ -18,7 +18,7 @@ export function withCondition(
 ): readonly CustomResourceDefinitionCondition[] {
   const before = conditions.find(({ type }) => type === condition.type);
   const since = before?.status === condition.status ? (before.lastTransitionTime ?? now) : now;
-  const after = { lastTransitionTime: since, ...condition };
+  const after = { ...before, lastTransitionTime: since, ...condition };
   if (before === undefined) return [...conditions, after];
   return conditions.map((one) => (one === before ? after : one));
 }

@@ -4,7 +4,8 @@ import { until } from '@flotilla/testing';
 import { TestServer } from '../testing/api-servers.js';
 import { establish } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
-import { WebhookServer } from '../testing/webhook-server.js';
+import { WebhookServer, webhookCaBundle } from '../testing/webhook-server.js';
+import { planStatus } from './plan-status.js';
 
 // What happens to custom resources when their CRD changes or is deleted.
 
@@ -203,4 +204,57 @@ test('neither a create nor an apply adds an object to a terminating CRD', async 
   const applied = await apply('stragglers', 'v1', 'one', {}, 'y');
   assert.deepEqual([created.code, applied.code], [403, 403]);
   assert.match(applied.json.message, /create not allowed while custom resource definition is terminating/);
+});
+
+test('discovery lists no write verbs for a terminating CRD', async () => {
+  await establish(server, crdOf('leavers'));
+  const verbs = async () =>
+    (await server.call(`/apis/${group}/v1`)).json.resources?.find(({ name }: Loose) => name === 'leavers')?.verbs ?? [];
+  await until(async () => (await verbs()).includes('create'));
+  assert.equal((await apply('leavers', 'v1', 'test', { metadata: { name: 'x', finalizers: ['example.com/hold'] } })).code, 201);
+  await server.call(`${crds}/leavers.${group}`, { method: 'DELETE' });
+  await until(async () => !(await verbs()).includes('create'));
+  assert.deepEqual(await verbs(), ['delete', 'deletecollection', 'get', 'list', 'watch']);
+});
+
+test('an invalid conversion caBundle delays establishing, and cannot replace a valid one', async () => {
+  const path = `${crds}/placeholders.${group}`;
+  const clientConfig = { service: { namespace: 'default', name: 'absent' }, caBundle: 'Cg==' };
+  const conversion = { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig } };
+  assert.equal((await server.call(crds, { method: 'POST', body: crdOf('placeholders', undefined, { conversion }) })).code, 201);
+  const reason = async () =>
+    (await server.call(path)).json.status.conditions?.find(({ type }: Loose) => type === 'Established')?.reason;
+  await until(async () => (await reason()) === 'InvalidCABundle');
+  const setBundle = (caBundle: string) =>
+    patch(path, 'merge', { spec: { conversion: { webhook: { clientConfig: { caBundle } } } } });
+  assert.equal((await setBundle(webhookCaBundle)).code, 200);
+  await until(async () => (await reason()) === 'InitialNamesAccepted');
+  const { code, json } = await setBundle('Cg==');
+  assert.deepEqual([code, json.details.causes[0].field], [422, 'spec.conversion.webhookClientConfig.caBundle']);
+});
+
+test('keeps the observedGeneration of a status and its conditions', async () => {
+  await establish(server, crdOf('observers'));
+  const { code, json } = await patch(`${crds}/observers.${group}/status`, 'json', [
+    { op: 'add', path: '/status/observedGeneration', value: 1 },
+    { op: 'add', path: '/status/conditions/0/observedGeneration', value: 1 },
+  ]);
+  assert.deepEqual([code, json.status.observedGeneration, json.status.conditions[0].observedGeneration], [200, 1, 1]);
+  assert.equal(planStatus(json, [json], '2030-01-01T00:00:00Z'), undefined);
+});
+
+test('aggregated discovery sorts custom resources by name, and gives their full response kind', async () => {
+  const sorted = 'sorted.example.com';
+  for (const plural of ['zebras', 'ants']) await establish(server, crdOf(plural, undefined, { group: sorted }));
+  const headers = { accept: 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList' };
+  const responseKinds = async () => {
+    const { items } = (await server.call('/apis', { headers })).json;
+    const resources = items.find(({ metadata }: Loose) => metadata.name === sorted)?.versions[0].resources ?? [];
+    return resources.map(({ responseKind }: Loose) => responseKind);
+  };
+  await until(async () => (await responseKinds()).length === 2);
+  assert.deepEqual(await responseKinds(), [
+    { group: sorted, version: 'v2', kind: 'ANTS' },
+    { group: sorted, version: 'v2', kind: 'ZEBRAS' },
+  ]);
 });

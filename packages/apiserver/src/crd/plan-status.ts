@@ -1,5 +1,6 @@
 import { approvalOf, type CustomResourceDefinition, equalJson, isProtectedGroup } from '@flotilla/api';
 import { type Condition, conditionOf, isConditionTrue, withCondition } from './conditions.js';
+import { hasInvalidCaBundle } from './conversion-ca.js';
 import { acceptNames } from './naming.js';
 
 type Status = NonNullable<CustomResourceDefinition['status']>;
@@ -28,6 +29,9 @@ function established(crd: CustomResourceDefinition, accepted: boolean): Conditio
   if (before !== undefined && isConditionTrue(crd, 'Established')) return before;
   const type = 'Established';
   if (!accepted) return { type, status: 'False', reason: 'NotAccepted', message: 'not all names are accepted' };
+  if (hasInvalidCaBundle(crd)) {
+    return { type, status: 'False', reason: 'InvalidCABundle', message: 'The conversion webhook CABundle is invalid' };
+  }
   return { type, status: 'True', reason: 'InitialNamesAccepted', message: 'the initial names have been accepted' };
 }
 

@@ -11,10 +11,12 @@ import {
   type StructuralSchema,
   schemasOf,
 } from '@flotilla/api';
+import { defaultErrors } from './check-rules.js';
+import { caBundleErrors } from './conversion-ca.js';
 import { costErrors } from './rule-costs.js';
-import { type BrokenRule, ruleTree } from './rule-node.js';
+import { type BrokenRule, type RuleNode, ruleTree } from './rule-node.js';
 
-/** The built-in kinds, with CRD validation extended to compile CEL rules. */
+/** The built-in kinds, with CRD validation extended to CEL rules and the conversion CA. */
 export const servedDefinitions: readonly Definition[] = definitions.map((definition) =>
   definition.group === kinds.customResourceDefinitions.group && definition.kind === kinds.customResourceDefinitions.kind
     ? withRules(definition)
@@ -28,22 +30,40 @@ function withRules(definition: Definition): Definition {
     validate(draft, old) {
       const errors = definition.validate?.(draft, old) ?? [];
       const { spec } = draft as Draft<CustomResourceDefinition>; // the type of this resource
-      const before = schemasOf((old as CustomResourceDefinition | undefined)?.spec.versions ?? []);
+      const stored = old as CustomResourceDefinition | undefined;
+      const before = schemasOf(stored?.spec.versions ?? []);
       const broken = schemasOf(spec?.versions ?? []).flatMap((placed) => {
         if (errors.some(({ field }) => field === 'spec.versions' || field.startsWith(placed.path))) return [];
         const unchanged = before.some(({ version, schema }) => version === placed.version && equalJson(schema, placed.schema));
-        return brokenRules(placed.path, placed.schema, unchanged);
+        return brokenRules(placed.path, placed.schema, unchanged, before);
       });
-      return [...errors, ...broken];
+      return [...errors, ...broken, ...caBundleErrors(draft as unknown as CustomResourceDefinition, stored)];
     },
   };
 }
 
-function brokenRules(path: string, schema: StructuralSchema, unchanged: boolean): FieldError[] {
+type StoredSchemas = readonly { readonly schema: StructuralSchema }[];
+
+function brokenRules(path: string, schema: StructuralSchema, unchanged: boolean, before: StoredSchemas): FieldError[] {
   const broken: BrokenRule[] = [];
   const rules = ruleTree(schema, path, broken);
   const errors = broken.map((found) => invalid(found.path, blamed(found.path, found.rule), found.detail));
-  return rules === undefined ? errors : [...errors, ...costErrors(rules, path, unchanged)];
+  if (rules === undefined) return errors;
+  errors.push(...costErrors(rules, path, unchanged));
+  return errors.length > 0 || unchanged ? errors : newDefaultErrors(path, rules, before);
+}
+
+/** The defaults that fail their rules, except those that already fail alike in the stored CRD. */
+function newDefaultErrors(path: string, rules: RuleNode, before: StoredSchemas): FieldError[] {
+  const errors = defaultErrors(rules);
+  if (errors.length === 0) return [];
+  const tolerated = before.flatMap(({ schema }) => {
+    const stored = ruleTree(schema, '', []);
+    return stored === undefined ? [] : defaultErrors(stored);
+  });
+  return errors
+    .filter((error) => !tolerated.some(({ field, message }) => field === error.field && message === error.message))
+    .map((error) => ({ ...error, field: `${path}${error.field}` }));
 }
 
 /**

@@ -159,9 +159,11 @@ function storageVersionHash({ group, version, kind }: GroupVersionKind): string 
 
 function aggregatedResource(resource: Discoverable): object {
   const { kind, plural, singular, shortNames, categories, namespaced, verbs } = resource;
+  // Empty means the enclosing group version. Kubernetes spells it out only for custom resources.
+  const own = resource.isCustom === true ? { group: resource.group, version: resource.version } : { group: '', version: '' };
   return {
     resource: plural,
-    responseKind: { group: '', version: '', kind }, // empty means the enclosing group version
+    responseKind: { ...own, kind },
     scope: namespaced ? 'Namespaced' : 'Cluster',
     singularResource: singular,
     verbs,
@@ -172,7 +174,7 @@ function aggregatedResource(resource: Discoverable): object {
       : {
           subresources: resource.subresources.map((subresource) => ({
             subresource: subresource.name,
-            responseKind: { group: '', version: '', ...foreignVersion(subresource, resource), kind: subresource.kind },
+            responseKind: { ...own, ...foreignVersion(subresource, resource), kind: subresource.kind },
             verbs: subresource.verbs,
           })),
         }),

@@ -41,13 +41,22 @@ export function servedVersions(
   };
 }
 
+/** The verbs that discovery omits while a CRD is being deleted. */
+const writeVerbs: ReadonlySet<string> = new Set(['create', 'update', 'patch']);
+
 function withStored(definitions: readonly Definition[]): readonly Discoverable[] {
   // Virtual resources cannot be watched.
   const isStored = ({ conversion, verbs }: Definition) => conversion === undefined && verbs.includes('watch');
   const stored = new Map(definitions.filter(isStored).map((definition) => [definition.storagePath, definition]));
   return definitions.map((definition) => {
     const { storageVersion: version, storagePath } = definition;
-    return { ...definition, stored: version === undefined ? stored.get(storagePath) : { ...definition, version } };
+    const verbs = definition.terminating === true ? definition.verbs.filter((verb) => !writeVerbs.has(verb)) : definition.verbs;
+    return {
+      ...definition,
+      verbs,
+      isCustom: definition.schema !== undefined,
+      stored: version === undefined ? stored.get(storagePath) : { ...definition, version },
+    };
   });
 }
 
@@ -65,6 +74,8 @@ function localVersions(resources: readonly Discoverable[]): readonly Prioritized
     const [first] = own;
     if (first === undefined) return [];
     const { group, version } = first;
+    // API servers learn of CRDs in different orders, but must serve the same document and ETag.
+    if (own.every(({ isCustom }) => isCustom)) own.sort((a, b) => (a.plural < b.plural ? -1 : 1));
     return [{ group, version, priority: localPriority(first), resources: own, stale: false }];
   });
 }

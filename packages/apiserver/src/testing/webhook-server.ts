@@ -9,7 +9,7 @@ const authority = new TestAuthority('webhook-ca');
 const pair = authority.issue({ commonName: 'webhook', hosts: [address, 'hook.default.svc'] });
 
 /** The base64 `caBundle` of a clientConfig. */
-const webhookCaBundle = Buffer.from(authority.pair.cert).toString('base64');
+export const webhookCaBundle = Buffer.from(authority.pair.cert).toString('base64');
 
 /**
  * Handles a review. Returns its `response` without the uid, or a raw body with an optional leading
