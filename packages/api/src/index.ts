@@ -69,6 +69,7 @@ export { increment, isInt64, jsonText, parseJson, reviveWhole, wholeNumber } fro
 export type * from './generated/types.js';
 export {
   cloneJson,
+  equalButEmptyLists,
   equalJson,
   isNumber,
   isRecord,

@@ -30,6 +30,8 @@ export interface AdmissionRequest {
   /** The stored object; absent on create. */
   readonly old: KubernetesObject | undefined;
   readonly dryRun: boolean;
+  /** Whether an UPDATE or CREATE comes from a PATCH request. */
+  readonly isPatch?: boolean | undefined;
   /** CreateOptions, UpdateOptions or DeleteOptions, as a webhook sees them. */
   readonly options?: object | undefined;
   /** Aborts when the request is canceled or times out. */

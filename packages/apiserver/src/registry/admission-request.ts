@@ -5,11 +5,30 @@ import type { Target } from '../requests/registry.js';
 /** The attributes of an admission request that depend on the verb. */
 type Particulars = Pick<AdmissionRequest, 'operation' | 'kind' | 'object' | 'old' | 'dryRun' | 'options'>;
 
+/** Only a patch has a content type. */
+type ApiRequest = Target & { readonly name?: string | undefined; readonly contentType?: string | undefined };
+
 /** Builds an admission request. The user and the target come from the API request. */
 export function admissionRequest(
   definition: Definition,
-  { subresource = '', namespace = '', name = '', user, signal, notes }: Target & { readonly name?: string | undefined },
+  { subresource = '', namespace = '', name = '', user, signal, notes, contentType }: ApiRequest,
   { operation, kind, object, old, dryRun, options }: Particulars,
 ): AdmissionRequest {
-  return { operation, definition, subresource, kind, namespace, name, user, object, old, dryRun, options, signal, notes };
+  const isPatch = contentType !== undefined;
+  return {
+    operation,
+    definition,
+    subresource,
+    kind,
+    namespace,
+    name,
+    user,
+    object,
+    old,
+    dryRun,
+    isPatch,
+    options,
+    signal,
+    notes,
+  };
 }

@@ -47,6 +47,12 @@ export const proxyToAnyEndpoint: LegacyBehavior = {
   effect: 'services/proxy connects to any address in an EndpointSlice, not only to pods of the namespace',
 };
 
+export const coarseClaimStatus: LegacyBehavior = {
+  name: 'coarse-claim-status',
+  effect:
+    'access to resourceclaims/status is enough to allocate a claim or report its devices, without resourceclaims/binding or resourceclaims/driver',
+};
+
 /** To make a behavior stricter, list it here and in "Stricter defaults" of docs/backup.md. */
 export const legacyBehaviors: readonly LegacyBehavior[] = [
   execWithGet,
@@ -56,6 +62,7 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   infeasibleResize,
   lenientValidatingPolicies,
   proxyToAnyEndpoint,
+  coarseClaimStatus,
 ];
 
 /** The Namespace whose annotations list the behaviors that a cluster keeps. It cannot be deleted. */

@@ -23,6 +23,7 @@ import { defaultIngressClass } from './default-ingress-class/index.js';
 import { defaultStorageClass } from './default-storage-class/index.js';
 import { defaultTolerationSeconds } from './default-toleration-seconds/index.js';
 import { deviceAdminAccess } from './devices/admin-access.js';
+import { claimStatusAccess } from './devices/claim-status-access.js';
 import { deviceSelectors } from './devices/selectors.js';
 import { deviceTaintTimes } from './devices/taint-times.js';
 import { limitRanger } from './limit-ranger/index.js';
@@ -183,7 +184,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
   ];
   // Quota is charged last: a charge for a rejected request would stay until the next recount.
   const isQuota = ({ name }: AdmissionPlugin) => name === 'ResourceQuota';
-  const devices = [deviceSelectors(), deviceAdminAccess()];
+  const devices = [deviceSelectors(), deviceAdminAccess(), claimStatusAccess(options.authorizer)];
   const privileged = options.allowPrivileged ? [] : [privilegedContainers()];
   return [
     ...certificates,
