@@ -99,3 +99,41 @@ test('times out a hung Lease renewal, then rereads the Node and restores its Rea
   assert.equal(given, 1);
   stop.abort();
 });
+
+test('a status update restores the OS and architecture labels', async (t) => {
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  let stored: Node | undefined;
+  const patchedLabels: unknown[] = [];
+  const nodes = {
+    create: async (node: Node) => (stored = node),
+    async patchStatus(_: string, { metadata }: Node) {
+      patchedLabels.push(metadata.labels);
+      return stored;
+    },
+  } as unknown as ResourceClient<Node>;
+  const agent = new NodeAgent({
+    facts: { ...facts, info: { ...facts.info, architecture: 'arm64' } },
+    rootDir: '/',
+    statusIntervalMs: 3_600_000,
+    statusReportMs: 3_600_000,
+    leaseDurationSeconds: 40,
+    nodes,
+    leases: { create: async (lease: Lease) => lease } as unknown as ResourceClient<Lease>,
+    informer: { get: () => stored, hasSynced: true } as unknown as Informer<Node>,
+    clock: new ManualClock(),
+    random: { next: () => 0 },
+    log: silentLogger,
+    capabilities: () => undefined,
+    readiness: () => ({ ready: true, message: '' }),
+    images: () => [],
+    pressures: () => new Set(),
+    volumesInUse: () => [],
+  });
+  await agent.start(stop.signal, async () => {});
+  await agent.report();
+  assert.deepEqual(patchedLabels.filter(Boolean), []);
+  stored = { ...stored, metadata: { name: 'n1', labels: { 'kubernetes.io/os': 'plan9' } } } as Node;
+  await agent.report();
+  assert.deepEqual(patchedLabels.at(-1), { 'kubernetes.io/arch': 'arm64', 'kubernetes.io/os': 'linux' });
+});

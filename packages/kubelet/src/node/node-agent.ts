@@ -5,7 +5,15 @@ import type { PressureCondition } from '../configuration/eviction-thresholds.js'
 import { heartbeatTimeoutMs, leaseRenewMs } from '../limits.js';
 import { apiMicroTime } from '../status/api-time.js';
 import { readMachine } from './machine.js';
-import { type NodeFacts, newNode, nodeStatus, nodeStatusPatch, type Readiness, statusKey } from './node-object.js';
+import {
+  type NodeFacts,
+  newNode,
+  nodeStatus,
+  nodeStatusPatch,
+  platformLabelsPatch,
+  type Readiness,
+  statusKey,
+} from './node-object.js';
 import type { RuntimeCapabilities } from './runtime-capabilities.js';
 
 export interface NodeAgentOptions {
@@ -143,8 +151,17 @@ export class NodeAgent {
       // The node controller sets Unknown after missed heartbeats, so compare with the status in the
       // API as well as with the one sent last.
       const overwritten = (afresh || informer.hasSynced) && statusKey(seen.status) !== key;
-      if (overwritten || this.#sentKey !== key || clock.monotonicMs() - this.#sentAtMs >= statusReportMs) {
-        const patch = { metadata: { uid: seen.metadata.uid }, status: nodeStatusPatch(seen.status, status) };
+      const labels = platformLabelsPatch(facts, seen);
+      if (
+        overwritten ||
+        labels !== undefined ||
+        this.#sentKey !== key ||
+        clock.monotonicMs() - this.#sentAtMs >= statusReportMs
+      ) {
+        const patch = {
+          metadata: { uid: seen.metadata.uid, ...(labels && { labels }) },
+          status: nodeStatusPatch(seen.status, status),
+        };
         this.#node = await this.#soon((signal) => nodes.patchStatus(facts.name, patch, { signal }));
         this.#sentKey = key;
         this.#sentAtMs = clock.monotonicMs();

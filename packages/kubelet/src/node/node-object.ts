@@ -70,6 +70,14 @@ export function newNode(facts: NodeFacts, status: NodeStatus): Node {
   };
 }
 
+/** The OS and architecture labels that the Node has lost or that differ; undefined if none. */
+export function platformLabelsPatch(facts: NodeFacts, { metadata }: Node): Readonly<Record<string, string>> | undefined {
+  const wrong = Object.entries(newNode(facts, {}).metadata.labels ?? {}).filter(
+    ([key, value]) => (key === 'kubernetes.io/os' || key === 'kubernetes.io/arch') && metadata.labels?.[key] !== value,
+  );
+  return wrong.length === 0 ? undefined : Object.fromEntries(wrong);
+}
+
 /**
  * Builds the full status. A condition keeps its transition time from `old` if its status is
  * unchanged.
