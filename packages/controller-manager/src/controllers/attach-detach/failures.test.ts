@@ -193,3 +193,16 @@ test('records an event on a pod whose VolumeAttachment is being deleted', async 
   storage().put(kinds.volumeAttachments, { ...attached, metadata });
   await eventually('it reports the deletion', () => hasEvent(/volume attachment is being deleted$/));
 });
+
+test('records SuccessfulAttachVolume once, even if the node status is written again', async () => {
+  await mountData();
+  putNode('a', { volumesAttached: [] });
+  await eventually('the node lists it again', () => listed('a').length === 1);
+  await probe();
+  await eventually('the later event is recorded', () => hasEvent(/succeeded for volume "probe-/));
+  const counts = storage()
+    .list(kinds.events)
+    .filter(({ message = '' }) => message.includes('succeeded for volume "data"'))
+    .map(({ count = 1 }) => count);
+  assert.deepEqual(counts, [1]);
+});

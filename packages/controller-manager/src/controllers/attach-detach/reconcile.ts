@@ -58,7 +58,7 @@ export class AttachDetach {
     this.#reportAttachErrors(own, wanted, users);
 
     // The kubelet mounts only what the status lists, so a volume must leave it before the detach.
-    const status = node === undefined ? Promise.resolve() : this.#writeStatus(node, plan, users, signal);
+    const status = node === undefined ? Promise.resolve() : this.#writeStatus(node, plan, own, users, signal);
     const outcomes = await Promise.allSettled([
       status,
       ...plan.detach.map((detachment) => status.then(() => this.#detach(detachment, signal))),
@@ -97,6 +97,7 @@ export class AttachDetach {
   async #writeStatus(
     { metadata: { name, uid }, status }: Persisted<Node>,
     { volumesAttached }: NodePlan,
+    own: readonly Persisted<VolumeAttachment>[],
     users: readonly VolumeUser[],
     signal: AbortSignal,
   ): Promise<void> {
@@ -109,6 +110,9 @@ export class AttachDetach {
     for (const { pod, volumes } of users) {
       for (const [uniqueName, volume] of volumes) {
         if (before.includes(uniqueName) || !volumesAttached.includes(uniqueName)) continue;
+        // A stale Node makes the patch repeat, so `before` cannot tell whether this was reported.
+        const attachment = own.find(({ metadata }) => metadata.name === attachmentName(volume, name));
+        if (!this.#isFirst(`${pod.metadata.uid}/${attachment?.metadata.uid ?? uniqueName}/attached`)) continue;
         // Kubernetes' message ends with a space.
         events.normal(pod, 'SuccessfulAttachVolume', `AttachVolume.Attach succeeded for volume "${volume.name}" `);
       }
