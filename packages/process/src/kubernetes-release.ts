@@ -112,6 +112,7 @@ export const removedGates = names(`
 
 /**
  * Enabled by default in Kubernetes, but missing in Flotilla, where the gate counts as disabled.
+ * docs/differences.md names each of them.
  *
  * To enable a gate, delete it here in the commit that implements its feature. If the feature has
  * API fields, that commit also stops dropping them (for pods: `api/src/pods/drop-disabled.ts`,
@@ -119,7 +120,7 @@ export const removedGates = names(`
  */
 export const missingFeatures = names(`
   # API server
-  CRDObservedGenerationTracking ExternalServiceAccountTokenSigner
+  ExternalServiceAccountTokenSigner
   StructuredAuthenticationConfigurationEgressSelector UnknownVersionInteroperabilityProxy
   WatchCacheInitializationPostStartHook
 
@@ -133,7 +134,7 @@ export const missingFeatures = names(`
   # Device allocation
   DRAAdminAccess DRAConsumableCapacity DRADeviceBindingConditions DRADeviceTaints
   DRAExtendedResource DRAPartitionableDevices DRAPrioritizedList DRAResourceClaimDeviceStatus
-  DRAResourceClaimGranularStatusAuthorization DRASchedulerFilterTimeout DynamicResourceAllocation
+  DRASchedulerFilterTimeout DynamicResourceAllocation
   ResourceHealthStatus ResourceHealthStatusMessage
 
   # Windows
