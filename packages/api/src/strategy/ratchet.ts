@@ -3,6 +3,7 @@ import { type FieldError, fieldErrorsMax, firstErrors } from '../errors/field-er
 import { cloneJson, equalJson } from '../json.js';
 import type { Draft, KubernetesObject } from '../objects.js';
 import { validateObjectMetaUpdate } from '../validation/object-meta.js';
+import { alignQuantities } from './align-quantities.js';
 
 /** An error in these fields ends the validation of a spec early, and so may hide other errors. */
 const blockingFields = /^spec\.(selector|clusterIP|ipFamil)/;
@@ -23,8 +24,10 @@ export function ratchetedErrors(
   if (found.length === 0) return found;
   const stored: Draft<KubernetesObject> = cloneJson(old);
   definition.defaults?.(stored);
+  alignQuantities(definition.model, stored, draft);
   const defaulted = stored as KubernetesObject; // defaulting removes no required field
-  // A default that the stored object lacks is no change of an immutable field.
+  // Neither a default that the stored object lacks nor another notation of a quantity is a change
+  // of an immutable field.
   const errors = equalJson(stored, old) ? found : firstErrors(() => validate(defaulted));
   // The list is cut off at the limit, so it may lack the new errors.
   if (errors.length >= fieldErrorsMax) return errors;
