@@ -69,8 +69,10 @@ test('converting to v1 puts CPU utilization in fields and everything else in ann
   });
 });
 
-test('a round trip from v2 through v1 loses nothing', () => {
-  assert.deepEqual(conversion.toStorage(conversion.fromStorage(autoscaler)), autoscaler);
+test('a round trip from v2 through v1 loses nothing, and puts CPU utilization last', () => {
+  const [cpu, ...others] = autoscaler.spec.metrics;
+  const spec = { ...autoscaler.spec, metrics: [...others, cpu] };
+  assert.deepEqual(conversion.toStorage(conversion.fromStorage(autoscaler)), { ...autoscaler, spec });
 });
 
 test('a v1 HPA defaults to 1 minimum replica and 80% CPU utilization', () => {

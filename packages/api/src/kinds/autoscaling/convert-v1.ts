@@ -40,7 +40,9 @@ export function toV1({
   const { metrics = [], behavior, minReplicas, maxReplicas, scaleTargetRef } = spec;
   const { currentMetrics = [], conditions = [], ...counts } = status;
   const share = metrics.find(isCpuShare)?.resource?.target?.averageUtilization;
-  const used = currentMetrics.find(({ type, resource }) => type === 'Resource' && resource?.name === 'cpu');
+  const used = currentMetrics.findLast(
+    ({ type, resource }) => type === 'Resource' && resource?.name === 'cpu' && resource.current?.averageUtilization !== undefined,
+  );
   const others = metrics.filter((metric) => !isCpuShare(metric)).map(metricToV1);
   const told: Partial<Record<AnnotationName, unknown>> = {
     ...(others.length > 0 ? { metrics: others } : {}),
@@ -73,7 +75,7 @@ export function fromV1({
   const { targetCPUUtilizationPercentage: share, ...targets } = spec;
   const { currentCPUUtilizationPercentage: used, ...counts } = status;
   const told = (name: AnnotationName): unknown => parse(annotations, name);
-  const metrics = [...(share === undefined ? [] : [cpuMetric(share)]), ...listOf(told('metrics')).map(metricFromV1)];
+  const metrics = [...listOf(told('metrics')).map(metricFromV1), ...(share === undefined ? [] : [cpuMetric(share)])];
   const cpu = { type: 'Resource', resource: { name: 'cpu', current: { averageUtilization: used } } };
   const currentMetrics = annotations[`${prefix}current-metrics`] === undefined && used !== undefined ? [cpu] : undefined;
   return {

@@ -31,7 +31,23 @@ export const horizontalPodAutoscalersV1 = define<HorizontalPodAutoscaler>({
 });
 
 function overConverted(column: Column<V2HorizontalPodAutoscaler>): Column<HorizontalPodAutoscaler> {
-  return { ...column, cell: (object, nowMs) => column.cell(newerOf(object), nowMs) };
+  return { ...column, cell: (object, nowMs) => column.cell(inStatusOrder(object), nowMs) };
+}
+
+/**
+ * The conversion puts CPU utilization last, but a table pairs targets and current values by index.
+ * Moves it to the index that it has in the status.
+ */
+function inStatusOrder(object: HorizontalPodAutoscaler): V2HorizontalPodAutoscaler {
+  const autoscaler = newerOf(object);
+  const { spec, status } = autoscaler;
+  const index = (status?.currentMetrics ?? []).findIndex(
+    ({ resource }) => resource?.name === 'cpu' && resource.current?.averageUtilization !== undefined,
+  );
+  if (index < 0 || object.spec.targetCPUUtilizationPercentage === undefined) return autoscaler;
+  const metrics = [...(spec.metrics ?? [])];
+  metrics.splice(index, 0, ...metrics.splice(-1));
+  return { ...autoscaler, spec: { ...spec, metrics } };
 }
 
 function newerOf(object: HorizontalPodAutoscaler): V2HorizontalPodAutoscaler {
