@@ -21,6 +21,9 @@ export function defaultService(draft: Draft<Service>): void {
   if (reachedOnNodes || (spec.type === 'ClusterIP' && (spec.externalIPs ?? []).length > 0))
     spec.externalTrafficPolicy ||= 'Cluster';
   if (reachedOnNodes || spec.type === 'ClusterIP') spec.internalTrafficPolicy ??= 'Cluster';
+  // An unsupported value stays, so that validation reports it.
+  const isSupported = spec.internalTrafficPolicy === 'Cluster' || spec.internalTrafficPolicy === 'Local';
+  if (spec.type === 'ExternalName' && isSupported) delete spec.internalTrafficPolicy;
   if (spec.type !== 'LoadBalancer') return;
   spec.allocateLoadBalancerNodePorts ??= true;
   for (const ingress of draft.status?.loadBalancer?.ingress ?? []) if ((ingress.ip ?? '') !== '') ingress.ipMode ??= 'VIP';

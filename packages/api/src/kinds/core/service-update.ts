@@ -48,7 +48,6 @@ function dropUnneeded(spec: Draft<ServiceSpec>, old: ServiceSpec): void {
   if (hasClusterIp(old) && !hasClusterIp(spec)) {
     if (!isKept('clusterIP') || !isKept('clusterIPs')) drop('ipFamilies', 'ipFamilyPolicy');
     else drop('clusterIP', 'clusterIPs', 'ipFamilies', 'ipFamilyPolicy');
-    drop('internalTrafficPolicy');
   }
   if (isReachedOnNodes(old) && !isReachedOnNodes(spec)) {
     const before = new Set((old.ports ?? []).map(({ nodePort = 0 }) => nodePort));

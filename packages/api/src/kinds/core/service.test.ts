@@ -214,3 +214,11 @@ for (const [name, type, point, wanted] of points) {
   test(`validates status.loadBalancer.ingress: ${name}`, () =>
     assert.equal(complaint(services, body({ type }), { status: { loadBalancer: { ingress: [point] } } }, 'status'), wanted));
 }
+
+test('an ExternalName Service has no internalTrafficPolicy', () => {
+  const spec = { type: 'ExternalName', externalName: 'example.com', internalTrafficPolicy: 'Local' };
+  const inside = created(services, { spec: { ports: [{ port: 80 }] } });
+  for (const service of [created(services, { spec }), updated(services, inside, { spec })]) {
+    assert.equal(Reflect.get(service, 'spec').internalTrafficPolicy, undefined);
+  }
+});
