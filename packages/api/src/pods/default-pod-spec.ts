@@ -18,7 +18,6 @@ export function defaultPodSpec(spec: Draft<PodSpec>): void {
   mirrorServiceAccount(spec);
   for (const container of containersOf(spec)) defaultContainer(container);
   for (const volume of spec.volumes ?? []) defaultVolume(volume);
-  dropDisabledFields(spec);
   roundPodAmounts(spec);
 }
 
@@ -28,6 +27,7 @@ export function defaultPodTemplate(template: Draft<PodTemplateSpec> | undefined)
   dropOldAnnotations(template.metadata);
   template.spec ??= {};
   defaultPodSpec(template.spec);
+  dropDisabledFields(template.spec);
 }
 
 /**

@@ -84,3 +84,35 @@ test('drops the legacy init container annotations from pods and templates', () =
     annotations: { a: 'b' },
   });
 });
+
+const devices = (device: object) => ({
+  driver: 'example.com',
+  allNodes: true,
+  pool: { name: 'p', generation: 1, resourceSliceCount: 1 },
+  devices: [{ name: 'd', ...device }],
+});
+const mappings = { cpu: { allocationMultiplier: '1' } };
+
+for (const [definition, spec, disabled] of [
+  [
+    kinds.pods,
+    { containers: [container] },
+    { containers: [{ ...container, ...defaults, lifecycle: { stopSignal: 'SIGUSR1' } }] },
+  ],
+  [kinds.csiDrivers, {}, { preventPodSchedulingIfMissing: true }],
+  [kinds.resourceSlices, devices({}), devices({ nodeAllocatableResourceMappings: mappings })],
+] as const) {
+  test(`an update of a ${definition.kind} keeps the fields of a disabled feature gate only if they are stored`, () => {
+    const plain = created(definition, { spec });
+    const change = { spec: { ...Reflect.get(plain, 'spec'), ...disabled } };
+    assert.deepEqual(Reflect.get(updated(definition, plain, change), 'spec'), Reflect.get(plain, 'spec'));
+    assert.deepEqual(Reflect.get(updated(definition, { ...plain, ...change }, {}), 'spec'), change.spec);
+  });
+}
+
+test('a pod status update keeps a stored extendedResourceClaimStatus', () => {
+  const requestMappings = [{ containerName: 'c', requestName: 'r', resourceName: 'example.com/gpu' }];
+  const status = { qosClass: 'BestEffort', extendedResourceClaimStatus: { resourceClaimName: 'x', requestMappings } };
+  const pod = { ...created(kinds.pods, { spec: { containers: [container] } }), status };
+  assert.deepEqual(Reflect.get(updated(kinds.pods, pod, {}, 'status'), 'status'), status);
+});

@@ -17,6 +17,17 @@ export function dropDisabledFields(spec: Draft<PodSpec>): void {
   for (const container of containersOf(spec)) dropFromContainer(container);
 }
 
+/** Whether the spec has a field that `dropDisabledFields` would drop. */
+export function hasDisabledFields(spec: PodSpec): boolean {
+  const { schedulingGroup, volumes = [], initContainers = [], containers = [] } = spec;
+  const sources = volumes.flatMap(({ projected }) => projected?.sources ?? []);
+  return (
+    schedulingGroup !== undefined ||
+    sources.some(({ clusterTrustBundle, podCertificate }) => (clusterTrustBundle ?? podCertificate) !== undefined) ||
+    [...initContainers, ...containers].some(({ lifecycle }) => lifecycle?.stopSignal !== undefined)
+  );
+}
+
 function dropFromContainer(container: Draft<Container>): void {
   const { lifecycle } = container;
   if (lifecycle?.stopSignal === undefined) return;

@@ -5,6 +5,7 @@ import type { Container, Pod, PodSpec, ResourceRequirements } from '../generated
 import { cloneJson, equalButEmptyLists } from '../json.js';
 import type { Draft } from '../objects.js';
 import { withPodDefaults } from './default-pod-spec.js';
+import { dropDisabledFields } from './drop-disabled.js';
 import { isMirror } from './mirror.js';
 import { qosClassOf } from './pod-strategy.js';
 import { validatePod } from './validate-pod.js';
@@ -16,7 +17,10 @@ const resizable = ['cpu', 'memory'];
  * removed.
  */
 export const ephemeralContainers: PartUpdate<Pod> = {
-  merge: (old, { spec }) => ({ ...old, spec: { ...old.spec, ephemeralContainers: spec?.ephemeralContainers } }),
+  merge(old, { spec = {} }) {
+    dropDisabledFields(spec);
+    return { ...old, spec: { ...old.spec, ephemeralContainers: spec.ephemeralContainers } };
+  },
 
   validate(pod, old) {
     if (isMirror(old)) return [forbidden('', 'static pods do not support ephemeral containers')];
@@ -149,8 +153,9 @@ function validateRemoval(
 }
 
 /**
- * Whether only CPU and memory amounts changed. As in Kubernetes, a container without requests (or
- * limits) may gain any, and a container that uses resource claims cannot be resized.
+ * Whether only CPU and memory amounts changed. As in Kubernetes, a container that uses resource
+ * claims cannot be resized. What a container without requests (or limits) may gain is checked in
+ * admission, because upgraded clusters allow any resource.
  */
 function resizesOnly(now: Draft<Container> = {}, before: Container): boolean {
   const amounts = (kind: 'limits' | 'requests') => {

@@ -1,6 +1,7 @@
 import type { Pod, PodSpec, ResourceRequirements } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { parseQuantity } from '../values/quantity.js';
+import { dropDisabledFields, hasDisabledFields } from './drop-disabled.js';
 import { mergeLabelKeys } from './merge-label-keys.js';
 import { adoptAppArmorAnnotations } from './profile-annotations.js';
 import { statusLists } from './visit-containers.js';
@@ -33,6 +34,7 @@ function isPositive(amount: string | undefined): boolean {
 }
 
 export function preparePodForCreate(pod: Draft<Pod>): void {
+  dropDisabledFields(pod.spec ?? {});
   pod.status = { phase: 'Pending', qosClass: qosClassOf(pod.spec ?? {}) };
   const createdAt = pod.metadata?.creationTimestamp;
   if ((pod.spec?.schedulingGates ?? []).length > 0) {
@@ -50,6 +52,11 @@ export function preparePodForCreate(pod: Draft<Pod>): void {
   adoptAppArmorAnnotations(pod);
 }
 
+/** A pod that was stored with fields of disabled feature gates keeps them. */
+export function preparePodForUpdate({ spec = {} }: Draft<Pod>, old: Pod): void {
+  if (!hasDisabledFields(old.spec)) dropDisabledFields(spec);
+}
+
 /**
  * Prepares a pod status update. An omitted qosClass or observedGeneration keeps its old value, and
  * the update cannot set deletionTimestamp. Drops the fields of disabled feature gates.
@@ -65,8 +72,9 @@ export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): vo
     const [before] = index < 0 ? [] : conditions.splice(index, 1);
     if (before?.observedGeneration !== undefined) condition.observedGeneration ||= before.observedGeneration;
   }
-  delete status.extendedResourceClaimStatus;
-  delete status.nodeAllocatableResourceClaimStatuses;
+  for (const name of ['extendedResourceClaimStatus', 'nodeAllocatableResourceClaimStatuses'] as const) {
+    if (old.status?.[name] === undefined) delete status[name];
+  }
   for (const name of statusLists) {
     for (const container of status[name] ?? []) {
       delete container.allocatedResourcesStatus;

@@ -52,5 +52,5 @@ test('a pod stored without newer defaults, and with fields of disabled features,
   const { containers, ...rest } = Reflect.get(pod, 'spec');
   const old = { ...pod, spec: { ...rest, containers: [{ ...containers[0], env, lifecycle: { stopSignal: 'SIGUSR1' } }] } };
   const now = updated(kinds.pods, old, { metadata: { ...old.metadata, labels: { a: 'b' } } });
-  assert.equal(Reflect.get(now, 'spec').containers[0].lifecycle, undefined);
+  assert.deepEqual(Reflect.get(now, 'spec').containers[0].lifecycle, { stopSignal: 'SIGUSR1' });
 });

@@ -2,7 +2,7 @@ import type { Pod } from '../../generated/types.js';
 import { defaultPod, defaultPodAddresses, defaultPodSpec } from '../../pods/default-pod-spec.js';
 import { dropOldAnnotations } from '../../pods/drop-disabled.js';
 import { ephemeralContainers, resize } from '../../pods/pod-parts.js';
-import { podGracePeriodSeconds, preparePodForCreate, preparePodStatus } from '../../pods/pod-strategy.js';
+import { podGracePeriodSeconds, preparePodForCreate, preparePodForUpdate, preparePodStatus } from '../../pods/pod-strategy.js';
 import { validatePod, validatePodCreate } from '../../pods/validate-pod.js';
 import { validatePodStatusUpdate } from '../../pods/validate-pod-status.js';
 import { validatePodUpdate } from '../../pods/validate-pod-update.js';
@@ -57,6 +57,7 @@ export const pods = define<Pod>({
   },
 
   prepareForCreate: preparePodForCreate,
+  prepareForUpdate: preparePodForUpdate,
   validate: (pod, old) => (old === undefined ? validatePod(pod) : validatePodUpdate(pod, old)),
   validateStored: validatePod,
   validateCreate: validatePodCreate,

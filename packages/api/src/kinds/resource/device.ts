@@ -12,11 +12,23 @@ import { effects } from './device-requests.js';
 import { attributeBytesMax, counterSetsPerDeviceMax, propertiesPerDeviceMax, taintsMax } from './limits.js';
 import { validateRequestPolicy } from './request-policy.js';
 
-/** Drops the fields of the DRAListTypeAttributes and DRANodeAllocatableResources feature gates. */
-export function dropDisabledFields(device: Draft<Device>): void {
-  delete device.nodeAllocatableResourceMappings;
-  for (const attribute of Object.values(device.attributes ?? {})) {
-    for (const name of ['bools', 'ints', 'strings', 'versions'] as const) delete attribute?.[name];
+const listValues = ['bools', 'ints', 'strings', 'versions'] as const;
+
+/**
+ * Drops the fields of the DRAListTypeAttributes and DRANodeAllocatableResources feature gates,
+ * unless the stored devices use them.
+ */
+export function dropDisabledFields(devices: readonly Draft<Device>[], stored: readonly Device[]): void {
+  const keepsMappings = stored.some((device) => device.nodeAllocatableResourceMappings !== undefined);
+  const keepsLists = stored
+    .flatMap(({ attributes = {} }) => Object.values(attributes))
+    .some((attribute) => listValues.some((name) => attribute[name] !== undefined));
+  for (const device of devices) {
+    if (!keepsMappings) delete device.nodeAllocatableResourceMappings;
+    if (keepsLists) continue;
+    for (const attribute of Object.values(device.attributes ?? {})) {
+      for (const name of listValues) delete attribute?.[name];
+    }
   }
 }
 

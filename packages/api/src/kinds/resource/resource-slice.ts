@@ -29,9 +29,8 @@ export const resourceSlices = define<ResourceSlice>({
     'spec.driver': ({ spec }) => spec.driver,
   },
 
-  defaults({ spec }) {
-    for (const device of spec?.devices ?? []) dropDisabledFields(device);
-  },
+  prepareForCreate: ({ spec }) => dropDisabledFields(spec?.devices ?? [], []),
+  prepareForUpdate: ({ spec }, old) => dropDisabledFields(spec?.devices ?? [], old.spec.devices ?? []),
 
   validate: ({ spec = {} }) => [
     ...validateDriverName(spec.driver, 'spec.driver'),

@@ -61,7 +61,7 @@ export const csiDrivers = define<CSIDriver>({
 
   prepareForCreate: dropDisabledFields,
   prepareForUpdate(draft, old) {
-    dropDisabledFields(draft);
+    if (old.spec.preventPodSchedulingIfMissing === undefined) dropDisabledFields(draft);
     draft.metadata ??= {};
     if (!equalJson(draft.spec, old.spec)) draft.metadata.generation = increment(old.metadata.generation ?? 0);
   },
