@@ -37,6 +37,11 @@ export const infeasibleResize: LegacyBehavior = {
   effect: "a pod resize that exceeds the node's allocatable resources is accepted, and stays pending as Infeasible",
 };
 
+export const resizeAddsResources: LegacyBehavior = {
+  name: 'resize-adds-resources',
+  effect: 'a pod resize may add resources other than CPU and memory to a container without requests or limits',
+};
+
 export const lenientValidatingPolicies: LegacyBehavior = {
   name: 'lenient-validating-policies',
   effect: 'ValidatingAdmissionPolicies skip webhook configurations, and may use params that their author cannot read',
@@ -60,6 +65,7 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   ambiguousIps,
   nominateBoundPod,
   infeasibleResize,
+  resizeAddsResources,
   lenientValidatingPolicies,
   proxyToAnyEndpoint,
   coarseClaimStatus,

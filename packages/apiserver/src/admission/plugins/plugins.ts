@@ -31,6 +31,7 @@ import { namespaceLifecycle } from './namespace-lifecycle/index.js';
 import { nodeRestriction } from './node-restriction/index.js';
 import { ownerReferencesPermissionEnforcement } from './owner-references/index.js';
 import { podNodeSelector } from './pod-node-selector/index.js';
+import { resizedResources } from './pod-resize/added-resources.js';
 import { podResizeValidator } from './pod-resize/index.js';
 import { podSecurity } from './pod-security/index.js';
 import { podTopologyLabels } from './pod-topology-labels/index.js';
@@ -191,6 +192,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
     deviceTaintTimes(options.clock),
     strictAddresses(options.strictAddresses),
     boundPodNomination(),
+    resizedResources(),
     ...chosen.filter((plugin) => !isQuota(plugin)),
     rbacEscalation(options.authorizer),
     checkExpressions(),
