@@ -94,3 +94,50 @@ test("a dependent is deleted although its deleted owner's kind is no longer serv
   storage.create(kinds.apiServices, '', { metadata: { name: 'v1.example.com' }, spec });
   await eventually('the dependent is deleted', () => find('dependent') === undefined);
 });
+
+test('a foreground deletion ends when a blocking dependent with an invalid reference is deleted', async (t) => {
+  const { cluster, storage, create, find } = await start(t);
+  const ownerReferences = [{ ...referenceTo(create('owner')), blockOwnerDeletion: true }];
+  storage.create(kinds.priorityClasses, '', { metadata: { name: 'cluster-scoped', ownerReferences }, value: 1 });
+  storage.delete(kinds.configMaps, namespace, 'owner', { propagationPolicy: 'Foreground' });
+  await cluster.sleep(1_000);
+  assert.ok(find('owner'));
+  storage.delete(kinds.priorityClasses, '', 'cluster-scoped', {});
+  await eventually('the owner is deleted', () => find('owner') === undefined);
+});
+
+test("an owner reference may spell the owner's kind in lowercase", async (t) => {
+  const { cluster, storage, create, find } = await start(t);
+  create('dependent', [{ ...referenceTo(create('owner')), kind: 'configmap', blockOwnerDeletion: true }]);
+  await cluster.sleep(1_000);
+  assert.ok(find('dependent'));
+  storage.delete(kinds.configMaps, namespace, 'owner', { propagationPolicy: 'Foreground' });
+  await eventually('both are deleted', () => assert.deepEqual(storage.list(kinds.configMaps, namespace), []));
+});
+
+test('an owner whose resource is not watched is polled', async (t) => {
+  const { cluster, storage, create, find } = await start(t);
+  const event = { apiVersion: 'v1', kind: 'Event', metadata: { name: 'owner', namespace }, involvedObject: {} } as const;
+  create('dependent', [{ ...referenceTo(storage.put(kinds.events, event)), apiVersion: 'events.k8s.io/v1', kind: 'Event' }]);
+  await cluster.sleep(1_000);
+  assert.ok(find('dependent'));
+  storage.delete(kinds.events, namespace, 'owner', {});
+  await cluster.sleep(31_000);
+  assert.equal(find('dependent'), undefined);
+});
+
+test('a dependent that is updated before every patch is still orphaned, and keeps an owner that it gains', async (t) => {
+  const { cluster, storage, create, find, update } = await start(t);
+  const owner = referenceTo(create('owner'));
+  const other = referenceTo(create('other'));
+  create('busy', [owner]);
+  let updates = 0;
+  cluster.fault = (line) => {
+    if (!/^PATCH .*\/busy\b/.test(line)) return undefined;
+    update('busy', { labels: { update: String(++updates) }, ...(updates === 1 && { ownerReferences: [owner, other] }) });
+    return undefined;
+  };
+  storage.delete(kinds.configMaps, namespace, 'owner', { propagationPolicy: 'Orphan' });
+  await eventually('the owner is deleted', () => find('owner') === undefined);
+  assert.deepEqual(find('busy')?.metadata.ownerReferences, [other]);
+});

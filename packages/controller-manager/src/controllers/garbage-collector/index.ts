@@ -4,7 +4,7 @@ import type { Controller } from '../../controller.js';
 import { OwnerSet } from './owner-set.js';
 import { isDeletingInForeground, isOrphaning } from './plan.js';
 import { reconcile } from './reconcile.js';
-import { GarbageResources, idOf, isCollectable } from './resources.js';
+import { GarbageResources, idOf, isCollectable, type Located } from './resources.js';
 
 const name = 'garbage-collector-controller';
 const workers = 10;
@@ -18,32 +18,34 @@ export const garbageCollector: Controller = {
     const { queue } = controller;
     const resources = new GarbageResources(clock);
     const deleted = new OwnerSet();
-    const dependentsOf = ({ metadata }: Persisted) =>
-      resources.dependentsOf(metadata.uid).map(({ resource, object }) => resources.keyOf(idOf(resource, object)));
-    const ownersOf = ({ metadata }: Persisted) =>
-      (metadata.ownerReferences ?? []).flatMap((owner) => {
-        const resource = resources.resourceOf(owner);
-        const namespace = resource?.namespaced === true ? (metadata.namespace ?? '') : '';
-        return resource === undefined ? [] : [resources.keyOf({ resource, namespace, name: owner.name, uid: owner.uid })];
-      });
+    const keyOf = ({ resource, object }: Located) => resources.keyOf(idOf(resource, object));
+    const dependentsOf = ({ metadata }: Persisted) => resources.dependentsOf(metadata.uid).map(keyOf);
+    // By UID alone: a reference with the wrong kind, name or namespace blocks a foreground deletion too.
+    const waitingOwnersOf = ({ metadata }: Persisted) =>
+      (metadata.ownerReferences ?? []).flatMap(({ uid }) => resources.deletingInForeground(uid).map(keyOf));
     const collect = (resource: ServedResource, gone: AbortSignal) => {
-      if (!isCollectable(resource)) return;
+      if (!isCollectable(resource)) {
+        if (!resource.verbs.includes('get')) return;
+        for (const key of resources.addUnwatched(resource)) queue.add(key);
+        gone.addEventListener('abort', () => resources.remove(resource), { once: true });
+        return;
+      }
       const informer = informers.informer<KubernetesObject>(resource);
       for (const key of resources.add(resource, informer)) queue.add(key);
       const itself = (object: Persisted) => {
         const owned = (object.metadata.ownerReferences?.length ?? 0) > 0;
-        return owned || isDeletingInForeground(object) || isOrphaning(object) ? [resources.keyOf(idOf(resource, object))] : [];
+        return owned || isDeletingInForeground(object) || isOrphaning(object) ? [keyOf({ resource, object })] : [];
       };
       const stopWatch = controller.watch(informer, {
         create: itself,
         update: (before, object) =>
           equalJson(before.metadata.ownerReferences, object.metadata.ownerReferences)
             ? itself(object)
-            : [...itself(object), ...ownersOf(before)],
+            : [...itself(object), ...waitingOwnersOf(before)],
         delete(object) {
           const dependents = dependentsOf(object);
           if (dependents.length > 0) deleted.add(idOf(resource, object));
-          return [...dependents, ...ownersOf(object)];
+          return [...dependents, ...waitingOwnersOf(object)];
         },
       });
       const remove = () => {

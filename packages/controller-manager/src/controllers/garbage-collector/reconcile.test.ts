@@ -8,6 +8,12 @@ import { OwnerSet } from './owner-set.js';
 import { reconcile } from './reconcile.js';
 import { GarbageResources, idOf, isCollectable } from './resources.js';
 
+test('only built-in Events are excluded from collection, not custom resources of that kind', () => {
+  const events = { version: 'v1', plural: 'events', kind: 'Event', namespaced: true, verbs: ['list', 'watch', 'delete'] };
+  const collected = ['', 'events.k8s.io', 'example.com'].filter((group) => isCollectable({ ...events, group }));
+  assert.deepEqual(collected, ['example.com']);
+});
+
 test('a dependent is checked again while its owner exists but is not in the cache', async (t) => {
   const cluster = FakeCluster.onVirtualTime();
   t.after(() => cluster.stop());
@@ -24,6 +30,7 @@ test('a dependent is checked again while its owner exists but is not in the cach
     get: (key) => (key === 'default/dependent' ? dependent : undefined),
     list: () => [dependent],
     byIndex: () => [],
+    addIndex: () => {},
   };
   const resources = new GarbageResources(clock);
   resources.add(resource, cache as Informer<KubernetesObject>);

@@ -1,8 +1,7 @@
 import { equalJson, hasReason, type OwnerReference, type Persisted } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
-import type { ApiClient, ServedResource } from '@flotilla/client';
+import type { ApiClient } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, type WorkQueue } from '@flotilla/controller-kit';
-import { isAbsence } from '../../shared/not-found.js';
 import { tryEach } from '../../shared/try-each.js';
 import type { OwnerSet } from './owner-set.js';
 import {
@@ -15,6 +14,7 @@ import {
   orphanFinalizer,
   waitsForItself,
 } from './plan.js';
+import { disown, getLive, ignoringAbsence, removeFinalizer, setOwners } from './requests.js';
 import { type GarbageResources, idOf, type ObjectId } from './resources.js';
 
 export interface GarbageDeps {
@@ -182,61 +182,4 @@ async function orphanDependents(
   );
   await removeFinalizer(id.resource, object, orphanFinalizer, deps, signal);
   return done;
-}
-
-/** Removes the owner references with these UIDs. */
-function disown(
-  resource: ServedResource,
-  object: Persisted,
-  goneUids: readonly string[],
-  deps: GarbageDeps,
-  signal: AbortSignal,
-): Promise<void> {
-  const owners = object.metadata.ownerReferences?.filter((owner) => !goneUids.includes(owner.uid)) ?? [];
-  return setOwners(resource, object, owners, deps, signal);
-}
-
-/** A compare-and-swap by resourceVersion. */
-async function setOwners(
-  resource: ServedResource,
-  { metadata }: Persisted,
-  ownerReferences: readonly OwnerReference[],
-  deps: GarbageDeps,
-  signal: AbortSignal,
-): Promise<void> {
-  const { name, namespace, uid, resourceVersion } = metadata;
-  const patch = { metadata: { uid, resourceVersion, ownerReferences } };
-  await ignoringAbsence(deps.client.resource(resource).patch(name, patch, { namespace, type: 'merge', signal }), name);
-}
-
-async function removeFinalizer(
-  resource: ServedResource,
-  { metadata }: Persisted,
-  finalizer: string,
-  deps: GarbageDeps,
-  signal: AbortSignal,
-): Promise<void> {
-  const { name, namespace, uid, resourceVersion } = metadata;
-  const finalizers = metadata.finalizers?.filter((one) => one !== finalizer) ?? [];
-  const patch = { metadata: { uid, resourceVersion, finalizers } };
-  await ignoringAbsence(deps.client.resource(resource).patch(name, patch, { namespace, type: 'merge', signal }), name);
-}
-
-/** @returns undefined if no object has this name and UID */
-async function getLive(id: ObjectId, deps: GarbageDeps, signal: AbortSignal): Promise<Persisted | undefined> {
-  try {
-    const live = await deps.client.resource(id.resource).get(id.name, { namespace: id.namespace, signal });
-    return live.metadata.uid === id.uid ? live : undefined;
-  } catch (error) {
-    if (isAbsence(error, id.name)) return undefined;
-    throw error;
-  }
-}
-
-async function ignoringAbsence(work: Promise<unknown>, name: string): Promise<void> {
-  try {
-    await work;
-  } catch (error) {
-    if (!isAbsence(error, name)) throw error;
-  }
 }

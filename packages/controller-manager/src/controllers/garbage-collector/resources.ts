@@ -1,6 +1,7 @@
 import { type KubernetesObject, type OwnerReference, type Persisted, parseApiVersion } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { type Informer, joinKey, ownerUidIndex, type ServedResource } from '@flotilla/client';
+import { isDeletingInForeground } from './plan.js';
 
 /** Identifies an object of any resource. It converts to and from a work queue key. */
 export interface ObjectId {
@@ -27,10 +28,14 @@ interface Cached {
  */
 const awaitedMs = 30_000;
 
+/** Indexes the objects in foreground deletion by their UID. */
+const foregroundIndex = 'foregroundDeletion';
+
 /** The resources that the garbage collector monitors, each with an informer. The set is dynamic. */
 export class GarbageResources {
   readonly #clock: Clock;
   readonly #cached = new Map<ServedResource, Cached>();
+  readonly #unwatched = new Set<ServedResource>();
   /** Keys of objects whose owners are of a kind that is not served, by that kind. */
   readonly #waiting = new Map<string, Set<string>>();
 
@@ -41,6 +46,20 @@ export class GarbageResources {
   /** @returns the keys of objects that were waiting for this owner kind to be served */
   add(resource: ServedResource, informer: Informer<KubernetesObject>): Iterable<string> {
     this.#cached.set(resource, { informer, awaitedUntilMs: this.#clock.monotonicMs() + awaitedMs });
+    informer.addIndex(foregroundIndex, (object) => (isDeletingInForeground(object) ? [object.metadata.uid] : []));
+    return this.#takeWaiting(resource);
+  }
+
+  /**
+   * Adds a resource without a cache. Its objects can be owners, which are then read from the server.
+   * @returns the same as `add`
+   */
+  addUnwatched(resource: ServedResource): Iterable<string> {
+    this.#unwatched.add(resource);
+    return this.#takeWaiting(resource);
+  }
+
+  #takeWaiting(resource: ServedResource): Iterable<string> {
     const kind = kindText(resource.group, resource.kind);
     const waiting = this.#waiting.get(kind) ?? [];
     this.#waiting.delete(kind);
@@ -49,6 +68,7 @@ export class GarbageResources {
 
   remove(resource: ServedResource): void {
     this.#cached.delete(resource);
+    this.#unwatched.delete(resource);
   }
 
   /**
@@ -67,7 +87,9 @@ export class GarbageResources {
     // The version is ignored: an owner is the same object in all versions.
     const group = parseApiVersion(apiVersion).group;
     for (const resource of this.#cached.keys()) if (resource.group === group && resource.kind === kind) return resource;
-    return undefined;
+    const inGroup = [...this.#cached.keys(), ...this.#unwatched].filter((resource) => resource.group === group);
+    // Kubernetes also accepts a kind in lowercase.
+    return inGroup.find((one) => one.kind === kind) ?? inGroup.find((one) => one.kind.toLowerCase() === kind);
   }
 
   /** Registers a key that `add` returns once the owner's kind is served. */
@@ -93,9 +115,18 @@ export class GarbageResources {
 
   /** The cached objects that have an owner reference with this UID. */
   dependentsOf(uid: string): readonly Located[] {
+    return this.#byIndex(ownerUidIndex, uid);
+  }
+
+  /** The cached objects with this UID that are in foreground deletion. */
+  deletingInForeground(uid: string): readonly Located[] {
+    return this.#byIndex(foregroundIndex, uid);
+  }
+
+  #byIndex(index: string, uid: string): readonly Located[] {
     const found: Located[] = [];
     for (const [resource, { informer }] of this.#cached) {
-      for (const object of informer.byIndex(ownerUidIndex, uid)) found.push({ resource, object });
+      for (const object of informer.byIndex(index, uid)) found.push({ resource, object });
     }
     return found;
   }
@@ -120,11 +151,12 @@ export function idOf(resource: ServedResource, { metadata }: Persisted): ObjectI
   return { resource, namespace: metadata.namespace ?? '', name: metadata.name, uid: metadata.uid };
 }
 
-/** Events are excluded: they are numerous, and neither owners nor dependents. */
-export function isCollectable({ kind, verbs }: ServedResource): boolean {
-  return kind !== 'Event' && ['list', 'watch', 'delete'].every((verb) => verbs.includes(verb));
+/** Built-in Events are excluded because they are numerous. A custom resource may have the same kind. */
+export function isCollectable({ group, kind, verbs }: ServedResource): boolean {
+  const isEvent = kind === 'Event' && (group === '' || group === 'events.k8s.io');
+  return !isEvent && ['list', 'watch', 'delete'].every((verb) => verbs.includes(verb));
 }
 
 function kindText(group: string, kind: string): string {
-  return `${kind}.${group}`;
+  return `${kind.toLowerCase()}.${group}`;
 }
