@@ -1,4 +1,4 @@
-import { type KubernetesObject, StatusError } from '@flotilla/api';
+import { type KubernetesObject, type Persisted, StatusError } from '@flotilla/api';
 import type { ApiClient, Discovery, ResourceClient, ServedResource } from '@flotilla/client';
 import { tryEach } from '../../shared/try-each.js';
 import type { EmptyingReport } from './conditions.js';
@@ -32,7 +32,7 @@ export async function empty(
       failures.push(error);
     }
   };
-  const contents = resources.filter(({ namespaced, verbs }) => namespaced && verbs.includes('delete') && verbs.includes('list'));
+  const contents = resources.filter(({ namespaced, verbs }) => namespaced && verbs.includes('delete'));
   const isPods = ({ group, plural }: ServedResource) => group === '' && plural === 'pods';
   for (const resource of contents.filter(isPods)) await clear(resource);
   if (remaining.size === 0) for (const resource of contents) if (!isPods(resource)) await clear(resource);
@@ -46,17 +46,20 @@ async function emptyOf(
   namespace: string,
   signal: AbortSignal,
 ): Promise<readonly KubernetesObject[]> {
-  try {
-    const before = await client.list({ namespace, limit: 1, signal });
-    if (before.items.length === 0) return [];
-    const isDeleted = verbs.includes('deletecollection') && (await deleteCollection(client, namespace, signal));
-    if (!isDeleted) await deleteEach(client, namespace, signal);
-    return (await client.list({ namespace, signal })).items;
-  } catch (error) {
-    // Its CRD was deleted along with all its objects, or the resource does not support list.
-    if (isUnserved(error)) return [];
-    throw error;
-  }
+  /** @returns undefined if the resource does not support list, or its CRD was deleted along with all its objects */
+  const list = async (options: { readonly limit?: number } = {}) => {
+    if (!verbs.includes('list')) return undefined;
+    try {
+      return (await client.list({ ...options, namespace, signal })).items;
+    } catch (error) {
+      if (isUnserved(error)) return undefined;
+      throw error;
+    }
+  };
+  if ((await list({ limit: 1 }))?.length === 0) return [];
+  const isDeleted = verbs.includes('deletecollection') && (await deleteCollection(client, namespace, signal));
+  if (!isDeleted) await deleteEach(client, (await list()) ?? [], namespace, signal);
+  return (await list()) ?? [];
 }
 
 /** @returns false if the server does not support it, although discovery says so */
@@ -74,8 +77,13 @@ async function deleteCollection(
   }
 }
 
-async function deleteEach(client: ResourceClient<KubernetesObject>, namespace: string, signal: AbortSignal): Promise<void> {
-  await tryEach((await client.list({ namespace, signal })).items, signal, async ({ metadata }) => {
+async function deleteEach(
+  client: ResourceClient<KubernetesObject>,
+  objects: readonly Persisted[],
+  namespace: string,
+  signal: AbortSignal,
+): Promise<void> {
+  await tryEach(objects, signal, async ({ metadata }) => {
     try {
       await client.delete(metadata.name, { namespace, propagationPolicy: 'Background', signal });
     } catch (error) {

@@ -66,3 +66,37 @@ for (const code of [404, 405]) {
     assert.equal(configMaps(), 0);
   });
 }
+
+test('a collection is deleted even if it cannot be listed', async (t) => {
+  const { cluster, run, configMaps } = await start(t);
+  cluster.fault = (line) => (/^GET .*\/configmaps(\?|$)/.test(line) ? { code: 405, reason: 'MethodNotAllowed' } : undefined);
+  await run();
+  assert.equal(configMaps(), 0);
+});
+
+test('a namespace is finalized although its status update is rejected', async (t) => {
+  const { cluster, run, settle, isFinalized } = await start(t);
+  cluster.fault = (line) => (line.endsWith('/status') ? { code: 403, reason: 'Forbidden' } : undefined);
+  settle();
+  await run();
+  assert.equal(isFinalized(), true);
+});
+
+for (const [what, isRecreated, expected] of [
+  ['is retried without another pass', false, 2],
+  ['is not retried on a recreated namespace', true, 1],
+] as const) {
+  test(`a finalization that conflicts ${what}`, async (t) => {
+    const { cluster, run, settle } = await start(t);
+    let attempts = 0;
+    cluster.fault = (line) => {
+      if (!line.endsWith('/finalize') || ++attempts > 1) return undefined;
+      const old = cluster.storage.find(kinds.namespaces, '', name)!;
+      if (isRecreated) cluster.storage.put(kinds.namespaces, { ...old, metadata: { name, uid: 'new' } });
+      return { code: 409, reason: 'Conflict' };
+    };
+    settle();
+    await run();
+    assert.equal(attempts, expected);
+  });
+}

@@ -1,4 +1,4 @@
-import { equalJson, type Namespace, type Persisted, resourceTypes } from '@flotilla/api';
+import { equalJson, hasReason, type Namespace, type Persisted, resourceTypes, StatusError } from '@flotilla/api';
 import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
 import { unlessGone } from '../../shared/not-found.js';
@@ -24,6 +24,8 @@ const lookAgainMs = 5_000;
  * may lag. Only a pass that starts this much later proves that the namespace is empty.
  */
 const settleMs = 5_000;
+/** How often to try to finalize before the whole pass is repeated. */
+const finalizeAttemptsMax = 5;
 
 /**
  * Deletes a terminating namespace's contents, and finalizes it once it is empty.
@@ -46,7 +48,7 @@ export async function reconcile(key: string, deps: NamespaceDeps, signal: AbortS
   if (failure !== undefined) throw failure;
   if (report.remaining.size > 0) return { requeueAfterMs: lookAgainMs };
   if (nowMs < sinceMs + settleMs) return { requeueAfterMs: sinceMs + settleMs - deps.client.clock.monotonicMs() };
-  if (told?.spec?.finalizers?.includes('kubernetes') === true) await finalize(told, deps, signal);
+  if (told !== undefined) await finalize(told, deps, signal);
   return done;
 }
 
@@ -55,8 +57,8 @@ function needsEmptying({ metadata, spec }: Namespace): boolean {
 }
 
 /**
- * Writes the deletion conditions.
- * @returns the current namespace, or undefined if it no longer exists
+ * Writes the deletion conditions. They only inform, so a rejected write does not stop the deletion.
+ * @returns the last known state of the namespace, or undefined if it no longer exists
  */
 async function tell(
   namespace: Persisted<Namespace>,
@@ -68,12 +70,32 @@ async function tell(
   const conditions = conditionsAfter(before, report, timestamp(client.clock.wallMs()));
   if (equalJson(conditions, before)) return namespace;
   const status = { ...namespace.status, conditions };
-  return unlessGone(client.resource(resourceTypes.namespaces).updateStatus({ ...namespace, status }, { signal }));
+  try {
+    return await unlessGone(client.resource(resourceTypes.namespaces).updateStatus({ ...namespace, status }, { signal }));
+  } catch (error) {
+    if (!(error instanceof StatusError)) throw error;
+    const level = hasReason(error, 'Conflict') ? 'debug' : 'warn';
+    client.log[level]({ namespace: namespace.metadata.name, err: error }, 'failed to update the conditions of a namespace');
+    return namespace;
+  }
 }
 
-async function finalize({ metadata, spec }: Persisted<Namespace>, deps: NamespaceDeps, signal: AbortSignal): Promise<void> {
-  const finalizers = spec?.finalizers?.filter((finalizer) => finalizer !== 'kubernetes') ?? [];
-  const body = { apiVersion: 'v1', kind: 'Namespace', metadata, spec: { finalizers } };
-  const namespaces = deps.client.resource(resourceTypes.namespaces);
-  await unlessGone(namespaces.updateSubresource(metadata.name, 'finalize', body, { signal }));
+/** Retries conflicts itself, because a namespace that is updated during every pass would never be finalized. */
+async function finalize(emptied: Persisted<Namespace>, { client }: NamespaceDeps, signal: AbortSignal): Promise<void> {
+  const namespaces = client.resource(resourceTypes.namespaces);
+  let current: Persisted<Namespace> | undefined = emptied;
+  for (let attempt = 1; current?.metadata.uid === emptied.metadata.uid; attempt++) {
+    const { metadata } = current;
+    const before = current.spec?.finalizers ?? [];
+    if (!before.includes('kubernetes')) return;
+    const finalizers = before.filter((finalizer) => finalizer !== 'kubernetes');
+    const body = { apiVersion: 'v1', kind: 'Namespace', metadata, spec: { finalizers } };
+    try {
+      await unlessGone(namespaces.updateSubresource(metadata.name, 'finalize', body, { signal }));
+      return;
+    } catch (error) {
+      if (!hasReason(error, 'Conflict') || attempt === finalizeAttemptsMax) throw error;
+    }
+    current = await unlessGone(namespaces.get(emptied.metadata.name, { signal }));
+  }
 }
