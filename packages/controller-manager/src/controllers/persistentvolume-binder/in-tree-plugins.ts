@@ -1,3 +1,18 @@
+import type { PersistentVolume } from '@flotilla/api';
+import { volumeAnnotations } from '@flotilla/controller-kit';
+
+/** Kubernetes keeps a volume with this finalizer until its built-in plugin has deleted the data. */
+export const inTreeFinalizer = 'kubernetes.io/pv-controller';
+
+/** Whether a volume that was imported from Kubernetes has that finalizer, although its data is not to be deleted. */
+export function hasObsoleteFinalizer({ metadata: { annotations, finalizers }, spec }: PersistentVolume): boolean {
+  return (
+    finalizers?.includes(inTreeFinalizer) === true &&
+    isInTreePlugin(annotations?.[volumeAnnotations.provisionedBy] ?? '') &&
+    spec?.persistentVolumeReclaimPolicy !== 'Delete'
+  );
+}
+
 /** Whether a provisioner name is reserved for Kubernetes' built-in plugins, which Flotilla lacks. */
 export function isInTreePlugin(provisioner: string): boolean {
   return provisioner.startsWith('kubernetes.io/');

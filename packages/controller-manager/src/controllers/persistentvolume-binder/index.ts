@@ -46,7 +46,7 @@ export const persistentVolumeBinderController: Controller = {
       newController(`${name}-claims`)
         .for(claims)
         .watches(volumes, { create: claimsOfVolume, update: (_before, volume) => claimsOfVolume(volume), delete: claimsOfVolume })
-        .watches(classes, unboundClaims, only('create', 'update'))
+        .watches(classes, unboundClaims)
         .watches(pods, claimsOfPod, only('create'))
         .complete((key, signal) => reconcileClaim(key, deps, signal)),
       newController(`${name}-volumes`)

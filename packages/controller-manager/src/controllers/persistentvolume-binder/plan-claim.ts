@@ -59,7 +59,8 @@ function checkBound(claim: Persisted<PersistentVolumeClaim>, volume: Persisted<P
     return lose('ClaimLost', 'Bound claim has lost reference to PersistentVolume. Data on the volume is lost!');
   }
   if (volume === undefined) return lose('ClaimLost', 'Bound claim has lost its PersistentVolume. Data on the volume is lost!');
-  if (volume.spec?.claimRef === undefined || isMeantFor(volume, claim)) return { do: 'bind', volume };
+  const { claimRef } = volume.spec ?? {};
+  if (claimRef === undefined || claimRef.uid === claim.metadata.uid || isMeantFor(volume, claim)) return { do: 'bind', volume };
   return lose('ClaimMisbound', 'Two claims are bound to the same volume, this one is bound incorrectly');
 }
 

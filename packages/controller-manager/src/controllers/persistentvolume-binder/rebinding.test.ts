@@ -102,3 +102,49 @@ test('reports the size before an unfinished expansion, and leaves later class ch
   await probe();
   assert.equal(claim().status?.currentVolumeAttributesClassName, 'slow');
 });
+
+test('releases a volume whose claim was created and deleted without the cache seeing it', async () => {
+  const uid = 'unseen';
+  const unseen = { metadata: { name: 'data', namespace, uid }, spec: { volumeName: 'disk' } };
+  running.cluster.proxied = (line) => (/^GET .*persistentvolumeclaims\/data/.test(line) ? unseen : undefined);
+  createVolume({ claimRef: { namespace, name: 'data', uid } });
+  await eventually('it is bound', () => volume().status?.phase === 'Bound');
+  await probe();
+  running.cluster.proxied = () => undefined;
+  await running.cluster.sleep(16_000);
+  assert.equal(volume().status?.phase, 'Released');
+});
+
+test('repairs a claimRef that has only a UID, and never releases the volume', async () => {
+  createVolume({ persistentVolumeReclaimPolicy: 'Delete' });
+  createClaim();
+  await eventually('it is bound', () => claim().status?.phase === 'Bound');
+  const setClaimRef = (uid: string) =>
+    storage().put(kinds.persistentVolumes, { ...volume(), spec: { ...volume().spec, claimRef: { uid } } });
+  setClaimRef(claim().metadata.uid);
+  await eventually('it is repaired', () => volume().spec?.claimRef?.name === 'data');
+  setClaimRef('unknown');
+  await probe();
+  assert.equal(volume().status?.phase, 'Bound');
+});
+
+test("removes Kubernetes' in-tree deletion finalizer once the reclaim policy is Retain", async () => {
+  const annotations = { 'pv.kubernetes.io/provisioned-by': 'kubernetes.io/host-path' };
+  createVolume({ persistentVolumeReclaimPolicy: 'Delete' }, { annotations, finalizers: ['kubernetes.io/pv-controller'] });
+  storage().delete(kinds.persistentVolumes, '', 'disk', {});
+  await probe();
+  storage().put(kinds.persistentVolumes, { ...volume(), spec: { ...volume().spec, persistentVolumeReclaimPolicy: 'Retain' } });
+  await eventually('it is deleted', () => storage().find(kinds.persistentVolumes, '', 'disk') === undefined);
+});
+
+test('binds a delayed claim when its StorageClass is deleted', async () => {
+  const storageClass = { metadata: { name: 'late' }, provisioner: 'p', volumeBindingMode: 'WaitForFirstConsumer' };
+  storage().create(kinds.storageClasses, '', storageClass);
+  await probe();
+  createVolume({ storageClassName: 'late' });
+  createClaim({ storageClassName: 'late' });
+  await running.cluster.sleep(1_000);
+  assert.equal(claim().status?.phase, 'Pending');
+  storage().delete(kinds.storageClasses, '', 'late', {});
+  await eventually('it is bound', () => claim().status?.phase === 'Bound');
+});

@@ -8,17 +8,19 @@ import {
   type Pod,
   type StorageClass,
 } from '@flotilla/api';
-import { type Informer, joinKey, namespaceIndex, type ObjectReader } from '@flotilla/client';
+import { type Informer, joinKey, keyOf, namespaceIndex, type ObjectReader } from '@flotilla/client';
 import {
   claimReference,
   done,
   type EventRecorder,
+  isMeantFor,
   podIsTerminal,
   type ReconcileResult,
   volumeAnnotations,
 } from '@flotilla/controller-kit';
 import { isAbsence } from '../../shared/not-found.js';
 import { writeStatus } from '../../shared/write-status.js';
+import { hasObsoleteFinalizer, inTreeFinalizer } from './in-tree-plugins.js';
 import { planClaim } from './plan-claim.js';
 import { planVolume, type VolumePlan } from './plan-volume.js';
 
@@ -38,6 +40,8 @@ const { bindCompleted, boundByController } = volumeAnnotations;
 const preResizeCapacity = 'volume.alpha.kubernetes.io/pre-resize-capacity';
 /** Events expire, so a pending claim's event is repeated at this interval. */
 const pendingResyncMs = 10 * 60_000;
+/** How often to check a claim that exists but is not in the cache, which may never report its deletion. */
+const uncachedClaimMs = 15_000;
 
 /** The annotations by which external provisioners find their claims; the first is deprecated. */
 const provisionerAnnotations = ['volume.beta.kubernetes.io/storage-provisioner', volumeAnnotations.provisioner];
@@ -80,7 +84,7 @@ function annotate(claim: Claim, provisioner: string, { claims }: BinderDeps, sig
 async function bind(claim: Claim, volume: Volume, { claims, volumes }: BinderDeps, signal: AbortSignal): Promise<void> {
   const { claimRef } = volume.spec ?? {};
   let taken = volume;
-  if (claimRef?.uid !== claim.metadata.uid) {
+  if (claimRef?.uid !== claim.metadata.uid || !isMeantFor(volume, claim)) {
     const annotations = { ...volume.metadata.annotations, ...(claimRef === undefined && { [boundByController]: 'yes' }) };
     const metadata = { ...volume.metadata, annotations };
     taken = await volumes.resource.update(
@@ -168,14 +172,23 @@ function reportModeMismatch(volume: Volume, claim: Claim, recorder: EventRecorde
 
 /** Updates a volume's phase, and unbinds it if its claim is bound to another volume. */
 export async function reconcileVolume(key: string, deps: BinderDeps, signal: AbortSignal): Promise<ReconcileResult> {
-  const { volumes, recorder } = deps;
+  const { claims, volumes, recorder } = deps;
   const volume = volumes.get(key);
   if (volume === undefined) return done;
+  if (hasObsoleteFinalizer(volume)) {
+    const finalizers = volume.metadata.finalizers?.filter((one) => one !== inTreeFinalizer) ?? [];
+    await volumes.resource.update({ ...volume, metadata: { ...volume.metadata, finalizers } }, { signal });
+    return done; // the update requeues the volume
+  }
+  // Without a name the claim cannot be looked up. It may exist, so the volume must not be released.
+  if (volume.spec?.claimRef?.uid && !volume.spec.claimRef.name) return done;
   const claim = await claimOf(volume, deps, signal);
+  const isUncached = claim !== undefined && claims.get(keyOf(claim))?.metadata.uid !== claim.metadata.uid;
+  const result = isUncached ? { requeueAfterMs: uncachedClaimMs } : done;
   const plan = planVolume(volume, claim);
   if (plan === undefined) {
     if (claim !== undefined) reportModeMismatch(volume, claim, recorder);
-    return done;
+    return result;
   }
   let free = volume;
   if (plan.unbind !== undefined) {
@@ -195,5 +208,5 @@ export async function reconcileVolume(key: string, deps: BinderDeps, signal: Abo
     );
   }
   await writePhase(volumes, free, plan, signal);
-  return done;
+  return result;
 }
