@@ -1,8 +1,9 @@
 import { equalJson, type KubernetesObject, type StatusError, statusErrors } from '@flotilla/api';
-import type { Authorizer, PolicyRule } from '../../../auth/authorizers/authorizer.js';
+import type { Authorizer, PolicyRule, RuleSet } from '../../../auth/authorizers/authorizer.js';
 import { describeRules, missingRules, quotedList } from '../../../auth/authorizers/rbac/covers.js';
 import { systemMasters } from '../../../requests/user-info.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
+import { heldRules } from './held-rules.js';
 
 const group = 'rbac.authorization.k8s.io';
 
@@ -33,17 +34,18 @@ export function rbacEscalation(authorizer: Authorizer): AdmissionPlugin {
     async validate(request, reads) {
       if (request.old !== undefined && onlyForDeletion(request.object, request.old)) return;
       if (request.definition.plural.endsWith('bindings')) await checkBinding(request, reads, authorizer);
-      else await checkRole(request, authorizer);
+      else await checkRole(request, reads, authorizer);
     },
   };
 }
 
-async function checkRole(request: AdmissionRequest, authorizer: Authorizer): Promise<void> {
+async function checkRole(request: AdmissionRequest, reads: AdmissionReads, authorizer: Authorizer): Promise<void> {
   const role = request.object as RoleLike; // a validated Role or ClusterRole
   if (await may(request, 'escalate', request.definition.plural, request.name, authorizer)) return;
-  confirmNoEscalation(request, role.rules ?? [], authorizer);
+  const held = await heldRules(request, reads);
+  confirmNoEscalation(request, role.rules ?? [], held);
   if (!aggregates(role) && !aggregates(request.old as RoleLike | undefined)) return;
-  if (missingRules(authorizer.rulesFor(request.user, request.namespace).rules, everything).length > 0) {
+  if (missingRules(held.rules, everything).length > 0) {
     throw refuse(request, 'must have cluster-admin privileges to use the aggregationRule');
   }
 }
@@ -53,22 +55,15 @@ async function checkBinding(request: AdmissionRequest, reads: AdmissionReads, au
   const plural = roleRef.kind === 'ClusterRole' ? 'clusterroles' : 'roles';
   if (await may(request, 'bind', plural, roleRef.name, authorizer)) return;
   const namespace = plural === 'roles' ? request.namespace : '';
-  // The queried resource determines the type.
-  const role = (await readRole(reads, plural, namespace, roleRef.name)) as RoleLike | undefined;
+  // The cache may lack rules that the binding would grant. The resource determines the type.
+  const role = (await reads.live({ group, plural }, namespace, roleRef.name)) as RoleLike | undefined;
   // As in Kubernetes, the error has the binding's resource but the role's name.
   if (role === undefined) throw statusErrors.notFound({ group, resource: request.definition.plural }, roleRef.name);
-  confirmNoEscalation(request, role.rules ?? [], authorizer);
+  confirmNoEscalation(request, role.rules ?? [], await heldRules(request, reads));
 }
 
-/** Falls back to the store, because a role that was just created may not be cached yet. */
-async function readRole(reads: AdmissionReads, plural: string, namespace: string, name: string) {
-  const resource = { group, plural };
-  return (await reads.cached(resource)).get(namespace, name) ?? (await reads.live(resource, namespace, name));
-}
-
-function confirmNoEscalation(request: AdmissionRequest, wanted: readonly PolicyRule[], authorizer: Authorizer): void {
-  const { user, namespace } = request;
-  const { rules, error } = authorizer.rulesFor(user, namespace);
+function confirmNoEscalation(request: AdmissionRequest, wanted: readonly PolicyRule[], { rules, error }: RuleSet): void {
+  const { user } = request;
   const missing = missingRules(rules, wanted);
   if (missing.length === 0) return;
   const who = `user ${JSON.stringify(user.username)} (groups=${quotedList(user.groups)})`;

@@ -34,7 +34,13 @@ export function pathMatches(allowed: readonly string[] | undefined, path: string
   if (allowed === undefined) return false;
   for (const pattern of allowed) {
     if (pattern === '*' || pattern === path) return true;
-    if (pattern.endsWith('*') && path.startsWith(pattern.slice(0, -1))) return true;
+    if (pattern.endsWith('*') && path.startsWith(withoutTrailingStars(pattern))) return true;
   }
   return false;
+}
+
+function withoutTrailingStars(pattern: string): string {
+  let end = pattern.length;
+  while (pattern[end - 1] === '*') end--;
+  return pattern.slice(0, end);
 }

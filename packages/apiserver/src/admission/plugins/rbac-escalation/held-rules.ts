@@ -1,0 +1,32 @@
+import type { RuleSet } from '../../../auth/authorizers/authorizer.js';
+import { rbacAuthorizer } from '../../../auth/authorizers/rbac/index.js';
+import { PolicyIndex, type StoredBinding } from '../../../auth/authorizers/rbac/policy-index.js';
+import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
+
+/**
+ * Returns the requester's RBAC rules in the request's namespace, including every acknowledged
+ * change. The authorizer's index is not used: it lags behind the store, and exists only if the RBAC
+ * mode is enabled.
+ */
+export async function heldRules({ user, namespace, signal }: AdmissionRequest, reads: AdmissionReads): Promise<RuleSet> {
+  const current = async (plural: string) => {
+    const resource = { group: 'rbac.authorization.k8s.io', plural };
+    await reads.synchronize(resource, signal);
+    return reads.cached(resource);
+  };
+  const [clusterRoles, clusterBindings, roles, bindings] = await Promise.all([
+    current('clusterroles'),
+    current('clusterrolebindings'),
+    current('roles'),
+    current('rolebindings'),
+  ]);
+  const policy = new PolicyIndex();
+  for (const binding of [...clusterBindings.list(), ...(namespace === '' ? [] : bindings.list(namespace))]) {
+    policy.setBinding(binding as unknown as StoredBinding); // the queried resource determines the type
+  }
+  for (const { roleKind, roleName } of policy.grants(user, namespace)) {
+    const role = roleKind === 'ClusterRole' ? clusterRoles.get('', roleName) : roles.get(namespace, roleName);
+    if (role !== undefined) policy.setRole(role);
+  }
+  return rbacAuthorizer(policy).rulesFor(user, namespace);
+}
