@@ -7,7 +7,7 @@ const annotation = 'kubernetes.io/limit-ranger';
  * them in a pod annotation.
  */
 export function applyLimitDefaults(pod: Draft<Pod>, range: LimitRange): void {
-  const items = range.spec?.limits.filter(({ type }) => type === 'Container') ?? [];
+  const items = (range.spec?.limits ?? []).filter(({ type }) => type === 'Container');
   const requests: Amounts = Object.assign({}, ...items.map(({ defaultRequest }) => defaultRequest));
   const limits: Amounts = Object.assign({}, ...items.map((item) => item.default));
   const set: string[] = [];

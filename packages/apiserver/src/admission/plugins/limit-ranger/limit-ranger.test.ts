@@ -94,6 +94,16 @@ describe('LimitRanger', () => {
     });
   }
 
+  test('a LimitRange without limits admits pods unchanged', async () => {
+    await client.namespace('empty');
+    for (const [i, spec] of [undefined, {}, { limits: null }, { limits: [] }].entries()) {
+      await client.create(kinds.limitRanges, { metadata: { name: `range${i}` }, spec }, { namespace: 'empty' });
+    }
+    await client.list(kinds.limitRanges); // waits for the cache
+    const { metadata } = await create(pod('p'))('empty');
+    assert.equal(metadata.annotations, undefined);
+  });
+
   test('rejects a PVC whose storage request is outside the min and max', async () => {
     const item = { type: 'PersistentVolumeClaim', min: { storage: '1Gi' }, max: { storage: '4Gi' } };
     const claim = (storage: string) => (namespace: string) =>
