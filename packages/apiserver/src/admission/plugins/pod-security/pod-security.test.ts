@@ -84,13 +84,18 @@ describe('PodSecurity', () => {
     );
   });
 
-  test('checks an existing pod again when its image changes, but not when its labels do', async () => {
+  test('checks an existing pod again when its image changes, but not when its metadata does', async () => {
     await client.namespace('later');
     const there = { namespace: 'later' };
     await client.create(kinds.pods, pod('p', { spec: { hostPID: true } }), there);
     await client.patch(kinds.namespaces, 'later', { metadata: { labels: { [label('enforce')]: 'baseline' } } });
     await client.list(kinds.namespaces);
     await client.patch(kinds.pods, 'p', { metadata: { labels: { a: 'b' } } }, there);
+    const annotations = {
+      'seccomp.security.alpha.kubernetes.io/pod': 'runtime/default',
+      'container.seccomp.security.alpha.kubernetes.io/main': 'runtime/default',
+    };
+    await client.patch(kinds.pods, 'p', { metadata: { annotations } }, there);
     const image = { spec: { containers: [{ name: 'main', image: 'other' }] } };
     const contentType = 'application/strategic-merge-patch+json';
     assert.match(
