@@ -128,6 +128,7 @@ export { type Amounts, addAmounts, podAmounts } from './pods/pod-amounts.js';
 export { hasRestartAllRule, mayRunAgain, restartAction } from './pods/restart-rules.js';
 export { chargeQuotas, type QuotaRequest } from './quota/charge.js';
 export { type CountedObjects, recountQuota } from './quota/recount.js';
+export { inQuotaScopes } from './quota/scopes.js';
 export { quotaNamesOf } from './quota/tracked.js';
 export { quotaUsageOf } from './quota/usage.js';
 export { type ModelSchema, modelSchema, type Schema } from './schema/schema.js';

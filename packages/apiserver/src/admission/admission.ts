@@ -32,6 +32,8 @@ export interface AdmissionRequest {
   readonly dryRun: boolean;
   /** Whether an UPDATE or CREATE comes from a PATCH request. */
   readonly isPatch?: boolean | undefined;
+  /** Whether this create was admitted before, and then lost a generated name, cluster IP or port. */
+  readonly isRetry?: boolean;
   /** CreateOptions, UpdateOptions or DeleteOptions, as a webhook sees them. */
   readonly options?: object | undefined;
   /** Aborts when the request is canceled or times out. */

@@ -100,7 +100,7 @@ async function insert(
     checkCreate(definition, draft);
     if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft);
     warnOfObject(definition, request, draft);
-    await context.admission.validate({ ...admitted, name, object: draft });
+    await context.admission.validate({ ...admitted, name, object: draft, isRetry: attempt > 1 });
     const object = draft as KubernetesObject; // validated by checkCreate
     const result = await put(context, definition, request, object, companion);
     if (result === 'companion') continue;

@@ -56,6 +56,17 @@ describe('resource quota and storage protection controllers', () => {
     });
   });
 
+  test('a pod that leaves the scope of a ResourceQuota releases its usage', async () => {
+    const created = await pods().create(pod('a'));
+    const quotas = client.resource(kinds.resourceQuotas);
+    const spec = { hard: { pods: '1' }, scopes: ['NotTerminating'] };
+    await quotas.create({ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'q', namespace }, spec });
+    const used = async () => (await quotas.get('q', { namespace })).status?.used?.['pods'];
+    await eventually('the pod is counted', async () => (await used()) === '1');
+    await pods().update({ ...created, spec: { ...created.spec, activeDeadlineSeconds: 60 } });
+    await eventually('the pod is released', async () => (await used()) === '0');
+  });
+
   test('a deleted claim is kept while a pod uses it, and a deleted volume while it is bound', async () => {
     const claims = client.resource(kinds.persistentVolumeClaims);
     const volumes = client.resource(kinds.persistentVolumes);

@@ -1,6 +1,7 @@
 import {
   equalJson,
   type GroupResource,
+  inQuotaScopes,
   type KubernetesObject,
   type Persisted,
   quotaNamesOf,
@@ -56,7 +57,13 @@ export const resourceQuotaController: Controller = {
       const resource = { group: type.group, resource: type.plural };
       const informer = informers.informer<KubernetesObject>(type);
       const limits = ({ spec }: ResourceQuota) => quotaNamesOf(resource, Object.keys(spec?.hard ?? {})).length > 0;
-      const usage = (object: Persisted) => quotaUsageOf(resource, object as object, clock.wallMs());
+      // An update can also move unchanged usage into or out of a quota's scope.
+      const usage = (object: Persisted) => ({
+        amounts: quotaUsageOf(resource, object as object, clock.wallMs()),
+        inScope: quotas
+          .byIndex(namespaceIndex, object.metadata.namespace ?? '')
+          .map(({ spec = {} }) => inQuotaScopes(spec, resource, object as object)),
+      });
       const stopWatch = controller.watch(
         informer,
         ({ metadata }) =>

@@ -16,9 +16,10 @@ export function resourceQuota(clock: Clock): AdmissionPlugin {
   const ledger = new QuotaLedger(clock);
   return {
     name: 'ResourceQuota',
-    handles({ operation, definition, subresource, object, old }) {
+    handles({ operation, definition, subresource, object, old, isRetry }) {
       if (!definition.namespaced || isEvent(definition)) return false;
-      if (operation === 'CREATE') return subresource === '';
+      // A retried create was charged at its first attempt.
+      if (operation === 'CREATE') return subresource === '' && isRetry !== true;
       if (operation !== 'UPDATE') return false;
       if (growing[definition.storagePath] === subresource) return true;
       return definition.storagePath === 'pods' && subresource === '' && isTerminating(object) !== isTerminating(old);

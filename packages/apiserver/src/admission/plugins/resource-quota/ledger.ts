@@ -5,6 +5,8 @@ import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { refused } from '../rejection.js';
 
 const resourceQuotas = { group: '', plural: 'resourcequotas' } as const;
+/** Bounds the memory held for deleted namespaces. A forgotten write costs at most one conflict. */
+const rememberedNamespacesMax = 100;
 
 interface Waiting {
   readonly request: AdmissionRequest;
@@ -32,9 +34,13 @@ export class QuotaLedger {
 
   /** @throws StatusError if a quota rejects the request */
   async charge(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
-    const cached = await reads.cached(resourceQuotas);
-    // Runs only if the namespace has a quota.
-    for (const _quota of cached.list(request.namespace)) return this.#enqueue(request, reads);
+    // The queried resource determines the type.
+    const cached = [...(await reads.cached(resourceQuotas)).list(request.namespace)] as ResourceQuota[];
+    if (cached.length === 0) return;
+    const result = chargeRequest(cached, request, this.#clock.wallMs());
+    // A request that consumes no quota must not wait for a batch, or fail with it.
+    if ('quotas' in result && result.quotas.every((quota, index) => quota === cached[index])) return;
+    return this.#enqueue(request, reads);
   }
 
   #enqueue(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
@@ -87,11 +93,9 @@ export class QuotaLedger {
     const nowMs = this.#clock.wallMs();
     let charged = quotas;
     for (const waiting of batch) {
-      const { definition, object, old, dryRun } = waiting.request;
-      const resource = { group: definition.group, resource: definition.plural };
-      const result = chargeQuotas(charged, { resource, object: object ?? {}, old }, nowMs);
+      const result = chargeRequest(charged, waiting.request, nowMs);
       if ('refusal' in result) refusals.set(waiting, refused(waiting.request, result.refusal));
-      else if (!dryRun) charged = result.quotas;
+      else if (!waiting.request.dryRun) charged = result.quotas;
     }
     return { refusals, charged };
   }
@@ -130,6 +134,8 @@ export class QuotaLedger {
     const { namespace = '', uid = '' } = quota.metadata;
     const known = this.#written.get(namespace) ?? new Map<string, ResourceQuota>();
     this.#written.set(namespace, known.set(uid, quota));
+    const [oldest = ''] = this.#written.keys();
+    if (this.#written.size > rememberedNamespacesMax) this.#written.delete(oldest);
   }
 
   /** Reads the quotas again from the store, dropping any that have been deleted. */
@@ -140,6 +146,11 @@ export class QuotaLedger {
     // The queried resource determines the type.
     return stored.filter((quota) => quota !== undefined) as ResourceQuota[];
   }
+}
+
+function chargeRequest(quotas: readonly ResourceQuota[], { definition, object, old }: AdmissionRequest, nowMs: number) {
+  const resource = { group: definition.group, resource: definition.plural };
+  return chargeQuotas(quotas, { resource, object: object ?? {}, old }, nowMs);
 }
 
 function settle({ resolve, reject }: Waiting, refusal: StatusError | undefined): void {

@@ -108,6 +108,21 @@ describe('ResourceQuota', () => {
     );
   });
 
+  test('charges a Service once, even if it loses a node port to a concurrent create', async () => {
+    // The test range has four ports, so concurrent picks collide.
+    const own = new Registries();
+    after(() => own.close());
+    const owner = own.at();
+    await owner.namespace();
+    const hard = { services: '4' };
+    await owner.create(kinds.resourceQuotas, { metadata: { name: 'q' }, spec: { hard } });
+    await owner.patch(kinds.resourceQuotas, 'q', { status: { hard, used: { services: '0' } } }, { subresource: 'status' });
+    await owner.list(kinds.resourceQuotas); // waits for the cache
+    const spec = { type: 'NodePort', ports: [{ port: 80 }] };
+    await Promise.all(['a', 'b', 'c', 'd'].map((name) => owner.create(kinds.services, { metadata: { name }, spec })));
+    assert.deepEqual((await owner.get(kinds.resourceQuotas, 'q')).status.used, hard);
+  });
+
   test('charges a pod to the Terminating scope when activeDeadlineSeconds is set', async () => {
     const namespace = await limited({ pods: '5' }, { scopes: ['Terminating'] });
     await client.create(kinds.pods, pod('p'), { namespace });
