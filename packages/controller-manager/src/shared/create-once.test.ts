@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
-import { type ConfigMap, resourceTypes } from '@flotilla/api';
+import { type ConfigMap, kinds, resourceTypes } from '@flotilla/api';
+import { sleep } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
 import { createOnce } from './create-once.js';
 
@@ -22,6 +23,11 @@ afterEach(() => cluster.stop());
 
 const configMaps = () => cluster.client().resource(resourceTypes.configMaps);
 
+async function useVirtualTime(): Promise<void> {
+  await cluster.stop();
+  cluster = FakeCluster.onVirtualTime();
+}
+
 /** @param faults what happens to each request in turn; later ones succeed */
 function create(...faults: readonly ReturnType<FakeCluster['fault']>[]) {
   const left = [...faults];
@@ -42,4 +48,41 @@ test('after an unknown outcome, a create is retried on ServiceUnavailable', asyn
 test('a definite failure is thrown', async () => {
   await assert.rejects(create(unavailable), unavailable);
   await assert.rejects(create(timeout, forbidden), forbidden);
+});
+
+test('a lost response is resolved without permission to get the object', async () => {
+  const stored = await configMaps().create(object);
+  let creates = 0;
+  cluster.fault = (line) => {
+    if (line.startsWith('POST')) return creates++ === 0 ? timeout : undefined;
+    return line.includes('/configmaps/once') ? forbidden : undefined;
+  };
+  assert.equal((await createOnce(configMaps(), object, new AbortController().signal))?.metadata.uid, stored.metadata.uid);
+});
+
+test('a create succeeds although admission takes 25 s', async (t) => {
+  await useVirtualTime();
+  const resource = configMaps();
+  const send = resource.create.bind(resource);
+  const stop = new AbortController();
+  const slow: typeof send = async (created, options) => {
+    await sleep(cluster.clock, 25_000, options?.signal);
+    return send(created, options);
+  };
+  t.mock.method(resource, 'create', slow);
+  const outcome = createOnce(resource, object, stop.signal).catch(() => undefined);
+  await cluster.sleep(90_000);
+  stop.abort();
+  assert.equal(cluster.storage.list(kinds.configMaps, 'default').length, 1);
+  assert.equal((await outcome)?.metadata.name, 'once');
+});
+
+test('a create that the server always answers with Timeout eventually fails', async () => {
+  await useVirtualTime();
+  cluster.fault = () => timeout;
+  const stop = new AbortController();
+  const rejected = assert.rejects(createOnce(configMaps(), object, stop.signal), timeout);
+  await cluster.sleep(150_000);
+  stop.abort();
+  await rejected;
 });

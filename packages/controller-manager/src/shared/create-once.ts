@@ -4,8 +4,14 @@ import { ConnectionError, type ResourceClient } from '@flotilla/client';
 import { controllerOf, DeadlineError, withDeadline } from '@flotilla/controller-kit';
 
 const retry = { baseMs: 100, maxMs: 2_000 };
-/** A create that hangs for this long is retried on another connection. */
-const attemptMs = 10_000;
+/**
+ * A create that hangs for this long is retried on another connection. The limit then doubles,
+ * because the cause may be slow admission: an unreachable webhook alone takes 10 s by default.
+ */
+const firstAttemptMs = 10_000;
+const longestAttemptMs = 80_000;
+/** After this long, a Timeout response is final, so that one object cannot occupy a worker forever. */
+const timeoutRetriesMs = 2 * 60_000;
 
 /**
  * Creates an object that has a name and a controller. While the outcome is unknown, retries under
@@ -25,6 +31,8 @@ export async function createOnce<T extends KubernetesObject>(
   seen: () => boolean = () => false,
 ): Promise<Persisted<T> | undefined> {
   const { clock, random } = resource.client;
+  const startMs = clock.monotonicMs();
+  let attemptMs = firstAttemptMs;
   for (let failures = 0; ; ) {
     signal.throwIfAborted();
     const isRetry = failures > 0;
@@ -38,6 +46,8 @@ export async function createOnce<T extends KubernetesObject>(
     } catch (error) {
       // A retry that is rejected with 503 or 429 says nothing about the earlier attempt.
       if (!isOutcomeUnknown(error) && !(isRetry && hasReason(error, 'ServiceUnavailable', 'TooManyRequests'))) throw error;
+      if (hasReason(error, 'Timeout') && clock.monotonicMs() - startMs > timeoutRetriesMs) throw error;
+      if (error instanceof DeadlineError) attemptMs = Math.min(2 * attemptMs, longestAttemptMs);
       failures++;
       await sleep(clock, backoffMs(failures, retry, random), signal);
       if (seen()) return undefined;
@@ -57,7 +67,9 @@ async function ours<T extends KubernetesObject>(
   signal: AbortSignal,
 ): Promise<Persisted<T>> {
   const { name = '', namespace } = object.metadata;
-  const existing = await resource.get(name, { namespace, signal });
-  if (controllerOf(existing)?.uid !== controllerOf(object)?.uid) throw error;
+  // The roles of the Job, DaemonSet and ReplicaSet controllers allow listing pods, but not getting them.
+  const { items } = await resource.list({ namespace, fieldSelector: `metadata.name=${name}`, signal });
+  const [existing] = items;
+  if (existing === undefined || controllerOf(existing)?.uid !== controllerOf(object)?.uid) throw error;
   return existing;
 }
