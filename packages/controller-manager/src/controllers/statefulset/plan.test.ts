@@ -100,3 +100,8 @@ test('status: a ready pod becomes available after minReadySeconds', () => {
   );
   assert.deepEqual([status.readyReplicas, status.availableReplicas, nextAvailableMs], [2, 1, 5_000]);
 });
+
+test('without a partition, an updated pod is recreated from the update revision although the status is stale', () => {
+  const set = setOf({ replicas: 3, updateStrategy: { type: 'RollingUpdate' } }, 3);
+  assert.deepEqual(planPods(set, podsOf('0old 1old'), revisions, nowMs).create, [{ ordinal: 2, revision: 'new' }]);
+});

@@ -19,6 +19,11 @@ interface View {
   readonly set: Persisted<StatefulSet>;
   readonly byOrdinal: ReadonlyMap<number, Persisted<Pod>>;
   readonly revisions: RevisionNames;
+  /**
+   * The desired pods that are at the current revision and not terminating. The count in the status
+   * may still include a pod that the rolling update has just deleted.
+   */
+  readonly currentReplicas: number;
   /** Whether the pod is available and not terminating. */
   isHealthy(pod: Persisted<Pod>): boolean;
 }
@@ -43,7 +48,11 @@ export function planPods(
   const byOrdinal = new Map(pods.map((pod) => [ordinalOf(set, pod) ?? -1, pod]));
   const isHealthy = (pod: Persisted<Pod>) =>
     pod.metadata.deletionTimestamp === undefined && !podIsTerminal(pod) && podIsAvailable(pod, minReadySeconds, nowMs);
-  const view: View = { set, byOrdinal, revisions, isHealthy };
+  const currentReplicas = [...byOrdinal].filter(
+    ([ordinal, pod]) =>
+      isWanted(set, ordinal) && pod.metadata.deletionTimestamp === undefined && revisionOf(pod) === revisions.current,
+  ).length;
+  const view: View = { set, byOrdinal, revisions, currentReplicas, isHealthy };
   const ordered = podManagementPolicy !== 'Parallel';
 
   const wanted = planWanted(view, ordered);
@@ -73,10 +82,11 @@ function planWanted(view: View, ordered: boolean): SetPlan | undefined {
 }
 
 /** Pods that a rolling update has not reached are recreated from the current revision. */
-function revisionAt({ set, revisions }: View, ordinal: number): string {
+function revisionAt(view: View, ordinal: number): string {
+  const { set, revisions } = view;
   const { updateStrategy, ordinals } = set.spec;
   const { type = 'RollingUpdate', rollingUpdate } = updateStrategy ?? {};
-  const outdated = rollingUpdate === undefined ? (set.status?.currentReplicas ?? 0) : (rollingUpdate.partition ?? 0);
+  const outdated = rollingUpdate === undefined ? view.currentReplicas : (rollingUpdate.partition ?? 0);
   const keeps = type === 'RollingUpdate' && ordinal < (ordinals?.start ?? 0) + outdated;
   return keeps ? revisions.current : revisions.update;
 }

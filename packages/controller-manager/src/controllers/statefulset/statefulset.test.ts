@@ -222,3 +222,11 @@ test('a claim with another controller causes a warning that the retention policy
     storage.list(kinds.events, namespace).some(({ reason }) => reason === 'ConflictingController'),
   );
 });
+
+test('a rolling update without a partition replaces each pod once when pods are deleted instantly', async () => {
+  await running.client.resource(sets).create(web({ replicas: 2, updateStrategy: { type: 'RollingUpdate' } }));
+  await eventually('2 pods', available(2));
+  await change({ template: template('two') });
+  await eventually('four more changes', () => story.length >= 6);
+  assert.deepEqual(story.slice(2, 6), ['-web-1', '+web-1', '-web-0', '+web-0']);
+});
