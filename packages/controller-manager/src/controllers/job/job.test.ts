@@ -155,3 +155,14 @@ test('the tracking finalizer stays on a pod whose controller is a Job of another
   await eventually('the orphan is released', () => finalizersOf('orphan').length === 0);
   assert.deepEqual(finalizersOf('foreign'), finalizers);
 });
+
+test('a Job that is being deleted still completes', async () => {
+  statusOf = () => ready;
+  await jobs().create({ ...sums({}), metadata: { name: 'sums', namespace, finalizers: ['example.com/hold'] } });
+  await eventually('1 pod', async () => (await statusNow()).ready === 1);
+  const { storage } = running.cluster;
+  statusOf = () => ended(0);
+  storage.delete(kinds.jobs, namespace, 'sums', { propagationPolicy: 'Background' });
+  for (const pod of pods()) storage.update(kinds.pods, namespace, pod.metadata.name, { ...pod, status: ended(0) }, true);
+  await eventually('complete', () => holds('Complete', 'CompletionsReached'));
+});

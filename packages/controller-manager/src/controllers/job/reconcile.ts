@@ -54,8 +54,9 @@ export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal)
   if (memory !== undefined && !hasReached(memory.version, job.metadata.resourceVersion)) return done; // its update requeues it
 
   const caughtUp = pods.caughtUp(key);
+  const released = finalizers.pending();
   const claimed = await pods.claim(job, signal);
-  const view = viewJob(job, claimed, (uid) => finalizers.isReleased(uid));
+  const view = viewJob(job, claimed, (uid) => released.has(uid));
   const failures = withNewFailures(memory?.failures, view);
   const deadlineMs = msUntilDeadline(job, clock.wallMs()) ?? 0; // after the deadline, pod events requeue the Job
   const step = await act(view, failures, caughtUp, deps, signal);
@@ -83,7 +84,12 @@ async function act(
     const over = error === undefined && caughtUp;
     return { verdict: over ? verdict : undefined, removed: error === undefined ? active : [], managed: false, error };
   }
-  if (!caughtUp || job.metadata.deletionTimestamp !== undefined) return { removed: [], managed: false };
+  if (!caughtUp) return { removed: [], managed: false };
+  const { completions = 1 } = job.spec; // if unset, one success is enough
+  const ifIdle = succeeded >= completions ? completed : undefined;
+  if (job.metadata.deletionTimestamp !== undefined) {
+    return { verdict: active.length === 0 ? ifIdle : undefined, removed: [], managed: false };
+  }
 
   const plan = planJob(view, failures, clock.wallMs());
   const { released, error } = await finalizers.release(plan.delete.filter(isTracked), signal);
@@ -93,9 +99,8 @@ async function act(
   const created = await pods.create(job, made, signal);
   const failed = error ?? deleted ?? created;
   const idle = made.length === 0 && removed.length === active.length && failed === undefined;
-  const { completions = 1 } = job.spec; // if unset, one success is enough
   return {
-    verdict: idle && succeeded >= completions ? completed : undefined,
+    verdict: idle ? ifIdle : undefined,
     removed,
     managed: true,
     waitMs: plan.waitMs,

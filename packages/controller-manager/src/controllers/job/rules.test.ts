@@ -236,3 +236,17 @@ test("a pod's finish time includes its sidecars", () => {
   );
   assert.deepEqual(ends, [Date.parse(finishedAt)]);
 });
+
+test('an index is never both completed and failed', () => {
+  const indexes = (pods: string, before: JobStatus) => {
+    const { status } = countPods(view(perIndex, pods, before), undefined, [], nowMs);
+    return [status.completedIndexes, status.failedIndexes];
+  };
+  assert.deepEqual(indexes('0s1 1s', { failedIndexes: '0' }), ['1', '0']);
+  assert.deepEqual(indexes('0x1', { completedIndexes: '0' }), ['0', '']);
+});
+
+test('completedIndexes is omitted when it is empty', () => {
+  const { status } = countPods(view(indexed, '0r', { completedIndexes: '7' }), undefined, [], nowMs);
+  assert.equal('completedIndexes' in status, false);
+});

@@ -29,7 +29,7 @@ export function countPods(
   nowMs: number,
 ): Counted {
   const { job, active, tracked, terminating, succeededIndexes, failedIndexes } = view;
-  const before = settle(job.status ?? {}, new Set(tracked.map(({ metadata }) => metadata.uid)));
+  const { completedIndexes: _, ...before } = settle(job.status ?? {}, new Set(tracked.map(({ metadata }) => metadata.uid)));
   const succeeded = [...(before.uncountedTerminatedPods?.succeeded ?? [])];
   const failed = [...(before.uncountedTerminatedPods?.failed ?? [])];
   const release: Persisted<Pod>[] = [];
@@ -59,7 +59,9 @@ export function countPods(
     active: staying.length,
     ready: staying.filter(podIsReady).length,
     terminating: terminating.length + removed.length,
-    ...(isIndexed(job) && { succeeded: countIndexes(succeededIndexes), completedIndexes: indexesText(succeededIndexes) }),
+    ...(isIndexed(job) && { succeeded: countIndexes(succeededIndexes) }),
+    // The server omits an empty string, which would make every status look changed.
+    ...(isIndexed(job) && succeededIndexes.length > 0 && { completedIndexes: indexesText(succeededIndexes) }),
     ...(failedIndexes !== undefined && { failedIndexes: indexesText(failedIndexes) }),
     uncountedTerminatedPods: uncounted(succeeded, failed),
   };

@@ -40,13 +40,14 @@ export function viewJob(job: Persisted<Job>, pods: readonly Persisted<Pod>[], is
   const newlyFailed = valid.filter((pod) => hasFailed(pod, job) && !uncountedFailed.includes(pod.metadata.uid));
   const counted = newlyFailed.filter((pod) => judgeFailure(spec.podFailurePolicy, pod).counts);
 
-  const succeededNow = valid.filter((pod) => pod.status?.phase === 'Succeeded');
+  // The API server rejects an index in both lists, so a recorded result is final. A terminating pod
+  // can be recorded as failed and then succeed.
+  const failedBefore = parseIndexes(status.failedIndexes, spec.completions ?? 0);
+  const isIn = (indexes: Indexes, pod: Pod) => hasIndex(indexes, completionIndexOf(pod, job) ?? -1);
+  const succeededNow = valid.filter((pod) => pod.status?.phase === 'Succeeded' && !isIn(failedBefore, pod));
   const succeededIndexes = union(parseIndexes(status.completedIndexes, spec.completions ?? 0), indexesOfPods(job, succeededNow));
-  const failedNow = valid.filter((pod) => failsIndex(job, pod));
-  const failedIndexes =
-    spec.backoffLimitPerIndex === undefined
-      ? undefined
-      : union(parseIndexes(status.failedIndexes, spec.completions ?? 0), indexesOfPods(job, failedNow));
+  const failedNow = valid.filter((pod) => failsIndex(job, pod) && !isIn(succeededIndexes, pod));
+  const failedIndexes = spec.backoffLimitPerIndex === undefined ? undefined : union(failedBefore, indexesOfPods(job, failedNow));
   const total = (status.succeeded ?? 0) + newlySucceeded.length + uncountedSucceeded.length;
   return {
     ...{ job, active, tracked, newlySucceeded, newlyFailed, succeededIndexes, failedIndexes },
