@@ -166,3 +166,9 @@ test('the status keeps conditions that other controllers wrote', () => {
   const set = { ...setOf(), status: { ...status, conditions } };
   assert.deepEqual(observeDaemons(set, [], 'new', {}, nowMs).status.conditions, conditions);
 });
+
+test('requeues for the time when a pod on a tainted node becomes available and unblocks the rolling update', () => {
+  const set = { ...setOf(), spec: { ...setOf().spec, minReadySeconds: 3_610 } };
+  const { nodes: surveyed } = surveyNodes(set, [nodeOf('a', taint('gpu', 'NoSchedule'))], podsOf('a:new'));
+  assert.equal(observeDaemons(set, surveyed, 'new', {}, nowMs).nextAvailableMs, 10_000);
+});

@@ -22,8 +22,8 @@ export function observeDaemons(
   const ready = pods.filter(podIsReady);
   const waits = ready.map((pod) => msUntilAvailable(pod, spec.minReadySeconds ?? 0, nowMs) ?? 0);
   const numberAvailable = waits.filter((wait) => wait === 0).length;
-  // Surge pods count here too, because old pods are deleted once those become available.
-  const pending = desired
+  // Surge pods and misscheduled pods count here too, because a rolling update waits for them.
+  const pending = nodes
     .flatMap((node) => node.pods.map((pod) => msUntilAvailable(pod, spec.minReadySeconds ?? 0, nowMs) ?? 0))
     .filter((wait) => wait > 0);
   const status = {
