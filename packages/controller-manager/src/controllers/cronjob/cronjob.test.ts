@@ -6,6 +6,7 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { ttlAfterFinishedController } from '../ttl-after-finished/index.js';
 import { cronJobController } from './index.js';
+import { jobAt } from './plan.js';
 
 const namespace = 'default';
 const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'i' }] } };
@@ -162,4 +163,14 @@ test('editing the schedule does not start a Job for a time in the past', async (
   await cronJobs.patch('tick', { spec: { schedule: '@every 40m' } }, { namespace, type: 'merge' });
   await sync('after');
   assert.equal(jobs().length, 1);
+});
+
+test('the scheduled timestamp is in spec.timeZone, and otherwise in UTC', () => {
+  const metadata = { name: 'tick', uid: 'u', resourceVersion: '1', creationTimestamp: hourAgo };
+  const timestamps = [{}, { timeZone: 'Europe/Vienna' }].map((zone) => {
+    const spec = { schedule: '@hourly', jobTemplate: {}, ...zone };
+    const job = jobAt({ apiVersion: 'batch/v1', kind: 'CronJob', metadata, spec }, 0, () => 3_600_000);
+    return job.metadata.annotations?.['batch.kubernetes.io/cronjob-scheduled-timestamp'];
+  });
+  assert.deepEqual(timestamps, ['1970-01-01T00:00:00Z', '1970-01-01T01:00:00+01:00']);
 });

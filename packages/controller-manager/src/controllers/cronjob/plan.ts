@@ -19,6 +19,7 @@ export function planCleanup({ spec }: CronJob, jobs: readonly Persisted<Job>[]):
 export function jobAt(cronJob: Persisted<CronJob>, atMs: number, offsetAt: ZoneOffset): Job {
   const { namespace } = cronJob.metadata;
   const { metadata, spec } = cronJob.spec.jobTemplate;
+  const offsetMs = cronJob.spec.timeZone === undefined ? 0 : offsetAt(atMs);
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -26,7 +27,7 @@ export function jobAt(cronJob: Persisted<CronJob>, atMs: number, offsetAt: ZoneO
       name: jobNameAt(cronJob, atMs),
       ...(namespace !== undefined && { namespace }),
       ...(metadata?.labels !== undefined && { labels: metadata.labels }),
-      annotations: { ...metadata?.annotations, [scheduledAnnotation]: localTimeText(atMs, offsetAt(atMs)) },
+      annotations: { ...metadata?.annotations, [scheduledAnnotation]: localTimeText(atMs, offsetMs) },
       ownerReferences: [controllerReference(cronJob, resourceTypes.cronJobs)],
     },
     spec: spec ?? { template: {} },
