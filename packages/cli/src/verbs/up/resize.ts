@@ -17,7 +17,7 @@ export function nodesToRemove({ cluster, up }: SavedCluster, count: number): rea
 }
 
 /** @throws NodesInUseError if the nodes hold local volumes, or pods that no controller would recreate */
-export async function refuseDataLoss(client: ApiClient, nodes: readonly string[]): Promise<void> {
+async function refuseDataLoss(client: ApiClient, nodes: readonly string[]): Promise<void> {
   const volumes = (await client.resource(resourceTypes.persistentVolumes).list()).items.filter((volume) =>
     isOnlyOn(volume, nodes),
   );
