@@ -83,7 +83,8 @@ export class FakeApi {
       const other = this.#discoveryOf(url) ?? this.proxied(`${method} ${url}`, body);
       if (other !== undefined) return success(other);
       const target = this.#targetOf(url);
-      if (target.query.get('watch') === 'true') return { watch: (send, end) => this.#watch(target, send, end) };
+      if (['true', '1'].includes(target.query.get('watch') ?? ''))
+        return { watch: (send, end) => this.#watch(target, send, end) };
       return success(this.#carryOut(method, target, body, contentType));
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
