@@ -233,7 +233,8 @@ module.exports = {
       name: 'no-unresolved',
       severity: 'error',
       from: { path: '^packages/', pathNot: '/generated/' },
-      to: { couldNotResolve: true },
+      // The example operator imports the installed package, as a user's project does.
+      to: { couldNotResolve: true, pathNot: '^flotilla/testing$' },
     },
     {
       name: 'pure-packages',

@@ -3,6 +3,7 @@ import type { Clock, Logger } from '@flotilla/base';
 import { ConfigError, type Metrics, type ReloadingFile, reloadingFile } from '@flotilla/process';
 import { Counter } from 'prom-client';
 import { readConfigText } from '../config-document.js';
+import { certificateBlocks } from '../http/certificate-blocks.js';
 import { reviewTimeoutMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
@@ -20,7 +21,6 @@ import { staticTokenAuthenticator } from './authenticators/static-token/index.js
 import { webhookAuthenticator } from './authenticators/webhook/index.js';
 import type { AuthorizationFlags } from './authorization-flags.js';
 import { boundObject } from './bound-objects.js';
-import { certificateBlocks } from './certificate-blocks.js';
 import type { AuthenticationFlags } from './flags.js';
 import { type IssuerDocuments, issuerDocuments } from './issuer-documents.js';
 import { oidcFlags } from './oidc-flags.js';

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { certificateBlocks } from '../auth/certificate-blocks.js';
+import { certificateBlocks } from '../http/certificate-blocks.js';
 import { expiredAuthorityGraceMs } from '../limits.js';
 
 /** The data of the ConfigMap extension-apiserver-authentication. */

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { type CustomResourceDefinition, type FieldError, invalid } from '@flotilla/api';
-import { certificateBlocks } from '../auth/certificate-blocks.js';
+import { certificateBlocks } from '../http/certificate-blocks.js';
 import { isConditionTrue } from './conditions.js';
 
 /** Whether the conversion webhook has a `caBundle` without any valid certificate. */

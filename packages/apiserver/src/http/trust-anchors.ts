@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { certificateBlocks } from '../auth/certificate-blocks.js';
+import { certificateBlocks } from './certificate-blocks.js';
 
 /** OpenSSL's trust settings that follow a certificate, in DER: trusted for client authentication. */
 const trustedForClients = Buffer.from('300c300a06082b06010505070302', 'hex');

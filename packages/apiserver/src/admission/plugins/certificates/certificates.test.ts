@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { fileRequires, program, until } from '@flotilla/testing';
-import { certificateBlocks } from '../../../auth/certificate-blocks.js';
+import { certificateBlocks } from '../../../http/certificate-blocks.js';
 import { type Call, TestServer } from '../../../testing/api-servers.js';
 import { serverPair } from '../../../testing/certificates.js';
 import { certificatesProblem } from './issued-certificate.js';
