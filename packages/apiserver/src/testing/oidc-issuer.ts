@@ -5,7 +5,7 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
 /**
  * A fake OpenID provider over HTTPS that signs any claims. `/moved` redirects to its discovery
- * document.
+ * document, and `/moved?to=URL` to that URL.
  * @param options `name` is the issuer in that document, and `parent` signs the provider's CA
  */
 export async function startOidcIssuer(options: { readonly name?: string; readonly parent?: TestAuthority } = {}) {
@@ -21,6 +21,8 @@ export async function startOidcIssuer(options: { readonly name?: string; readonl
       '/.well-known/openid-configuration': { issuer: options.name ?? url, jwks_uri: `${url}/keys` },
       '/keys': { keys: published },
     };
+    const [, target] = request.url?.split('/moved?to=') ?? [];
+    if (target !== undefined) return void response.writeHead(302, { location: target }).end();
     if (request.url === '/moved') return void response.writeHead(302, { location: '/.well-known/openid-configuration' }).end();
     const document = documents[request.url ?? ''];
     response.writeHead(document === undefined ? 404 : 200, { 'content-type': 'application/json' });

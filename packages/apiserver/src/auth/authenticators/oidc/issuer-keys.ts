@@ -1,9 +1,11 @@
 import { isRecord } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { JSONWebKeySet } from 'jose';
-import { Agent, fetch } from 'undici';
+import { Agent, fetch, type Response } from 'undici';
 import { oidcDiscoveryRetryMs, oidcKeysMaxAgeMs, oidcKeysRefreshMinMs, oidcRequestTimeoutMs } from '../../../limits.js';
 import type { JwksObserver } from './jwks-metrics.js';
+
+const redirectsMax = 10;
 
 export interface IssuerOptions {
   readonly url: string;
@@ -91,12 +93,25 @@ export class IssuerKeys {
   }
 
   async #json(address: string): Promise<Record<string, unknown>> {
-    const signal = AbortSignal.timeout(oidcRequestTimeoutMs);
-    const response = await fetch(address, { signal, dispatcher: this.#agent });
-    if (!response.url.startsWith('https://')) throw new Error(`oidc: ${address}: redirected to a URL that is not https`);
+    const response = await this.#get(address);
     if (!response.ok) throw new Error(`oidc: ${address}: ${response.status}`);
     const value = await response.json();
     if (!isRecord(value)) throw new Error(`oidc: ${address}: not an object`);
     return value;
+  }
+
+  /** Follows redirects only over HTTPS: a plaintext hop could choose where the keys come from. */
+  async #get(address: string): Promise<Response> {
+    const signal = AbortSignal.timeout(oidcRequestTimeoutMs);
+    let url = new URL(address);
+    for (let redirects = 0; redirects <= redirectsMax; redirects++) {
+      if (url.protocol !== 'https:') throw new Error(`oidc: ${address}: redirected to a URL that is not https`);
+      const response = await fetch(url, { signal, dispatcher: this.#agent, redirect: 'manual' });
+      const location = response.headers.get('location');
+      if (location === null || ![301, 302, 303, 307, 308].includes(response.status)) return response;
+      await response.body?.cancel();
+      url = new URL(location, url);
+    }
+    throw new Error(`oidc: ${address}: more than ${redirectsMax} redirects`);
   }
 }

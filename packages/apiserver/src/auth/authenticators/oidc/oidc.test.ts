@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { createMetrics, metricsText } from '@flotilla/process';
 import { TestAuthority } from '@flotilla/process/testing';
 import { startOidcIssuer } from '../../../testing/oidc-issuer.js';
 import { oidcAuthenticator } from './index.js';
+import { IssuerKeys } from './issuer-keys.js';
 
 test('OIDC keys follow a rotation, need no IDs, and outlast an outage of the provider', async (t) => {
   const issuer = await startOidcIssuer();
@@ -63,3 +67,18 @@ for (const [what, provider, path, claims] of providers) {
     assert.equal(await authenticateToken(await issuer.sign({ iss: 'other.example.com' }), []), undefined);
   });
 }
+
+test('does not follow a redirect through plain HTTP, even if it leads back to HTTPS', async (t) => {
+  const issuer = await startOidcIssuer();
+  t.after(() => issuer.close());
+  const plain = createServer((_, response) => response.writeHead(302, { location: issuer.url + discoveryPath }).end());
+  await once(plain.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => plain.close());
+  const keys = new IssuerKeys({
+    url: issuer.url,
+    discoveryUrl: `${issuer.url}/moved?to=http://127.0.0.1:${(plain.address() as AddressInfo).port}/`,
+    authority: readFileSync(issuer.caFile, 'utf8'),
+    clock: new ManualClock(),
+  });
+  await assert.rejects(keys.refresh(), /redirected to a URL that is not https/);
+});
