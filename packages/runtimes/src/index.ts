@@ -1,4 +1,3 @@
-export { ignoreCodes } from '@flotilla/base';
 export { bindPinned } from './bind-mount.js';
 export { chooseRuntime } from './choose-runtime.js';
 export type { Housekeeping } from './housekeeping.js';

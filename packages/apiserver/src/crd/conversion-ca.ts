@@ -1,6 +1,5 @@
-import { X509Certificate } from 'node:crypto';
 import { type CustomResourceDefinition, type FieldError, invalid } from '@flotilla/api';
-import { certificateBlocks } from '../http/certificate-blocks.js';
+import { certificateBlocks, isCertificate } from '../http/certificate-blocks.js';
 import { isConditionTrue } from './conditions.js';
 
 /** Whether the conversion webhook has a `caBundle` without any valid certificate. */
@@ -21,13 +20,4 @@ export function caBundleErrors(crd: CustomResourceDefinition, old: CustomResourc
 
 function caBundleOf({ spec }: CustomResourceDefinition): string {
   return spec?.conversion?.webhook?.clientConfig?.caBundle ?? '';
-}
-
-function isCertificate(pem: string): boolean {
-  try {
-    new X509Certificate(pem);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -65,22 +65,12 @@ export function planDeletion(definition: Definition, object: KubernetesObject, o
     if (metadata.generation !== undefined) metadata.generation = increment(metadata.generation);
     definition.beginDeletion?.(marked as Draft<KubernetesObject>, timeText(nowMs)); // a copy has the type of its original
   } else shortenGrace(metadata, options.gracePeriodSeconds, nowMs);
-  if (!isRepeated(definition, object, metadata))
+  // A terminating namespace ignores the propagation policy of later deletes.
+  if (definition.storagePath !== 'namespaces' || object.metadata.deletionTimestamp === undefined)
     metadata.finalizers = finalizersAfter(definition, object.metadata.finalizers ?? [], options);
   if (metadata.finalizers?.length === 0) delete metadata.finalizers;
   if (definition.storagePath === 'namespaces') markTerminating(marked);
   return { vanishes: readyToVanish(marked), marked };
-}
-
-/**
- * Whether the delete ignores its propagation policy: that of a terminating namespace, and that of a
- * terminating pod unless it shortens the grace period.
- */
-function isRepeated({ storagePath }: Definition, before: KubernetesObject, after: KubernetesObject['metadata']): boolean {
-  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = before.metadata;
-  if (deletionTimestamp === undefined) return false;
-  const isPending = deletionGracePeriodSeconds > 0 && after.deletionGracePeriodSeconds === deletionGracePeriodSeconds;
-  return isPending || storagePath === 'namespaces';
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { CompilePattern } from '../routing/patterns.js';
 import type { MatchBudget, ValueTest } from '../routing/request-match.js';
 import type { Action } from '../routing/rule.js';
-import { type MatchPart, valueTests } from './route-matches.js';
+import { headerTests, type MatchPart, valueTests } from './route-matches.js';
 import { RouteProblem } from './route-problem.js';
 import type { GRPCMatch, RouteRule } from './types.js';
 
@@ -22,13 +22,12 @@ export function readGrpcMatch({ method: wanted = {}, headers = [] }: GRPCMatch, 
     const [, calledService = '', calledMethod = ''] = path.split('/');
     return isService?.isValue(calledService, budget) !== false && isMethod?.isValue(calledMethod, budget) !== false;
   };
-  const lowered = headers.map((one) => ({ ...one, name: one.name.toLowerCase() }));
   return {
     // These two only rank the rule: a service and a method, then a service, then a method.
     pathType: service !== '' && method !== '' ? 'Exact' : service !== '' ? 'Pattern' : 'Prefix',
     path: service + method,
     isPath,
-    match: { method: undefined, headers: [isGrpc, ...valueTests(lowered, compile)], queryParams: [] },
+    match: { method: undefined, headers: [isGrpc, ...headerTests(headers, compile)], queryParams: [] },
   };
 }
 

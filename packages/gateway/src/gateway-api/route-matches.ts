@@ -21,10 +21,7 @@ export function readMatch({ path, headers = [], queryParams = [], method }: Rout
     throw new RouteProblem(`the method ${JSON.stringify(method)} is not supported`);
   const match: RequestMatch = {
     method,
-    headers: valueTests(
-      headers.map((one) => ({ ...one, name: one.name.toLowerCase() })),
-      compile,
-    ),
+    headers: headerTests(headers, compile),
     queryParams: valueTests(queryParams, compile),
   };
   const isMore = method !== undefined || headers.length + queryParams.length > 0;
@@ -39,6 +36,11 @@ function readPath(
   if (type !== 'Exact' && type !== 'PathPrefix') throw new RouteProblem(`paths of type ${type} are not supported`);
   if (!value.startsWith('/')) throw new RouteProblem(`the path ${JSON.stringify(value)} does not begin with a slash`);
   return type === 'Exact' ? { pathType: type, path: value } : { pathType: 'Prefix', path: value.replace(/\/+$/, '') };
+}
+
+export function headerTests(matches: readonly ValueMatch[], compile: CompilePattern): readonly ValueTest[] {
+  const lowered = matches.map((one) => ({ ...one, name: one.name.toLowerCase() }));
+  return valueTests(lowered, compile);
 }
 
 /** Compiles header or query parameter matches. If a name repeats, only the first entry counts. */

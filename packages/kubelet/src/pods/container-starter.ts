@@ -22,8 +22,6 @@ import type { ImagePuller } from './image-puller.js';
 import { containerSecurity } from './security.js';
 import { StartError } from './start-error.js';
 
-export { StartError } from './start-error.js';
-
 export interface ContainerStarterOptions {
   readonly runtime: ContainerRuntime;
   readonly images: ImagePuller;

@@ -9,10 +9,11 @@ import { backoffKey, graceMs, podKey, podUid, type RuntimePod } from '../pod-mod
 import { type CgroupSettings, podResources } from '../pod-model/resources.js';
 import { type NodeFeatures, nodeFeatures, sandboxProblem } from '../pod-model/unsupported-fields.js';
 import { VolumeError, type VolumeManager, VolumePending } from '../volumes/volume-manager.js';
-import { type ContainerStarter, StartError } from './container-starter.js';
+import type { ContainerStarter } from './container-starter.js';
 import { runHook } from './lifecycle-hooks.js';
 import type { RestartBackoff } from './restart-backoff.js';
 import { type NodeIdentity, sandboxConfig } from './sandbox-config.js';
+import { StartError } from './start-error.js';
 import { allocateIdRange } from './user-namespaces.js';
 
 export interface PodStarterDeps {

@@ -1,3 +1,4 @@
+import { ipv4Number, ipv4Text } from '@flotilla/base';
 import {
   type Cluster,
   type ExtraArgs,
@@ -43,20 +44,16 @@ export function withRememberedFlags(given: VerbOptions, saved: SavedCluster, sta
 /** Host n has the first address of the n-th /24 of its range. */
 function rangeFlags({ bridge, controlPlanes, nodes, clusterCidr, serviceCidr }: Cluster, renamed: boolean): VerbOptions {
   const [controlPlanesStart = 0, nodesStart = 0] = [controlPlanes, nodes].map(
-    ([first]) => first && addressNumber(outsideAddress(first)) - 257,
+    ([first]) => first && ipv4Number(outsideAddress(first)) - 257,
   );
   const common = { clusterCidr, serviceClusterIpRange: serviceCidr };
   if (bridge === undefined) return { ...common, controlPlaneCidr: cidrOf(controlPlanesStart, controlPlanes.length * 256 + 2) };
   return renamed ? common : { ...common, outsideCidr: cidrOf(nodesStart, 2 * (controlPlanesStart - nodesStart)) };
 }
 
-function addressNumber(address: string): number {
-  return address.split('.').reduce((sum, octet) => sum * 256 + Number(octet), 0);
-}
-
 /** The smallest CIDR at `start` that has `size` addresses. */
 function cidrOf(start: number, size: number): string {
-  return `${[24, 16, 8, 0].map((shift) => (start >>> shift) & 255).join('.')}/${32 - Math.ceil(Math.log2(size))}`;
+  return `${ipv4Text(start)}/${32 - Math.ceil(Math.log2(size))}`;
 }
 
 function portFlags({ cluster, specs }: SavedCluster): VerbOptions {

@@ -1,8 +1,7 @@
 import { equalJson, hasReason, type OwnerReference, type Persisted } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { done, type EventRecorder, type ReconcileResult, type WorkQueue } from '@flotilla/controller-kit';
-import { tryEach } from '../../shared/try-each.js';
+import { done, type EventRecorder, type ReconcileResult, tryEach, type WorkQueue } from '@flotilla/controller-kit';
 import type { OwnerSet } from './owner-set.js';
 import {
   blocks,

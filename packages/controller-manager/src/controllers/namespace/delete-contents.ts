@@ -1,6 +1,6 @@
 import { type KubernetesObject, type Persisted, StatusError } from '@flotilla/api';
 import type { ApiClient, Discovery, ResourceClient, ServedResource } from '@flotilla/client';
-import { tryEach } from '../../shared/try-each.js';
+import { tryEach } from '@flotilla/controller-kit';
 import type { EmptyingReport } from './conditions.js';
 
 type Tally = Map<string, number>;

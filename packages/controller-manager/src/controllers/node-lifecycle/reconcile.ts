@@ -1,10 +1,17 @@
 import { hasReason, type Lease, type Node, type Persisted, type Pod, type PodCondition } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import { nodeNameIndex, type ObjectReader, type ResourceClient } from '@flotilla/client';
-import { done, type EventRecorder, podCondition, podIsReady, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
+import {
+  done,
+  type EventRecorder,
+  podCondition,
+  podIsReady,
+  type ReconcileResult,
+  timestamp,
+  tryEach,
+} from '@flotilla/controller-kit';
 import { nodeIsReady } from '../../shared/node-is-ready.js';
 import { unlessGone } from '../../shared/not-found.js';
-import { tryEach } from '../../shared/try-each.js';
 import type { EvictionLimiter } from './eviction-limiter.js';
 import type { Heartbeats } from './heartbeats.js';
 import { hasPostedStatus, isEvicting, planLabels, planTaints, readyStatusOf, silentConditions } from './plan.js';

@@ -1,9 +1,8 @@
 import { hasReason, type Node, type Persisted, type Pod, type PodCondition, resourceTypes } from '@flotilla/api';
 import { AssertionError, sleep } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
-import { disruptionTarget, podIsTerminal } from '@flotilla/controller-kit';
+import { disruptionTarget, podIsTerminal, tryEach } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { tryEach } from '../../shared/try-each.js';
 import { planPodGc } from './plan.js';
 
 /** The same interval as in Kubernetes. A pass only scans the cache. */

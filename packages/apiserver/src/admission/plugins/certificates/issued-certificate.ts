@@ -1,5 +1,5 @@
-import { X509Certificate } from 'node:crypto';
 import { type CertificateSigningRequest, invalid, statusErrors } from '@flotilla/api';
+import { isCertificate } from '../../../http/certificate-blocks.js';
 import type { AdmissionPlugin } from '../../admission.js';
 import { isSigningRequest } from './signing-request.js';
 
@@ -42,13 +42,4 @@ export function certificatesProblem(pem: string): string | undefined {
     if (!isCertificate(blockStart + block)) return 'x509: malformed certificate';
   }
   return undefined;
-}
-
-function isCertificate(pem: string): boolean {
-  try {
-    return new X509Certificate(pem).raw.length > 0;
-  } catch {
-    // Not a certificate.
-    return false;
-  }
 }

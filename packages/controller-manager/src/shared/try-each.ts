@@ -1,1 +1,0 @@
-export { tryEach } from '@flotilla/controller-kit';
