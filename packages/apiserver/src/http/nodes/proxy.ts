@@ -120,7 +120,7 @@ async function serviceUrl(
     throw statusErrors.serviceUnavailable(`no service port ${target.port} found for service ${JSON.stringify(target.name)}`);
   }
   const found = (await readyEndpoints(registry, namespace, target.name, port.name ?? '')) ?? [];
-  // Otherwise whoever writes EndpointSlices could reach any host from the API server's network.
+  // Otherwise a user who can write EndpointSlices could reach any host from the API server's network.
   const ofPods = await endpointsOfPods(registry, namespace, found);
   const isLenient = ofPods.length < found.length && (await keepsLegacy(registry, proxyToAnyEndpoint));
   if (isLenient) exchange.warn(legacyWarning(proxyToAnyEndpoint));

@@ -30,7 +30,7 @@ export function isMirrored(endpoints: Endpoints, service: Service | undefined): 
 
 /**
  * Plans one slice per subset and address type.
- * @param isTaken whether any slice in the namespace has this name, whoever manages it
+ * @param isTaken whether any slice in the namespace has this name, regardless of its manager
  */
 export function planMirror(
   endpoints: Persisted<Endpoints>,

@@ -25,7 +25,7 @@ export function isOurs(slice: EndpointSlice): boolean {
 /**
  * Distributes endpoints over slices. An endpoint stays in its slice, which minimizes writes and
  * watch traffic.
- * @param isTaken whether any slice in the namespace has this name, whoever manages it
+ * @param isTaken whether any slice in the namespace has this name, regardless of its manager
  */
 export function planSlices(
   service: Persisted<Service>,
