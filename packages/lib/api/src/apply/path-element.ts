@@ -8,15 +8,15 @@ import type { ListSchema } from './apply-schema.js';
  * Size of the path element cache. Without it, concatenating `f:` and the name for every object
  * would dominate the run time.
  */
-const rememberedMax = 8_192;
-const rememberedLengthMax = 64;
-const remembered = new Map<string, string>();
+const cacheEntriesMax = 8_192;
+const cacheKeyLengthMax = 64;
+const cache = new Map<string, string>();
 
 export function fieldElement(name: string): string {
-  const known = remembered.get(name);
+  const known = cache.get(name);
   if (known !== undefined) return known;
   const element = `f:${name}`;
-  if (remembered.size < rememberedMax && name.length <= rememberedLengthMax) remembered.set(name, element);
+  if (cache.size < cacheEntriesMax && name.length <= cacheKeyLengthMax) cache.set(name, element);
   return element;
 }
 

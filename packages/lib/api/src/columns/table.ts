@@ -65,7 +65,7 @@ export function tableOf(
     rows: shown.map((object) => ({
       cells: shownColumns.map((column) => (isBookmark(object) ? null : column.cell(object, nowMs))),
       ...conditionsOf(definition, object),
-      object: carriedOf(object, includeObject),
+      object: rowObjectOf(object, includeObject),
     })),
   };
 }
@@ -74,7 +74,7 @@ export function tableOf(
  * Returns a row's `object`. The bookmark that ends a watch's initial events keeps its metadata even
  * with includeObject=None, because clients recognize it only by its annotation.
  */
-function carriedOf(object: KubernetesObject, includeObject: TableOptions['includeObject']): unknown {
+function rowObjectOf(object: KubernetesObject, includeObject: TableOptions['includeObject']): unknown {
   if (includeObject === 'Object') return object;
   const bare = includeObject === 'None' && object.metadata.annotations?.[initialEventsEnd] !== 'true';
   return bare ? null : partialObjectMetadata(object);

@@ -7,7 +7,7 @@ export const backupAnnotations = {
   hookTimeout: 'backup.flotilla.local/hook-timeout',
   /** On a PersistentVolume whose data is not on a node yet. The value is the reason. */
   restorePending: 'backup.flotilla.local/restore-pending',
-  /** On such a volume: the node that gets the data. */
+  /** On a PersistentVolume with a pending restore: the node that gets the data. */
   restoreTo: 'backup.flotilla.local/restore-to',
   /** On a schedule's ConfigMap in `kube-system`: the host that runs the schedule. */
   host: 'backup.flotilla.local/host',

@@ -1,7 +1,7 @@
 import type { PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { isHugePages, overcommits } from '../validation/resource-names.js';
-import { type Amounts, containerAmounts, isOfWholePods } from './pod-amounts.js';
+import { type Amounts, containerAmounts, isPodLevelResource } from './pod-amounts.js';
 
 /**
  * Defaults pod-level resources (KEP-2837) if any are set. Hugepage limits default to the aggregate
@@ -19,8 +19,8 @@ export function defaultPodResources(spec: Draft<PodSpec>): void {
   if (Object.keys(allLimits).length === 0) return;
   resources.limits = allLimits;
   const allRequests = {
-    ...only(allLimits, isOfWholePods),
-    ...only(containerAmounts(spec, 'requests'), (name) => isOfWholePods(name) && overcommits(name)),
+    ...only(allLimits, isPodLevelResource),
+    ...only(containerAmounts(spec, 'requests'), (name) => isPodLevelResource(name) && overcommits(name)),
     ...requests,
   };
   if (Object.keys(allRequests).length > 0) resources.requests = allRequests;

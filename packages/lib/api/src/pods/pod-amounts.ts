@@ -6,7 +6,7 @@ import { addQuantities, compareQuantities } from '../values/quantity.js';
 export type Amounts = Readonly<Record<string, string>>;
 
 /** Whether the resource is supported in pod-level resources (KEP-2837). */
-export function isOfWholePods(name: string): boolean {
+export function isPodLevelResource(name: string): boolean {
   return name === 'cpu' || name === 'memory' || name.startsWith('hugepages-');
 }
 
@@ -15,7 +15,7 @@ export function isOfWholePods(name: string): boolean {
  * else the container aggregate.
  */
 export function podAmounts(spec: Draft<PodSpec>, kind: 'requests' | 'limits'): Amounts {
-  const whole = Object.entries((spec.resources?.[kind] ?? {}) as Amounts).filter(([name]) => isOfWholePods(name));
+  const whole = Object.entries((spec.resources?.[kind] ?? {}) as Amounts).filter(([name]) => isPodLevelResource(name));
   return { ...containerAmounts(spec, kind), ...Object.fromEntries(whole) };
 }
 

@@ -54,7 +54,11 @@ export const resize: PartUpdate<Pod> = {
     if (isMirror(old)) return [forbidden('', 'static pods cannot be resized')];
     if (old.spec.os?.name === 'windows') return [forbidden('', 'windows pods cannot be resized')];
     const spec = pod.spec ?? {};
-    const errors = [...validatePod(pod), ...validateWhole(spec, old), ...validatePodLevel(spec.resources, old.spec.resources)];
+    const errors = [
+      ...validatePod(pod),
+      ...validateResizable(spec, old),
+      ...validatePodLevel(spec.resources, old.spec.resources),
+    ];
     const moved = [
       ...validateOrder(spec.containers, old.spec.containers, 'containers'),
       ...validateOrder(spec.initContainers, old.spec.initContainers, 'initContainers'),
@@ -67,7 +71,7 @@ export const resize: PartUpdate<Pod> = {
 /**
  * Rejects a resize that changes the QoS class, or of a pod whose node does not support resizing.
  */
-function validateWhole(spec: Draft<PodSpec>, { spec: before, status }: Pod): FieldError[] {
+function validateResizable(spec: Draft<PodSpec>, { spec: before, status }: Pod): FieldError[] {
   const quality = status?.qosClass ?? qosClassOf(cloneJson(before));
   const running = (status?.containerStatuses ?? []).find(({ state }) => state?.running !== undefined);
   const deaf = running !== undefined && running.resources === undefined;

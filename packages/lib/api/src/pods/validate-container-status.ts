@@ -32,7 +32,7 @@ export function validateAllUsers(status: Draft<PodStatus>, spec: PodSpec): Field
 }
 
 /** Rejects a transition out of `terminated` for a container that will not be restarted. */
-export function validateEnds(now: Draft<PodStatus>, before: PodStatus, spec: PodSpec): FieldError[] {
+export function validateTerminatedStates(now: Draft<PodStatus>, before: PodStatus, spec: PodSpec): FieldError[] {
   const restarts = (containers: readonly Container[], { name, state }: ContainerStatus) =>
     mayRunAgain(spec, containers.find((container) => container.name === name) ?? { name }, state?.terminated?.exitCode ?? 0);
   const mayRun: Readonly<Record<StatusList, (old: ContainerStatus) => boolean>> = {

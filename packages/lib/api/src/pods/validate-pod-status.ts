@@ -8,7 +8,7 @@ import { validateIp } from '../validation/ip.js';
 import { dns1123SubdomainProblems, qualifiedNameProblems } from '../validation/names.js';
 import { immutable } from '../validation/object-meta.js';
 import { repeated } from '../validation/repeated.js';
-import { validateAllUsers, validateEnds } from './validate-container-status.js';
+import { validateAllUsers, validateTerminatedStates } from './validate-container-status.js';
 import { validatePodAnnotations } from './validate-pod.js';
 import { validateAnnotationUpdates } from './validate-pod-update.js';
 
@@ -28,7 +28,7 @@ export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[]
       : problemsOf('status.nominatedNodeName', node, dns1123SubdomainProblems(node))),
     ...validateObserved(status.observedGeneration, 'status'),
     ...immutable('status.qosClass', status.qosClass, before.qosClass),
-    ...validateEnds(status, before, old.spec),
+    ...validateTerminatedStates(status, before, old.spec),
     ...validateClaims(status.resourceClaimStatuses ?? [], old.spec, 'status.resourceClaimStatuses'),
     ...validateAddresses(status.podIPs ?? [], 'status.podIPs'),
     ...validateHostAddresses(status),

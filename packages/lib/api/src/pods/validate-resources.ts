@@ -11,7 +11,7 @@ import {
   validateResourceAmount,
 } from '../validation/resource-names.js';
 import { compareQuantities, parseQuantity } from '../values/quantity.js';
-import { containerAmounts, isOfWholePods } from './pod-amounts.js';
+import { containerAmounts, isPodLevelResource } from './pod-amounts.js';
 
 type Amounts = Readonly<Record<string, string | undefined>>;
 
@@ -164,7 +164,7 @@ const podResources = ['cpu', 'hugepages-', 'memory'];
 function validatePodResourceName(name: string, at: string): FieldError[] {
   const problems = resourceNameProblems(name);
   if (problems.length > 0) return problemsOf(at, name, problems);
-  return isOfWholePods(name) ? [] : [notSupported(at, name, podResources)];
+  return isPodLevelResource(name) ? [] : [notSupported(at, name, podResources)];
 }
 
 /** Reads own properties only, because resource names come from clients and may be `__proto__`. */

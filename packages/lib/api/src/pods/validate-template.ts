@@ -38,7 +38,7 @@ export function validateReplicaTemplate(
   return [
     ...validateMatch(selector, template, 'spec.template'),
     ...validatePodTemplate(template, 'spec.template'),
-    ...validateEndless(template, owner, 'spec.template.spec'),
+    ...validateLongRunning(template, owner, 'spec.template.spec'),
   ];
 }
 
@@ -55,7 +55,7 @@ export function validateMatch(
 }
 
 /** Long-running workloads require restartPolicy Always and forbid activeDeadlineSeconds. */
-export function validateEndless(template: Draft<PodTemplateSpec> | undefined, owner: string, field: string): FieldError[] {
+export function validateLongRunning(template: Draft<PodTemplateSpec> | undefined, owner: string, field: string): FieldError[] {
   const { restartPolicy, activeDeadlineSeconds } = template?.spec ?? {};
   return [
     ...(restartPolicy !== undefined && restartPolicy !== 'Always'

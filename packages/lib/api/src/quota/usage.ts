@@ -1,7 +1,7 @@
 import type { Container, PersistentVolumeClaim, Pod, PodSpec, Service } from '../generated/types.js';
 import { storageClassOf } from '../kinds/storage/class-name.js';
 import type { Draft, GroupResource, KubernetesObject } from '../objects.js';
-import { type Amounts, addAmounts, isOfWholePods, largerAmounts, podAmounts } from '../pods/pod-amounts.js';
+import { type Amounts, addAmounts, isPodLevelResource, largerAmounts, podAmounts } from '../pods/pod-amounts.js';
 import { isExtended, isHugePages } from '../validation/resource-names.js';
 import { compareQuantities, parseQuantity, quantityText } from '../values/quantity.js';
 import { durationMs, parseTime } from '../values/time.js';
@@ -105,7 +105,7 @@ const required: ReadonlySet<string> = new Set([
 export function unspecifiedOf(names: readonly string[], { spec = {} }: Draft<Pod>): string {
   const { requests = {}, limits = {} } = spec.resources ?? {};
   // With pod-level resources, containers need not specify their own.
-  if ([requests, limits].some((amounts) => Object.keys(amounts).some(isOfWholePods))) return '';
+  if ([requests, limits].some((amounts) => Object.keys(amounts).some(isPodLevelResource))) return '';
   const containers = [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
   const parts = names
     .filter((name) => required.has(name))
@@ -146,7 +146,7 @@ function claimUsage(claim: Draft<PersistentVolumeClaim>): Usage {
   return { ...usage, ...Object.fromEntries(ofClass) };
 }
 
-/** Rounds up: `1.1Gi` is not an integer. */
+/** Rounds a quantity up to whole bytes. `1.1Gi`, for example, has a fractional byte. */
 function wholeBytes(text: string): string {
   const { nano, format } = parseQuantity(text);
   const fraction = nano % 1_000_000_000n;

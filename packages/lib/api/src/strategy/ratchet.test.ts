@@ -48,7 +48,7 @@ test('an invalid stored pod accepts status updates and ephemeral containers', ()
   assert.equal(Reflect.get(updated(kinds.pods, old, { spec }, 'ephemeralcontainers'), 'spec').ephemeralContainers.length, 1);
 });
 
-test('a stored error does not excuse a second one with the same text', () => {
+test('ratcheting rejects a new error that has the same message as an existing one', () => {
   const mounts = (...paths: string[]) =>
     deployment({
       volumes: [{ name: 'v' }],
@@ -58,7 +58,7 @@ test('a stored error does not excuse a second one with the same text', () => {
   assert.throws(() => updated(kinds.deployments, old, mounts('/a', '/b')), /must not contain '\.\.'/);
 });
 
-test('an invalid stored selector does not let an unchecked template through', () => {
+test('an invalid stored selector does not let an update bypass template validation', () => {
   const selector = { matchLabels: { app: 'not valid' } };
   const old = stored(kinds.deployments, deployment({}, { selector }));
   assert.deepEqual(updated(kinds.deployments, old, { metadata: { labels: { a: 'b' } } }).metadata.labels, { a: 'b' });

@@ -74,7 +74,7 @@ function isHostname(text: string): boolean {
   return labels.every((label) => /^[\p{L}\p{N}](?:[\p{L}\p{N}-]{0,61}[\p{L}\p{N}])?$/u.test(label));
 }
 
-/** The `ipv4` and `cidr` formats tolerate them, unlike the fields of built-in kinds. */
+/** The `ipv4` and `cidr` formats allow leading zeros, unlike the fields of built-in kinds. */
 function withoutLeadingZeros(text: string): string {
   return text.replace(/\b0+(?=\d)/g, '');
 }

@@ -28,7 +28,7 @@ function judge(schema: StructuralSchema, value: unknown, old: unknown, place: Pl
   if (old !== undefined && equalJson(value, old)) return resultOf([]);
   const results = [resultOf(checkType(schema, value, place))];
   if (value !== null) {
-    results.push(judgeJunctors(schema, value, old, place));
+    results.push(validateJunctors(schema, value, old, place));
     if (typeof value === 'string') results.push(resultOf(checkString(schema, value, place)));
     if (isNumber(value)) results.push(resultOf(checkNumber(schema, value, place)));
     if (Array.isArray(value)) results.push(judgeList(schema, value, old, place));
@@ -116,7 +116,7 @@ function judgeObject(schema: StructuralSchema, value: Record<string, unknown>, o
  * Validates allOf, anyOf, oneOf and not. Their summary errors are reported on the root value. Only
  * allOf is ratcheted: in the others, an unchanged field would match every alternative.
  */
-function judgeJunctors(schema: StructuralSchema, value: unknown, old: unknown, place: Place): ValueResult {
+function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown, place: Place): ValueResult {
   const { allOf = [], anyOf = [], oneOf = [], not } = schema;
   const results: ValueResult[] = [];
   const whole = (detail: string) => results.push(resultOf([invalid(place.whole, '', `${JSON.stringify(place.path)} ${detail}`)]));

@@ -13,7 +13,7 @@ export function validateIntOrPercent(value: IntOrString | undefined, field: stri
 }
 
 /** Rejects a percentage above 100%. */
-export function notAboveAll(value: IntOrString | undefined, field: string): FieldError[] {
+export function atMost100Percent(value: IntOrString | undefined, field: string): FieldError[] {
   const above = value !== undefined && isPercent(value) && percentOf(value) > 100;
   return above ? [invalid(field, value, 'must not be greater than 100%')] : [];
 }

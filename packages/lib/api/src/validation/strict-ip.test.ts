@@ -21,7 +21,8 @@ const addresses: readonly [string, string][] = [
   ['here', 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)'],
 ];
 for (const [text, wanted] of addresses) {
-  test(`strict IP validation of ${text}`, () => assert.equal(strictIpProblems(text).join(), wanted));
+  test(`strict IP validation ${wanted === '' ? 'accepts' : 'rejects'} ${text}`, () =>
+    assert.equal(strictIpProblems(text).join(), wanted));
 }
 
 const ranges: readonly [string, string][] = [
@@ -35,7 +36,7 @@ const ranges: readonly [string, string][] = [
   ['10.0.0.0', 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)'],
 ];
 for (const [text, wanted] of ranges) {
-  test(`strict CIDR validation of ${text}`, () => {
+  test(`strict CIDR validation ${wanted === '' ? 'accepts' : 'rejects'} ${text}`, () => {
     const [error] = validateStrictCidr('f', text);
     assert.equal(error?.message ?? '', wanted === '' ? '' : `Invalid value: ${JSON.stringify(text)}: ${wanted}`);
   });

@@ -37,17 +37,17 @@ const quantitySuffixProblem = "unable to parse quantity's suffix";
  * Size of the parse cache. Each write parses an object's quantities many times, and most objects
  * use the same few.
  */
-const rememberedMax = 4_096;
-const rememberedLengthMax = 24;
-const remembered = new Map<string, Quantity>();
+const cacheEntriesMax = 4_096;
+const cacheKeyLengthMax = 24;
+const cache = new Map<string, Quantity>();
 
 /** @throws RangeError with Kubernetes' message */
 export function parseQuantity(given: string | number): Quantity {
   const text = String(given);
-  const known = remembered.get(text);
+  const known = cache.get(text);
   if (known !== undefined) return known;
   const parsed = parse(text);
-  if (remembered.size < rememberedMax && text.length <= rememberedLengthMax) remembered.set(text, parsed);
+  if (cache.size < cacheEntriesMax && text.length <= cacheKeyLengthMax) cache.set(text, parsed);
   return parsed;
 }
 

@@ -195,7 +195,8 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [name, definition, body, wanted] of cases) {
-  test(`admissionregistration validation: ${name}`, () => assert.equal(complaint(definition, body), wanted));
+  test(`${definition.kind} validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(complaint(definition, body), wanted));
 }
 
 test('prints table rows for webhook configurations, policies and bindings', () => {

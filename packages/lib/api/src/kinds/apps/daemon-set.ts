@@ -6,9 +6,9 @@ import type { DaemonSet, DaemonSetUpdateStrategy } from '../../generated/types.j
 import { equalButEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { defaultPodTemplate } from '../../pods/default-pod-spec.js';
-import { validateEndless, validateMatch, validatePodTemplate } from '../../pods/validate-template.js';
+import { validateLongRunning, validateMatch, validatePodTemplate } from '../../pods/validate-template.js';
 import { nonNegative } from '../../validation/check.js';
-import { notAboveAll, percentOf, validateIntOrPercent } from '../../validation/int-or-percent.js';
+import { atMost100Percent, percentOf, validateIntOrPercent } from '../../validation/int-or-percent.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
 import { immutable } from '../../validation/object-meta.js';
 import { warningsOfTemplate } from '../../warnings/pod-warnings.js';
@@ -81,7 +81,7 @@ export const daemonSets = define<DaemonSet>({
       ...validateMatch(selector, template, 'spec.template'),
       ...(empty ? [invalid('spec.selector', selector, 'empty selector is invalid for daemonset')] : []),
       ...validatePodTemplate(template, 'spec.template'),
-      ...validateEndless(template, 'DaemonSet', 'spec.template.spec'),
+      ...validateLongRunning(template, 'DaemonSet', 'spec.template.spec'),
       ...nonNegative('spec.minReadySeconds', spec.minReadySeconds),
       ...validateStrategy(spec.updateStrategy ?? {}, 'spec.updateStrategy'),
       ...nonNegative('spec.revisionHistoryLimit', spec.revisionHistoryLimit),
@@ -121,8 +121,8 @@ function validateStrategy(strategy: Draft<DaemonSetUpdateStrategy>, field: strin
   const errors = [
     ...validateIntOrPercent(maxUnavailable, `${at}.maxUnavailable`),
     ...validateIntOrPercent(maxSurge, `${at}.maxSurge`),
-    ...notAboveAll(maxUnavailable, `${at}.maxUnavailable`),
-    ...notAboveAll(maxSurge, `${at}.maxSurge`),
+    ...atMost100Percent(maxUnavailable, `${at}.maxUnavailable`),
+    ...atMost100Percent(maxSurge, `${at}.maxSurge`),
   ];
   const unavailable = percentOf(maxUnavailable) !== 0;
   const surge = percentOf(maxSurge) !== 0;

@@ -4,7 +4,7 @@ import type { Deployment, DeploymentStrategy } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateReplicaTemplate, validateSelector } from '../../pods/validate-template.js';
 import { nonNegative } from '../../validation/check.js';
-import { notAboveAll, percentOf, validateIntOrPercent } from '../../validation/int-or-percent.js';
+import { atMost100Percent, percentOf, validateIntOrPercent } from '../../validation/int-or-percent.js';
 import { validateCollisions, validateCounts, validateParts } from './replica-status.js';
 import { surgeStrategyShape } from './strategy-shapes.js';
 
@@ -46,7 +46,7 @@ function validateStrategy(strategy: Draft<DeploymentStrategy> | undefined, field
   if (percentOf(maxUnavailable) === 0 && percentOf(maxSurge) === 0) {
     errors.push(invalid(`${at}.maxUnavailable`, maxUnavailable, 'may not be 0 when `maxSurge` is 0'));
   }
-  return [...errors, ...notAboveAll(maxUnavailable, `${at}.maxUnavailable`)];
+  return [...errors, ...atMost100Percent(maxUnavailable, `${at}.maxUnavailable`)];
 }
 
 export function validateDeploymentStatus({ status }: Draft<Deployment>, old: Deployment): FieldError[] {

@@ -3,9 +3,9 @@ import { goForm } from '../../errors/go-form.js';
 import type { PodTemplateSpec, StatefulSet, StatefulSetSpec, StatefulSetUpdateStrategy, Volume } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { validateClaimSpec } from '../../pods/validate-claim.js';
-import { validateEndless, validateMatch, validatePodTemplate, validateSelector } from '../../pods/validate-template.js';
+import { validateLongRunning, validateMatch, validatePodTemplate, validateSelector } from '../../pods/validate-template.js';
 import { nonNegative, problemsOf } from '../../validation/check.js';
-import { notAboveAll, percentOf, validateIntOrPercent } from '../../validation/int-or-percent.js';
+import { atMost100Percent, percentOf, validateIntOrPercent } from '../../validation/int-or-percent.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
 import { dns1123LabelProblems } from '../../validation/names.js';
 import { partitionStrategyShape } from './strategy-shapes.js';
@@ -39,7 +39,7 @@ export function validateStatefulSet({ spec = {} }: Draft<StatefulSet>, old?: Sta
     ...(validateLabelSelector(selector, '').length > 0
       ? [invalid('spec.selector', selector, '')]
       : [...validateMatch(selector, template, 'spec.template'), ...validatePodTemplate(template, 'spec.template')]),
-    ...validateEndless(template, 'StatefulSet', 'spec.template.spec'),
+    ...validateLongRunning(template, 'StatefulSet', 'spec.template.spec'),
   ];
 }
 
@@ -81,7 +81,7 @@ function validateStrategy(strategy: Draft<StatefulSetUpdateStrategy>, field: str
     ...(maxUnavailable !== undefined && percentOf(maxUnavailable) === 0
       ? [invalid(`${at}.maxUnavailable`, maxUnavailable, 'cannot be 0')]
       : []),
-    ...notAboveAll(maxUnavailable, `${at}.maxUnavailable`),
+    ...atMost100Percent(maxUnavailable, `${at}.maxUnavailable`),
   ];
 }
 

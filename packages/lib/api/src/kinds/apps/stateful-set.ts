@@ -108,7 +108,7 @@ function warningsOfStatefulSet(draft: Draft<StatefulSet>, old: StatefulSet | und
   return [
     ...warningsOfPods(draft, old, template),
     ...volumeClaimTemplates.flatMap(({ spec }, index) => {
-      // Kubernetes' path has `.Spec` on updates only.
+      // In Kubernetes' warning, the field path includes `.Spec` only on updates.
       const at = `spec.volumeClaimTemplates[${index}]${old === undefined ? '' : '.Spec'}`;
       return (['requests', 'limits'] as const).flatMap((name) =>
         warnOfFractions(spec?.resources?.[name], ['storage'], `${at}.resources.${name}`),

@@ -153,7 +153,8 @@ const cronJobs: readonly [string, object, string][] = [
 ];
 
 for (const [name, spec, expected] of cronJobs) {
-  test(`CronJob validation: ${name}`, () => assert.equal(complaint(kinds.cronJobs, { spec }), expected));
+  test(`CronJob validation ${expected === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(complaint(kinds.cronJobs, { spec }), expected));
 }
 
 test('an update may keep TZ in the schedule, but not together with timeZone', () => {

@@ -30,7 +30,7 @@ export function validateJobStatusUpdate(job: Draft<Job>, old: Job): FieldError[]
     ...validateUncounted(change.status),
     ...validateEnd(change),
     ...validateIndexes(change),
-    ...validateCourse(change),
+    ...validateNoRegression(change),
   ];
 }
 
@@ -164,7 +164,7 @@ function validateIndexes({ job, status, changed }: Change): FieldError[] {
 }
 
 /** Rejects regressions: removed terminal conditions, decreased counters, changed timestamps. */
-function validateCourse({ job, status, before, holds, held }: Change): FieldError[] {
+function validateNoRegression({ job, status, before, holds, held }: Change): FieldError[] {
   const { completions, parallelism, completionMode, suspend = false } = job.spec ?? {};
   const errors: FieldError[] = [];
   for (const type of ['Failed', 'Complete', 'FailureTarget']) {

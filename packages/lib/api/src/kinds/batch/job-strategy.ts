@@ -12,12 +12,12 @@ export function defaultJob(draft: Draft<Job>): void {
   spec.suspend ??= false;
   spec.manualSelector ??= false;
   spec.podReplacementPolicy ??= spec.podFailurePolicy === undefined ? 'TerminatingOrFailed' : 'Failed';
-  labelAsPods(draft);
+  defaultJobLabels(draft);
   defaultJobTemplate(spec);
 }
 
 /** Defaults a Job's labels to those of its pod template. */
-export function labelAsPods(draft: Draft<Job>): void {
+export function defaultJobLabels(draft: Draft<Job>): void {
   const labels = draft.spec?.template?.metadata?.labels;
   draft.metadata ??= {};
   if (labels !== undefined && Object.keys(draft.metadata.labels ?? {}).length === 0) draft.metadata.labels = { ...labels };
@@ -53,5 +53,5 @@ export function prepareJob(draft: Draft<Job>): void {
   spec.template.metadata.labels = { ...jobLabels(uid, name), ...spec.template.metadata.labels };
   const matchLabels = { 'batch.kubernetes.io/controller-uid': uid, ...spec.selector?.matchLabels };
   spec.selector = { ...spec.selector, matchLabels };
-  labelAsPods(draft);
+  defaultJobLabels(draft);
 }

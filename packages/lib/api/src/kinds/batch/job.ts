@@ -5,7 +5,7 @@ import { warningsOfJob } from '../../warnings/workload-warnings.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateJobStatusUpdate } from './job-status-validation.js';
-import { defaultJob, labelAsPods, prepareJob } from './job-strategy.js';
+import { defaultJob, defaultJobLabels, prepareJob } from './job-strategy.js';
 import { validateJob, validateJobUpdate } from './job-validation.js';
 
 export const jobs = define<Job>({
@@ -26,8 +26,8 @@ export const jobs = define<Job>({
 
   defaults: defaultJob,
   prepareForCreate: prepareJob,
-  prepareForUpdate: labelAsPods,
-  prepareForStatusUpdate: labelAsPods,
+  prepareForUpdate: defaultJobLabels,
+  prepareForStatusUpdate: defaultJobLabels,
   validate: validateJob,
   warnings: (job, old) => warningsOfJob(job, old, job.spec),
   validateUpdate: validateJobUpdate,

@@ -45,7 +45,8 @@ const specs: readonly [string, object, string][] = [
   ],
 ];
 
-for (const [name, object, wanted] of specs) test(`CSR validation: ${name}`, () => assert.equal(complaint(csrs, object), wanted));
+for (const [name, object, wanted] of specs)
+  test(`CSR validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () => assert.equal(complaint(csrs, object), wanted));
 
 test('only /approval can approve or deny a CSR, and the decision is final', () => {
   const old = created(csrs, body());

@@ -9,7 +9,7 @@ type Spec = Draft<PersistentVolumeClaimSpec>;
  * names a namespace.
  * @param old the spec before an update; if it had a data source, `dataSource` is kept
  */
-export function settleDataSource(spec: Spec, old?: PersistentVolumeClaimSpec): void {
+export function normalizeDataSource(spec: Spec, old?: PersistentVolumeClaimSpec): void {
   const { dataSource, dataSourceRef } = spec;
   if ((dataSourceRef?.namespace ?? '') !== '' && old?.dataSourceRef === undefined) delete spec.dataSourceRef;
   const isNew = old?.dataSource === undefined && old?.dataSourceRef === undefined;

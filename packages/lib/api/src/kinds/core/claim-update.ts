@@ -16,7 +16,7 @@ import { alignDataSources } from './claim-data-source.js';
 export function validateClaimUpdate(draft: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): FieldError[] {
   const { spec = {}, status } = draft;
   const bound = status?.phase === 'Bound';
-  const mayGetClass = getsItsClass(draft, old);
+  const mayGetClass = setsInitialStorageClass(draft, old);
   const fixed = (from: Draft<PersistentVolumeClaimSpec>) => {
     const copy = cloneJson(from);
     alignDataSources(copy);
@@ -41,7 +41,7 @@ export function validateClaimUpdate(draft: Draft<PersistentVolumeClaim>, old: Pe
 }
 
 /** Whether the update first sets `storageClassName`, matching the beta annotation if any. */
-function getsItsClass({ spec }: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): boolean {
+function setsInitialStorageClass({ spec }: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): boolean {
   const name = spec?.storageClassName;
   return old.spec.storageClassName === undefined && name !== undefined && name === (annotatedClass(old) ?? name);
 }
@@ -50,7 +50,7 @@ function getsItsClass({ spec }: Draft<PersistentVolumeClaim>, old: PersistentVol
 function validateClassAnnotation(draft: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): FieldError[] {
   const now = annotatedClass(draft);
   const before = annotatedClass(old);
-  if ((now ?? '') === (before ?? '') || (now === undefined && getsItsClass(draft, old))) return [];
+  if ((now ?? '') === (before ?? '') || (now === undefined && setsInitialStorageClass(draft, old))) return [];
   return [invalid(`metadata.annotations.${classAnnotation}`, now ?? '', immutableMessage)];
 }
 

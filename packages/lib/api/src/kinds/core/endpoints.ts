@@ -1,5 +1,5 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { fewOf } from '../../columns/truncated-list.js';
+import { truncatedList } from '../../columns/truncated-list.js';
 import { type FieldError, required } from '../../errors/field-error.js';
 import type { EndpointAddress, EndpointPort, Endpoints } from '../../generated/types.js';
 import { equalButEmptyLists } from '../../json.js';
@@ -83,7 +83,7 @@ function endpointsText({ subsets = [] }: Endpoints): string {
       ? addresses.map((address) => address.ip)
       : ports.flatMap((port) => addresses.map((address) => hostPort(address.ip, port.port))),
   );
-  return fewOf(all);
+  return truncatedList(all);
 }
 
 function hostPort(host: string, port: number): string {

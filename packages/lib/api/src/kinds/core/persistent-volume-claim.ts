@@ -5,7 +5,7 @@ import { validateClaimSpec } from '../../pods/validate-claim.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { storageClassOf } from '../storage/class-name.js';
-import { settleDataSource } from './claim-data-source.js';
+import { normalizeDataSource } from './claim-data-source.js';
 import { validateClaimStatus } from './claim-status.js';
 import { validateClaimUpdate } from './claim-update.js';
 import { warningsOfClaim } from './volume-warnings.js';
@@ -41,11 +41,11 @@ export const persistentVolumeClaims = define<PersistentVolumeClaim>({
 
   prepareForCreate(draft) {
     draft.status = { phase: 'Pending' };
-    settleDataSource(draft.spec ?? {});
+    normalizeDataSource(draft.spec ?? {});
   },
 
   prepareForUpdate(draft, old) {
-    settleDataSource(draft.spec ?? {}, old.spec);
+    normalizeDataSource(draft.spec ?? {}, old.spec);
   },
 
   validate: ({ spec }) => validateClaimSpec(spec ?? {}, 'spec'),

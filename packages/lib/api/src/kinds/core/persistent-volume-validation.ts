@@ -154,7 +154,7 @@ function validateSource(spec: Draft<PersistentVolumeSpec>, volume: string): Fiel
       ? [required('spec.nodeAffinity', 'Local volume requires node affinity')]
       : []),
     ...more.flatMap((name) => {
-      // Kubernetes does not forbid it as a second source.
+      // Kubernetes allows `flexVolume` as a second volume source.
       if (name === 'flexVolume') return validateOne(name, spec, volume);
       return [forbidden(`spec.${name === 'cephfs' ? 'cephFS' : name}`, 'may not specify more than 1 volume type')];
     }),

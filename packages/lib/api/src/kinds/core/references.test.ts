@@ -78,7 +78,8 @@ const cases: readonly [string, Definition, object, string][] = [
   ],
 ];
 for (const [name, definition, body, wanted] of cases) {
-  test(`validates ${definition.plural}: ${name}`, () => assert.equal(complaint(definition, body), wanted));
+  test(`${definition.kind} validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(complaint(definition, body), wanted));
 }
 
 test('an Endpoints update does not revalidate unchanged subsets', () => {

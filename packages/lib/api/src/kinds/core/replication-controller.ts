@@ -4,7 +4,7 @@ import { type FieldError, required } from '../../errors/field-error.js';
 import type { ReplicationController } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
 import { defaultPodTemplate } from '../../pods/default-pod-spec.js';
-import { validateEndless, validateMatch, validatePodTemplate } from '../../pods/validate-template.js';
+import { validateLongRunning, validateMatch, validatePodTemplate } from '../../pods/validate-template.js';
 import { nonNegative } from '../../validation/check.js';
 import { warningsOfNamedPods } from '../../warnings/workload-warnings.js';
 import { validateReplicaStatus } from '../apps/replica-status.js';
@@ -65,6 +65,6 @@ function validateReplicationController({ spec = {} }: Draft<ReplicationControlle
     ...nonNegative('spec.replicas', spec.replicas),
     ...(anything ? [] : validateMatch({ matchLabels: selector }, template, 'spec.template')),
     ...validatePodTemplate(template, 'spec.template'),
-    ...validateEndless(template, 'ReplicationController', 'spec.template.spec'),
+    ...validateLongRunning(template, 'ReplicationController', 'spec.template.spec'),
   ];
 }

@@ -8,7 +8,7 @@ import { isExternallyAccessible, needsHealthCheck, needsNodePorts } from './serv
  * resubmit a manifest that lacks them. Drops the fields that the new type does not use, unless the
  * client changed them, in which case validation rejects the update.
  */
-export function keepAllotted(draft: Draft<Service>, old: Service): void {
+export function keepAllocatedValues(draft: Draft<Service>, old: Service): void {
   draft.spec ??= {};
   const { spec } = draft;
   const kept = hasClusterIp(spec) && hasClusterIp(old.spec);

@@ -7,7 +7,7 @@ import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultService } from './service-defaults.js';
 import { validateBalancers } from './service-status.js';
-import { keepAllotted } from './service-update.js';
+import { keepAllocatedValues } from './service-update.js';
 import { validateService } from './service-validation.js';
 import { warningsOfService } from './service-warnings.js';
 
@@ -51,7 +51,7 @@ export const services = define<Service>({
     if (draft.spec !== undefined && clusterIP !== '' && clusterIPs.length === 0) draft.spec.clusterIPs = [clusterIP];
   },
 
-  prepareForUpdate: keepAllotted,
+  prepareForUpdate: keepAllocatedValues,
   validate: validateService,
   warnings: warningsOfService,
   validateStatusUpdate: ({ spec, status }) => validateBalancers(status?.loadBalancer?.ingress ?? [], spec?.type),

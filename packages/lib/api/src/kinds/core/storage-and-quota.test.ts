@@ -98,5 +98,6 @@ const cases: readonly [string, Definition, object, string, object?][] = [
 ];
 
 for (const [name, definition, body, expected, change] of cases) {
-  test(`validates ${definition.plural}: ${name}`, () => assert.equal(complaint(definition, body, change), expected));
+  test(`${definition.kind} validation ${expected === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(complaint(definition, body, change), expected));
 }

@@ -1,5 +1,5 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
-import { fewOf } from '../../columns/truncated-list.js';
+import { truncatedList } from '../../columns/truncated-list.js';
 import { increment } from '../../exact-json.js';
 import type { EndpointSlice } from '../../generated/types.js';
 import { equalJson } from '../../json.js';
@@ -20,11 +20,11 @@ export const endpointSlices = define<EndpointSlice>({
     textColumn('AddressType', 'The type of its addresses.', (slice) => slice.addressType),
     textColumn('Ports', 'The ports of every endpoint.', ({ ports }) => {
       const shown = (ports ?? []).map(({ port, name }) => (port === undefined ? (name ?? '*') : String(port)));
-      return fewOf(shown) || '<unset>';
+      return truncatedList(shown) || '<unset>';
     }),
     textColumn('Endpoints', 'Its addresses.', ({ endpoints }) => {
       const shown = (endpoints ?? []).flatMap(({ addresses }) => addresses);
-      return fewOf(shown) || '<unset>';
+      return truncatedList(shown) || '<unset>';
     }),
     ageColumn,
   ],

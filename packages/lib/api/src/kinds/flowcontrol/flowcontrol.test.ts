@@ -122,7 +122,8 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [name, definition, body, wanted] of cases) {
-  test(`flowcontrol validation: ${name}`, () => assert.equal(complaint(definition, body), wanted));
+  test(`${definition.kind} validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(complaint(definition, body), wanted));
 }
 
 test('accepts the mandatory objects, and rejects a mandatory FlowSchema with another spec', () => {

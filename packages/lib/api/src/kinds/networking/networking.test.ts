@@ -45,7 +45,8 @@ const policies: readonly [string, object, string][] = [
 ];
 
 for (const [name, spec, expected] of policies) {
-  test(`NetworkPolicy validation: ${name}`, () => assert.equal(complaint(kinds.networkPolicies, { spec }), expected));
+  test(`NetworkPolicy validation ${expected === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(complaint(kinds.networkPolicies, { spec }), expected));
 }
 
 const backend = { service: { name: 'web', port: { number: 80 } } };
@@ -93,7 +94,8 @@ const ingresses: readonly [string, object, string][] = [
 ];
 
 for (const [name, spec, expected] of ingresses) {
-  test(`Ingress validation: ${name}`, () => assert.equal(complaint(kinds.ingresses, { spec }), expected));
+  test(`Ingress validation ${expected === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(complaint(kinds.ingresses, { spec }), expected));
 }
 
 test('the class annotation must match ingressClassName on create, but not on update', () => {
@@ -167,7 +169,8 @@ const classes: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, spec, wanted] of classes) {
-  test(`IngressClass validation: ${name}`, () => assert.equal(complaint(kinds.ingressClasses, { spec }), wanted));
+  test(`IngressClass validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(complaint(kinds.ingressClasses, { spec }), wanted));
 }
 
 const ranges: readonly [readonly string[], string][] = [

@@ -22,7 +22,7 @@ export const runtimeClasses = define<RuntimeClass>({
 
   validate({ handler = '', overhead, scheduling = {} }) {
     const { nodeSelector = {}, tolerations = [] } = scheduling;
-    const repeats = repeated(tolerations.map(meaningOf));
+    const repeats = repeated(tolerations.map(duplicateKeyOf));
     return [
       ...(handler === '' ? [required('handler')] : problemsOf('handler', handler, dns1123LabelProblems(handler))),
       ...(overhead === undefined ? [] : validateResources({ limits: overhead.podFixed ?? {} }, 'overhead', new Set())),
@@ -37,6 +37,6 @@ export const runtimeClasses = define<RuntimeClass>({
 });
 
 /** Returns the key for detecting duplicate tolerations, which ignores `tolerationSeconds`. */
-function meaningOf({ key, operator, value, effect }: Draft<Toleration>): string {
+function duplicateKeyOf({ key, operator, value, effect }: Draft<Toleration>): string {
   return JSON.stringify([key, operator, value, effect]);
 }

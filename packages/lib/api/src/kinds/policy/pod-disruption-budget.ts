@@ -4,7 +4,7 @@ import { goForm } from '../../errors/go-form.js';
 import type { PodDisruptionBudget } from '../../generated/types.js';
 import { nonNegative, pointsToOneOf } from '../../validation/check.js';
 import { validateConditions } from '../../validation/conditions.js';
-import { notAboveAll, validateIntOrPercent } from '../../validation/int-or-percent.js';
+import { atMost100Percent, validateIntOrPercent } from '../../validation/int-or-percent.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -33,9 +33,9 @@ export const podDisruptionBudgets = define<PodDisruptionBudget>({
     return [
       ...(both ? [invalid('spec', goForm(spec, specShape), 'minAvailable and maxUnavailable cannot be both set')] : []),
       ...validateIntOrPercent(minAvailable, 'spec.minAvailable'),
-      ...notAboveAll(minAvailable, 'spec.minAvailable'),
+      ...atMost100Percent(minAvailable, 'spec.minAvailable'),
       ...validateIntOrPercent(maxUnavailable, 'spec.maxUnavailable'),
-      ...notAboveAll(maxUnavailable, 'spec.maxUnavailable'),
+      ...atMost100Percent(maxUnavailable, 'spec.maxUnavailable'),
       ...validateLabelSelector(selector, 'spec.selector'),
       ...(policy === undefined
         ? []

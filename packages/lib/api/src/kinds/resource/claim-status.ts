@@ -52,7 +52,10 @@ function allocatedKeys(allocation: Allocation | undefined): ReadonlySet<string> 
 }
 
 /** Drops the `status.devices` entries of devices that this update deallocates. */
-export function dropReturnedDevices(status: Draft<ResourceClaimStatus> | undefined, old: ResourceClaimStatus | undefined): void {
+export function dropDeallocatedDevices(
+  status: Draft<ResourceClaimStatus> | undefined,
+  old: ResourceClaimStatus | undefined,
+): void {
   if (status?.devices === undefined) return;
   const before = allocatedKeys(old?.allocation);
   const now = allocatedKeys(status.allocation);

@@ -33,23 +33,39 @@ const many = Array.from({ length: 65 }, (_, index) => ({ name: `d${index}`, tain
 const invalidSlices: readonly (readonly [string, object, RegExp])[] = [
   ['a taint without an effect', withDevice({ taints: [{ key: 'a' }] }), /taints\[0\]\.effect: Required/],
   ['65 devices with taints', slice({ allNodes: true, devices: many }), /spec\.devices: Too many: 65/],
-  ['a node for one device only', withDevice({ nodeName: 'n' }), /can only be set if `perDeviceNodeSelection`/],
-  ['a device without a node', slice({ perDeviceNodeSelection: true, devices: [{ name: 'a' }] }), /devices\[0\]: Required/],
+  [
+    'a device nodeName but no perDeviceNodeSelection',
+    withDevice({ nodeName: 'n' }),
+    /can only be set if `perDeviceNodeSelection`/,
+  ],
+  [
+    'perDeviceNodeSelection and a device that selects no node',
+    slice({ perDeviceNodeSelection: true, devices: [{ name: 'a' }] }),
+    /devices\[0\]: Required/,
+  ],
   ['an empty counter set', withDevice({ consumesCounters: [{ counterSet: 'a' }] }), /counters: Required/],
   [
-    'devices and counters',
+    'both devices and sharedCounters',
     slice({ allNodes: true, devices: [{ name: 'a' }], sharedCounters: [{ name: 'a', counters }] }),
     /only one of/,
   ],
-  ['binding conditions alone', withDevice({ bindingConditions: ['A'] }), /bindingFailureConditions are required/],
   [
-    'a policy on an exclusive device',
+    'bindingConditions but no bindingFailureConditions',
+    withDevice({ bindingConditions: ['A'] }),
+    /bindingFailureConditions are required/,
+  ],
+  [
+    'a requestPolicy but no allowMultipleAllocations',
     withDevice({ capacity: { memory: { value: '1', requestPolicy: {} } } }),
     /allowMultipleAllocations/,
   ],
-  ['unsorted values', shared({ default: '1', validValues: ['2', '1'] }), /validValues\[1\]: .*ascending/],
-  ['a default between steps', shared({ default: '3', validRange: { min: '2', step: '2' } }), /not a multiple/],
-  ['a step of zero', shared({ default: '2', validRange: { min: '2', step: '0' } }), /step: .*greater than zero/],
+  ['unsorted validValues in a requestPolicy', shared({ default: '1', validValues: ['2', '1'] }), /validValues\[1\]: .*ascending/],
+  [
+    'a requestPolicy default that is not a multiple of the step',
+    shared({ default: '3', validRange: { min: '2', step: '2' } }),
+    /not a multiple/,
+  ],
+  ['a requestPolicy step of zero', shared({ default: '2', validRange: { min: '2', step: '0' } }), /step: .*greater than zero/],
   ['an attribute that is only a list', withDevice({ attributes: { a: { ints: [1] } } }), /exactly one value/],
 ];
 for (const [name, body, expected] of invalidSlices) {

@@ -11,7 +11,7 @@ export const selectorsMax = 32;
 export const alternativesMax = 8;
 export const consumersMax = 256;
 export const devicesPerSliceMax = 128;
-/** Applies instead if a device has taints or consumes counters. */
+/** The device limit of a ResourceSlice in which a device has taints or consumes counters. */
 export const advancedDevicesPerSliceMax = 64;
 /** Limits the sum of a device's attributes and capacities. */
 export const propertiesPerDeviceMax = 32;

@@ -6,7 +6,7 @@ import { equalButEmptyLists } from '../../json.js';
 import { immutableMessage } from '../../validation/object-meta.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { dropReturnedDevices, validateClaimStatus } from './claim-status.js';
+import { dropDeallocatedDevices, validateClaimStatus } from './claim-status.js';
 import { defaultDeviceClaim, shownClaim, validateDeviceClaim } from './device-claim.js';
 
 export const resourceClaims = define<ResourceClaim>({
@@ -17,7 +17,7 @@ export const resourceClaims = define<ResourceClaim>({
   columns: [nameColumn, textColumn('State', 'Whether the claim is allocated and reserved.', stateText), ageColumn],
 
   defaults: (draft) => defaultDeviceClaim(draft.spec?.devices ?? {}),
-  prepareForStatusUpdate: (draft, old) => dropReturnedDevices(draft.status, old.status),
+  prepareForStatusUpdate: (draft, old) => dropDeallocatedDevices(draft.status, old.status),
 
   validate: ({ spec = {} }) => validateDeviceClaim(spec.devices ?? {}, 'spec.devices'),
   validateUpdate: ({ spec = {} }, old) =>

@@ -10,7 +10,7 @@ import { repeated } from '../../validation/repeated.js';
  * as a duplicate.
  */
 export function validateTopologies(terms: readonly Draft<TopologySelectorTerm>[], field: string): FieldError[] {
-  const repeats = repeated(terms.map(meaningOf));
+  const repeats = repeated(terms.map(duplicateKeyOf));
   return terms.flatMap((term, index) => {
     const at = `${field}[${index}].matchLabelExpressions`;
     return [
@@ -35,7 +35,7 @@ function validateTerm({ matchLabelExpressions: expressions = [] }: Draft<Topolog
 }
 
 /** Returns a canonical form of a term, which ignores the order of keys and values. */
-function meaningOf({ matchLabelExpressions: expressions = [] }: Draft<TopologySelectorTerm>): string {
+function duplicateKeyOf({ matchLabelExpressions: expressions = [] }: Draft<TopologySelectorTerm>): string {
   const valuesOf = new Map(expressions.map(({ key = '', values = [] }) => [key, [...new Set(values)].sort()]));
   return JSON.stringify([...valuesOf].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
