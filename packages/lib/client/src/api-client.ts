@@ -24,7 +24,7 @@ export interface ApiClientOptions {
 }
 
 /** The connection broke while the response body was being read. */
-class BrokenAnswerError extends ConnectionError {}
+class TruncatedResponseError extends ConnectionError {}
 
 /**
  * A connection to a cluster's API, over any of its servers.
@@ -67,7 +67,7 @@ export class ApiClient {
       return await this.#text(await this.#answer(request), request);
     } catch (error) {
       // Retry a GET once if its response was truncated. The transport has moved to the next server.
-      if (request.method !== 'GET' || !(error instanceof BrokenAnswerError)) throw error;
+      if (request.method !== 'GET' || !(error instanceof TruncatedResponseError)) throw error;
       return this.#text(await this.#answer(request), request);
     }
   }
@@ -94,7 +94,7 @@ export class ApiClient {
     } catch (error) {
       if (request.signal?.aborted) throw request.signal.reason;
       this.transport.failed(response.server);
-      throw new BrokenAnswerError(response.server, true, error);
+      throw new TruncatedResponseError(response.server, true, error);
     }
   }
 }

@@ -55,6 +55,7 @@ function suggestsOverload({ verb, error, durationMs }: Failure): boolean {
   if (error instanceof ConnectionError) return isSlowList && error.sent;
   if (!(error instanceof StatusError)) return isSlowList;
   const { code } = error;
-  // A 410 is followed by a full list. A quick 503 comes from a server that is starting or has no quorum.
+  // A 410 counts because it causes an expensive relist. A quick 503 does not: the server is starting or has
+  // no quorum.
   return isSlowList || code === 410 || code === 429 || (code >= 500 && code !== 503);
 }

@@ -75,7 +75,8 @@ export async function reflect<T extends KubernetesObject>(
         resourceVersion = undefined;
         listFrom = '';
       }
-      // The transport reports an unreachable server. These errors last until an operator acts; a deleted CRD gives a brief NotFound.
+      // Warn only of errors that need an operator. A brief NotFound is normal after a CRD is deleted, and
+      // the transport already logs an unreachable server.
       const level =
         hasReason(error, 'Forbidden', 'Unauthorized') || (hasReason(error, 'NotFound') && failures === 5) ? 'warn' : 'debug';
       log[level]({ resource: resource.type.plural, error: error.message, failures }, 'list or watch failed; retrying');
@@ -104,7 +105,7 @@ async function listAll<T extends KubernetesObject>(
       page = await resource.list({ ...selection, limit: listPageSize, continue: page.metadata.continue });
     } catch (error) {
       if (!hasReason(error, 'Expired')) throw error;
-      // A compaction overtook the pages, and could overtake every further attempt.
+      // Compaction expired the continue token, and could do so on every retry. List without pagination.
       items = [];
       page = await resource.list(selection);
     }

@@ -8,7 +8,7 @@ import type { WatchFeed } from './watch-request.js';
 /** Sends a client's requests and watches over an in-process wire. */
 export class WireClient {
   readonly #wire: Wire;
-  /** Fails each exchange that is in flight. */
+  /** One function per in-flight request, which fails it with the given error. */
   readonly #open = new Set<(error: Error) => void>();
   #isClosed = false;
 

@@ -8,7 +8,7 @@ const latencyMs = 1;
 export class FakeWire implements Wire {
   readonly #api: FakeApi;
   readonly #time: VirtualTime;
-  /** Breaks each open exchange. */
+  /** One function per in-flight request, which breaks its connection. */
   readonly #open = new Set<() => void>();
 
   constructor(api: FakeApi, time: VirtualTime) {
