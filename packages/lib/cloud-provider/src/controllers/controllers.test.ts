@@ -55,7 +55,7 @@ async function start(t: TestContext, provider: CloudProvider) {
   };
 }
 
-test('a listed node is initialized and follows its addresses; an unlisted one stays tainted', async (t) => {
+test('a node in the inventory is initialized and its addresses are synced; other nodes stay tainted', async (t) => {
   const instances = new Map<string, Instance>([['a', { externalIP: '203.0.113.1', zone: 'z1', instanceType: 'small' }]]);
   const { addNode, node } = await start(t, { instances: new Inventory(() => ({ instances })) });
   await addNode('unlisted', { taints: [uninitialized] });

@@ -11,7 +11,7 @@ const localPolicy =
 export class AddressPool implements LoadBalancers {
   readonly #pool: readonly string[];
   readonly #announcer: Pick<Announcer, 'set' | 'run'> | undefined;
-  /** The UIDs of the Services that have had their warning. */
+  /** The UIDs of the Services for which a warning was already reported. */
   #warned: ReadonlySet<string> = new Set();
 
   /** @param announcer absent if the network already delivers the addresses to a node */

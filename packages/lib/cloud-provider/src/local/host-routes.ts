@@ -4,7 +4,10 @@ import { promisify } from 'node:util';
 import { ipOf, type Subnet, subnetOf, type TrustedList } from '@flotilla/base';
 import type { Route, Routes } from '../provider.js';
 
-/** The proxy tags its routes with 70. The metric lets both exist on a node, where the proxy's win. */
+/**
+ * The proxy's routes use protocol 70. A higher metric lets these routes coexist with the proxy's, which
+ * take precedence.
+ */
 const protocol = ['proto', '71'] as const;
 const metric = ['metric', '1000'] as const;
 
