@@ -27,7 +27,10 @@ export interface Upgrade {
   readonly head: Buffer;
 }
 
-/** As in Kubernetes. With the 5 s of Node.js, a client that polls every few seconds often sends into a closing connection. */
+/**
+ * Kubernetes' keep-alive timeout. With Node.js' default of 5 s, a client that polls every few seconds often
+ * sends on a closing connection.
+ */
 const idleConnectionMs = 90_000;
 
 const upgrades = new WeakMap<IncomingMessage, Upgrade>();
