@@ -1,7 +1,10 @@
 import { type Server, Socket } from 'node:net';
 import { loadKoffi } from './load-koffi.js';
 
-/** Each may start a TLS handshake, so a larger batch would delay established connections. */
+/**
+ * Each accepted connection may start a TLS handshake, so a larger batch would delay established
+ * connections.
+ */
 const connectionsPerIterationMax = 32;
 /** This many consecutive iterations with a new connection indicate a backlog. */
 const backlogIterations = 4;

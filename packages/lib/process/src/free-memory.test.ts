@@ -6,7 +6,7 @@ import { feature, requires } from '@flotilla/testing';
 /** Frees 100 MB but keeps scattered small buffers, so that glibc cannot shrink the heap. */
 const script = `
   import { readFileSync } from 'node:fs';
-  import { giveBackFreeMemory } from '${new URL('./free-memory.js', import.meta.url)}';
+  import { releaseFreeMemory } from '${new URL('./free-memory.js', import.meta.url)}';
   const residentKilobytes = () => Number(/VmRSS:\\s+(\\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1]);
   const kept = [];
   let pieces = Array.from({ length: 20_000 }, (_, i) => {
@@ -20,8 +20,8 @@ const script = `
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
   const free = residentKilobytes();
-  await giveBackFreeMemory();
-  await giveBackFreeMemory();
+  await releaseFreeMemory();
+  await releaseFreeMemory();
   console.log(JSON.stringify([full, free, residentKilobytes(), kept.every((piece) => piece.every((byte) => byte === 1))]));
 `;
 
@@ -41,10 +41,10 @@ test('returns free memory of a fragmented heap to the operating system', {
   assert.equal(isWhole, true);
 });
 
-test('giveBackFreeMemory needs no temp directory, and does nothing on a platform that koffi lacks', () => {
+test('releaseFreeMemory needs no temp directory, and does nothing on a platform that koffi lacks', () => {
   const other = `
-    import { giveBackFreeMemory } from '${new URL('./free-memory.js', import.meta.url)}';
-    await giveBackFreeMemory();
+    import { releaseFreeMemory } from '${new URL('./free-memory.js', import.meta.url)}';
+    await releaseFreeMemory();
     console.log('fine');`;
   const run = (env: NodeJS.ProcessEnv, ...flags: readonly string[]) =>
     execFileSync(process.execPath, [...flags, '--input-type=module', '--eval', other], { encoding: 'utf8', env });

@@ -6,7 +6,7 @@ let trim: Promise<(padBytes: number) => unknown> | undefined;
  * Returns glibc's free memory to the operating system. On its own, glibc releases only the top of
  * the heap. Does nothing with another C library.
  */
-export async function giveBackFreeMemory(): Promise<void> {
+export async function releaseFreeMemory(): Promise<void> {
   trim ??= loadKoffi()
     .then((koffi) => koffi.load(null).func('int malloc_trim(size_t)'))
     .catch(() => () => {}); // only glibc has malloc_trim, and trimming is optional

@@ -2,11 +2,11 @@ import { performance } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Cancel, Clock } from '@flotilla/base';
-import { giveBackFreeMemory } from './free-memory.js';
+import { releaseFreeMemory } from './free-memory.js';
 
 const periodMs = 60_000;
 /** The process counts as idle below this event loop utilization. */
-const quietPart = 0.1;
+const idleUtilizationMax = 0.1;
 /** The minimum heap growth that justifies a collection. */
 const gainBytesMin = 4 * 1024 * 1024;
 /** A larger heap is not collected, because the pause takes about 5 ms per 10 MiB. */
@@ -51,7 +51,7 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Canc
   };
   const look = () => {
     cancel = clock.after(periodMs, look);
-    if (heap.busyPart() >= quietPart) {
+    if (heap.busyPart() >= idleUtilizationMax) {
       settling = 0; // memory use under load must not become the baseline
       return;
     }
@@ -89,6 +89,6 @@ export function ownHeap(): HeapView {
       (runInNewContext('gc') as () => void)(); // the flag adds `gc` to new contexts
       setFlagsFromString('--no-expose-gc');
     },
-    trim: () => void giveBackFreeMemory(),
+    trim: () => void releaseFreeMemory(),
   };
 }

@@ -1,5 +1,5 @@
 import { Counter, Gauge, Registry } from 'prom-client';
-import { registerProcFacts } from './proc-metrics.js';
+import { registerProcMetrics } from './proc-metrics.js';
 import { registerRuntime } from './runtime-metrics.js';
 
 /**
@@ -40,7 +40,7 @@ export function createMetrics(): Metrics {
       this.inc((user + system) / 1e6);
     },
   });
-  registerProcFacts(registers);
+  registerProcMetrics(registers);
   registerRuntime(registers);
   return { registry };
 }

@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { Gauge, type Registry } from 'prom-client';
 
 /** Registers the process metrics that come from Linux's /proc. Elsewhere they have no value. */
-export function registerProcFacts(registers: Registry[]): void {
+export function registerProcMetrics(registers: Registry[]): void {
   const fact = (name: string, help: string, read: () => Promise<number | undefined>) =>
     new Gauge({
       name,

@@ -4,7 +4,7 @@ import { systemClock } from './system-clock.js';
 /** Starts every progress line, so that a caller can tell progress from errors on standard error. */
 export const progressPrefix = '[wait] ';
 
-/** Shorter operations print nothing. */
+/** The delay before the first progress line, so that short operations print nothing. */
 const firstAfterMs = 2_000;
 const intervalMs = 5_000;
 const pollMs = 250;

@@ -1,6 +1,6 @@
 import type { Logger } from '@flotilla/base';
 import { type Reloading, reloading } from './reloading.js';
-import { lookEveryMs, readConfigBytes } from './watch-files.js';
+import { filePollIntervalMs, readConfigBytes } from './watch-files.js';
 
 /** A file that is read again when it changes. */
 export type ReloadingFile = Reloading<Buffer>;
@@ -12,5 +12,5 @@ export type ReloadingFile = Reloading<Buffer>;
 export function reloadingFile(path: string, log: Logger): ReloadingFile {
   const read = () => readConfigBytes(path);
   const same = (a: Buffer, b: Buffer) => a.equals(b);
-  return reloading({ paths: [path], read, same, what: 'file', where: { path } }, log, lookEveryMs);
+  return reloading({ paths: [path], read, same, what: 'file', where: { path } }, log, filePollIntervalMs);
 }

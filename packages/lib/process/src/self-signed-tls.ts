@@ -2,9 +2,9 @@ import { hostname } from 'node:os';
 import type { Logger } from '@flotilla/base';
 import { reloading } from './reloading.js';
 import type { ReloadingTls } from './tls.js';
-import { lookEveryMs, readConfigBytes } from './watch-files.js';
+import { filePollIntervalMs, readConfigBytes } from './watch-files.js';
 
-/** Nothing renews the certificate. */
+/** The validity is long because the self-signed certificate is never renewed. */
 const validDays = 3_650;
 
 /**
@@ -32,6 +32,6 @@ export async function selfSignedTls(clientCa: string | undefined, log: Logger): 
   return reloading(
     { paths: [clientCa], read, same: (a, b) => a.ca.equals(b.ca), what: 'client CA', where: { clientCa } },
     log,
-    lookEveryMs,
+    filePollIntervalMs,
   );
 }

@@ -1,6 +1,6 @@
 import type { Logger } from '@flotilla/base';
 import { type Reloading, reloading } from './reloading.js';
-import { lookEveryMs, readConfigBytes } from './watch-files.js';
+import { filePollIntervalMs, readConfigBytes } from './watch-files.js';
 
 export interface TlsPaths {
   readonly cert: string;
@@ -22,7 +22,7 @@ export type ReloadingTls = Reloading<TlsMaterial>;
  * Reloads TLS files; see `reloading`.
  * @throws ConfigError if the first read of a file fails
  */
-export function reloadingTls(paths: TlsPaths, log: Logger, everyMs = lookEveryMs): ReloadingTls {
+export function reloadingTls(paths: TlsPaths, log: Logger, everyMs = filePollIntervalMs): ReloadingTls {
   const read = () => readTls(paths);
   const where = { cert: paths.cert };
   return reloading({ paths: Object.values(paths), read, same: sameMaterial, what: 'certificate', where }, log, everyMs);

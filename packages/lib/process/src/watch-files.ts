@@ -8,7 +8,7 @@ const settleMs = 200;
  * The polling interval for changes that cause no event, such as those behind a symlink. Kubernetes
  * uses the same interval.
  */
-export const lookEveryMs = 60_000;
+export const filePollIntervalMs = 60_000;
 
 export interface FileWatch {
   close(): void;

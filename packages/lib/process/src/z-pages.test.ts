@@ -27,7 +27,7 @@ test('flag values include defaults, and no credentials', () => {
   });
 });
 
-test('the pages are text, unless a client names their group, version and kind', async () => {
+test('/flagz and /statusz are text, unless a client names their group, version and kind', async () => {
   const pages = zPages('kubelet', source, ['/configz']);
   const read = async (path: string, accept?: string) => (await pages.get(path)?.(accept)) ?? assert.fail(path);
   assert.match((await read('/flagz')).text, /^\nkubelet flagz\n.*\n\nv=2\n$/);
@@ -42,12 +42,12 @@ test('the pages are text, unless a client names their group, version and kind', 
   assert.match(old.headers['warning'] ?? '', /deprecated/);
 });
 
-test('a feature gate disables its page', () => {
+test('a z-page is not served if its feature gate is disabled', () => {
   assert.deepEqual([...zPages('x', { ...source, featureGates: new Map([['ComponentFlagz', false]]) }).keys()], ['/statusz']);
   assert.deepEqual([...zPages('x', { ...source, featureGates: new Map([['ComponentStatusz', false]]) }).keys()], ['/flagz']);
 });
 
-test('the pages and /metrics/slis need the same credentials as /metrics', async (t) => {
+test('the z-pages and /metrics/slis need the same credentials as /metrics', async (t) => {
   const host = '127.0.0.1';
   const ca = new TestAuthority();
   const { certFile: cert, keyFile: key } = ca.issue({ commonName: 'server', hosts: [host] });
