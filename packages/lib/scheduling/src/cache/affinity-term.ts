@@ -50,7 +50,8 @@ function readTerm(term: PodAffinityTerm, owner: Pod): AffinityTerm {
     topologyKey,
     namespaces: new Set(ownNamespace ? [owner.metadata.namespace ?? ''] : namespaces),
     namespaceSelector: namespaceSelector === undefined ? undefined : labelSelectorRequirements(namespaceSelector),
-    // The API server merged `matchLabelKeys` and `mismatchLabelKeys` into it when the pod was created.
+    // The API server merged `matchLabelKeys` and `mismatchLabelKeys` into the selector when the pod was
+    // created.
     selector: term.labelSelector === undefined ? undefined : labelSelectorRequirements(term.labelSelector),
   };
 }

@@ -27,7 +27,7 @@ export class Cache implements Snapshot {
 
   get nodes(): readonly NodeInfo[] {
     if (this.#ordered === undefined) {
-      this.#ordered = inZoneTurns([...this.#nodes.values()].filter(({ node }) => node !== undefined));
+      this.#ordered = roundRobinByZone([...this.#nodes.values()].filter(({ node }) => node !== undefined));
       for (const [position, info] of this.#ordered.entries()) info.position = position;
     }
     return this.#ordered;
@@ -134,7 +134,7 @@ function zoneOf(node: Node): string {
  * Orders nodes round-robin by zone (a1 b1 c1 a2 b2 …), so a search that stops early covers every
  * zone.
  */
-function inZoneTurns(nodes: readonly NodeInfo[]): readonly NodeInfo[] {
+function roundRobinByZone(nodes: readonly NodeInfo[]): readonly NodeInfo[] {
   const zones = new Map<string, NodeInfo[]>();
   for (const info of nodes) {
     const zone = info.node === undefined ? '' : zoneOf(info.node);

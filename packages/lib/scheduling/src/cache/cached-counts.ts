@@ -26,7 +26,7 @@ interface Kept<Counts> {
  * Caches cluster-wide counts between similar pods, so that only changed nodes are recounted. A
  * hypothetical snapshot is always counted in full.
  */
-export class KeptCounts<Counts> {
+export class CachedCounts<Counts> {
   readonly #kept = new Map<string, Kept<Counts>>();
 
   /** @param key must encode every input of the census other than nodes and their pods */

@@ -14,7 +14,7 @@ import {
   type PostFilterResult,
   type ProfilePlugin,
 } from './plugin.js';
-import type { ShapeVerdicts } from './shape-results.js';
+import type { ShapeResults } from './shape-results.js';
 import { ShapedPlugins } from './shaped-plugins.js';
 
 export interface PreFilterOutcome {
@@ -27,7 +27,7 @@ export interface PreFilterOutcome {
 
 /** State that `preFilter` passes to `filter` within one cycle. */
 interface Filtering {
-  readonly verdicts: ShapeVerdicts | undefined;
+  readonly verdicts: ShapeResults | undefined;
   readonly others: readonly Plugin[];
 }
 
@@ -181,7 +181,7 @@ export class Framework {
     await Promise.all(waits);
   }
 
-  /** @param cancelled ends the preBind step only: a binding that was sent must be followed up */
+  /** @param cancelled aborts only preBind: once a Binding is sent, its result must be awaited */
   async bind(state: CycleState, pod: PodInfo, nodeName: string, signal: AbortSignal, cancelled?: AbortSignal): Promise<void> {
     const preBindSignal = cancelled === undefined ? signal : AbortSignal.any([signal, cancelled]);
     try {

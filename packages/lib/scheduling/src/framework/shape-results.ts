@@ -12,7 +12,7 @@ const rejected = 2;
  * arrays because hundreds of nodes are evaluated per pod. A node's results are invalidated when it
  * changes.
  */
-export class ShapeVerdicts {
+export class ShapeResults {
   #nodes: readonly NodeInfo[] = [];
   #log: ChangeLog | undefined;
   #position = 0;

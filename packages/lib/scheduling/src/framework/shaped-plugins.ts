@@ -5,7 +5,7 @@ import type { Snapshot } from '../cache/snapshot.js';
 import { shapesMax } from '../limits.js';
 import type { CycleState } from './cycle-state.js';
 import { type NamedRejection, named, type Plugin } from './plugin.js';
-import { ShapeVerdicts } from './shape-results.js';
+import { ShapeResults } from './shape-results.js';
 
 /**
  * Runs and caches the plugins that depend only on the node and the pod's shape. Most pods resemble
@@ -15,7 +15,7 @@ export class ShapedPlugins {
   readonly #plugins: readonly Plugin[];
   readonly #filters: readonly Plugin[];
   readonly #scorers: readonly Plugin[];
-  readonly #verdicts = new Map<string, ShapeVerdicts>();
+  readonly #verdicts = new Map<string, ShapeResults>();
 
   constructor(plugins: readonly Plugin[]) {
     this.#plugins = plugins;
@@ -24,10 +24,10 @@ export class ShapedPlugins {
   }
 
   /** @returns undefined for a hypothetical snapshot, whose results are not cached */
-  verdictsFor(pod: PodInfo, snapshot: Snapshot): ShapeVerdicts | undefined {
+  verdictsFor(pod: PodInfo, snapshot: Snapshot): ShapeResults | undefined {
     if (snapshot.changes === undefined) return undefined;
     const shape = jsonText(this.#plugins.map((plugin) => plugin.shape?.(pod)));
-    const verdicts = this.#verdicts.get(shape) ?? new ShapeVerdicts(this.#scorers.length);
+    const verdicts = this.#verdicts.get(shape) ?? new ShapeResults(this.#scorers.length);
     this.#verdicts.delete(shape);
     this.#verdicts.set(shape, verdicts); // mark as most recently used
     const [oldest] = this.#verdicts.keys();
@@ -48,7 +48,7 @@ export class ShapedPlugins {
   /** @returns the plugin's score for each node, or undefined if its scores are not cached */
   scores(
     plugin: Plugin,
-    verdicts: ShapeVerdicts,
+    verdicts: ShapeResults,
     state: CycleState,
     pod: PodInfo,
     nodes: readonly NodeInfo[],

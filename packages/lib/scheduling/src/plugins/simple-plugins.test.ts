@@ -94,13 +94,13 @@ const cases: Record<string, Case> = {
     on: [[makeNode('a', { spec: { taints: [taint('x', 'NoExecute')] } })]],
     filter: { a: 'ok' },
   },
-  'NodeAffinity: nodeSelector': {
+  'NodeAffinity: rejects nodes that do not match the nodeSelector': {
     plugin: nodeAffinity,
     pod: makePod('p', { spec: { nodeSelector: { disk: 'ssd' } } }),
     on: [[makeNode('a', { labels: { disk: 'ssd' } })], [makeNode('b')]],
     filter: { a: 'ok', b: selectorReason },
   },
-  'NodeAffinity: every operator': {
+  'NodeAffinity: filters nodes by every selector operator': {
     plugin: nodeAffinity,
     pod: affinity([
       { key: 'zone', operator: 'In', values: ['a', 'b'] },

@@ -1,6 +1,6 @@
 import { equalJson } from '@flotilla/api';
 import { type AffinityTerm, type NamespaceLabels, termMatches } from '../../cache/affinity-term.js';
-import { KeptCounts } from '../../cache/cached-counts.js';
+import { CachedCounts } from '../../cache/cached-counts.js';
 import type { NodeInfo } from '../../cache/node-info.js';
 import { type PodInfo, podInfo } from '../../cache/pod-info.js';
 import type { TopologyCounts } from '../../cache/topology-counts.js';
@@ -19,8 +19,8 @@ const existingRejection: Rejection = { reasons: ["node(s) didn't satisfy existin
 /** Pod affinity and anti-affinity, within the domains of a topology key such as the host or zone. */
 export function interPodAffinity(namespaceLabels: NamespaceLabels, weights = usualWeights): Plugin {
   const matches = (term: AffinityTerm, other: PodInfo) => termMatches(term, other.pod, namespaceLabels);
-  const filterCounts = new KeptCounts<FilterCounts>();
-  const scoreCounts = new KeptCounts<TopologyCounts>();
+  const filterCounts = new CachedCounts<FilterCounts>();
+  const scoreCounts = new CachedCounts<TopologyCounts>();
   return {
     name: 'InterPodAffinity',
     wakes(event, pod) {

@@ -43,7 +43,7 @@ function grows(before: Resources, after: Resources, requests: Resources): boolea
   return ['pods', ...requests.keys()].some((name) => (after.get(name) ?? 0) > (before.get(name) ?? 0));
 }
 
-/** The result for each event, which is offered to every unschedulable pod. */
+/** Caches `shrinks` per event, because each event is checked against every unschedulable pod. */
 const shrinking = new WeakMap<object, boolean>();
 
 function shrinks(event: { readonly before: Pod; readonly after: Pod }): boolean {

@@ -1,5 +1,5 @@
 import { jsonText, type Pod } from '@flotilla/api';
-import { KeptCounts } from '../../cache/cached-counts.js';
+import { CachedCounts } from '../../cache/cached-counts.js';
 import type { NodeInfo } from '../../cache/node-info.js';
 import type { Snapshot } from '../../cache/snapshot.js';
 import { type Share, TopologyCounts } from '../../cache/topology-counts.js';
@@ -10,7 +10,7 @@ export type SiblingCounts = readonly TopologyCounts[];
 
 /** Counts matching pods per topology domain, cached for pods with the same constraints. */
 export class SiblingCounter {
-  readonly #kept = new KeptCounts<SiblingCounts>();
+  readonly #kept = new CachedCounts<SiblingCounts>();
 
   /** @param needsAllKeys exclude nodes that lack the topology key of any constraint */
   count(constraints: readonly SpreadConstraint[], needsAllKeys: boolean, pod: Pod, snapshot: Snapshot): SiblingCounts {

@@ -12,7 +12,7 @@ const hard = stateKey<HardSpread>('PodTopologySpread/filter');
 const soft = stateKey<SoftSpread>('PodTopologySpread/score');
 
 /** Whether an update may change which constraints count the pod. A status update does not. */
-function countsOtherwise(before: Pod, after: Pod): boolean {
+function affectsSpreadCounts(before: Pod, after: Pod): boolean {
   if (before.metadata.deletionTimestamp !== after.metadata.deletionTimestamp) return true;
   return !equalJson(before.metadata.labels ?? {}, after.metadata.labels ?? {});
 }
@@ -31,7 +31,7 @@ export function podTopologySpread(defaultSelector: DefaultSelector, defaults = s
         case 'podDeleted':
           return event.pod.metadata.namespace === pod.metadata.namespace;
         case 'podUpdated':
-          return event.after.metadata.namespace === pod.metadata.namespace && countsOtherwise(event.before, event.after);
+          return event.after.metadata.namespace === pod.metadata.namespace && affectsSpreadCounts(event.before, event.after);
         case 'nodeUpdated':
           return (
             !equalJson(event.before.metadata.labels ?? {}, event.after.metadata.labels ?? {}) ||

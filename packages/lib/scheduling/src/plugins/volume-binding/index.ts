@@ -21,7 +21,7 @@ const choicesKey = stateKey<Map<string, { readonly node: Node; readonly choices:
  * is provisioned, for which the pod waits up to `timeoutMs`.
  */
 export function volumeBinding(storage: Storage, timeoutMs: number): Plugin {
-  /** By pod UID, until its binding ends. */
+  /** The assumed volume choices by pod UID, kept until the pod's binding cycle ends. */
   const assumed = new Map<string, readonly AssumedChoice[]>();
   return {
     name: 'VolumeBinding',
