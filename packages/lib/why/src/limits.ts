@@ -9,7 +9,7 @@ export const podRequestsMax = 50;
  */
 export const podRequestTimeoutMs = 5_000;
 /** How long a controller may take to remove its finalizer, or to assign an address, before that is a finding. */
-export const patienceSeconds = 10;
+export const controllerGraceSeconds = 10;
 /** A container that has run this long since its last crash counts as recovered. */
 export const recoveredSeconds = 60;
 /** Maximum number of names listed in one line of text. */

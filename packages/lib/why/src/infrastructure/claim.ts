@@ -1,6 +1,6 @@
 import { claimNamesOf, type Persisted, type PersistentVolumeClaim, type Pod, resourceTypes, storageClassOf } from '@flotilla/api';
 import { type Analysis, type Finding, finding } from '../finding.js';
-import { patienceSeconds } from '../limits.js';
+import { controllerGraceSeconds } from '../limits.js';
 import { kubectl, listText } from '../text.js';
 import { lastWarning, namesOf, secondsSince, type View } from '../view.js';
 import { isFinished } from '../workloads.js';
@@ -71,7 +71,7 @@ export function claimProblems(view: View, claim: Claim): readonly Finding[] {
   const isDue =
     storageClass?.volumeBindingMode !== 'WaitForFirstConsumer' ||
     claim.metadata.annotations?.['volume.kubernetes.io/selected-node'] !== undefined;
-  if (storageClass === undefined || !isDue || secondsSince(view, creationTimestamp) < patienceSeconds) return [];
+  if (storageClass === undefined || !isDue || secondsSince(view, creationTimestamp) < controllerGraceSeconds) return [];
   const cause = `Provisioner "${storageClass.provisioner}" has not created a volume for PersistentVolumeClaim ${name}`;
   return report({
     reason: 'NoProvisioner',

@@ -43,7 +43,8 @@ export function dnsProblems(view: View): readonly Finding[] {
   const isBuiltIn = Object.keys(service.spec.selector ?? {}).length === 0;
   return [
     finding(service, {
-      // The reason of the Service's own finding, whose advice to add a selector this one replaces.
+      // Uses the same reason as the generic Service finding in order to replace it: its advice to add a
+      // selector does not apply.
       reason: 'NoEndpoints',
       cause: `Cluster DNS is down: Service ${name} has no ready endpoints`,
       evidence: ['Pods cannot resolve any name.'],

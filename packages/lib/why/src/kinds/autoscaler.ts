@@ -7,7 +7,7 @@ import type { Replicated } from './workload.js';
 type Autoscaler = Persisted<V2HorizontalPodAutoscaler>;
 
 export function analyseAutoscaler(view: View, { metadata }: Persisted): Analysis {
-  // The caller may have read it as autoscaling/v1.
+  // Get the HPA as autoscaling/v2, because the caller may have read it as v1.
   const autoscaler = view.get(resourceTypes.horizontalPodAutoscalers, metadata.namespace, metadata.name);
   const replicas = count(autoscaler?.status?.desiredReplicas ?? 0, 'replica');
   return {

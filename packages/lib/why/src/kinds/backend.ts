@@ -7,7 +7,7 @@ import { backendProblems } from './service.js';
 export interface Backend {
   readonly namespace: string;
   readonly name: string;
-  /** A number or a name; the Service's first port without it. */
+  /** A port number or name. Defaults to the Service's first port. */
   readonly port: string | number | undefined;
 }
 

@@ -1,17 +1,17 @@
 import { type Namespace, type Persisted, type ResourceType, resourceTypes } from '@flotilla/api';
 import { type Analysis, type Finding, finding, via } from '../finding.js';
-import { patienceSeconds } from '../limits.js';
+import { controllerGraceSeconds } from '../limits.js';
 import { listText, patchCommand } from '../text.js';
 import { conditionOf, secondsSince, type View } from '../view.js';
 
-/** These wait for other objects, whose own findings explain the wait. */
+/** Built-in finalizers that wait for other objects, whose own findings explain the delay. */
 const builtIn = /^(foregroundDeletion|orphan|kubernetes\.io\/pvc?-protection)$/;
 
-/** Applies to every kind. */
+/** Reports the finalizers that block the deletion of an object of any kind. */
 export function stuckFinalizers(view: View, object: Persisted): readonly Finding[] {
   const { name, deletionTimestamp, finalizers = [] } = object.metadata;
   const stuck = finalizers.filter((one) => !builtIn.test(one));
-  if (stuck.length === 0 || secondsSince(view, deletionTimestamp) < patienceSeconds) return [];
+  if (stuck.length === 0 || secondsSince(view, deletionTimestamp) < controllerGraceSeconds) return [];
   return [
     finding(object, {
       reason: 'StuckFinalizer',
@@ -32,7 +32,7 @@ export function analyseNamespace(view: View, namespace: Persisted<Namespace>): A
     const type = typeOf(view, group, plural);
     return ((type && view.list(type, name)) ?? []).flatMap((object) => stuckFinalizers(view, object));
   });
-  if (stuck.length > 0 || secondsSince(view, deletionTimestamp) < patienceSeconds)
+  if (stuck.length > 0 || secondsSince(view, deletionTimestamp) < controllerGraceSeconds)
     return { summary, findings: via(namespace, stuck) };
   const reasons = (namespace.status?.conditions ?? []).filter(({ status }) => status === 'True').map(({ message }) => message);
   const waits = finding(namespace, {

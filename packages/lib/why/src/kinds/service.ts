@@ -1,7 +1,7 @@
 import { matchesLabelSelector, type Persisted, type Pod, resourceTypes, type Service, type ServicePort } from '@flotilla/api';
 import { nodeLoadBalancer } from '@flotilla/client';
 import { type Analysis, type Finding, finding, refKey, refOf, via } from '../finding.js';
-import { patienceSeconds } from '../limits.js';
+import { controllerGraceSeconds } from '../limits.js';
 import { blockingPolicies } from '../network-policies.js';
 import { count, flag, kubectl, kubectlOn, labelsText, listText, nearMiss, patchCommand } from '../text.js';
 import { lastWarning, secondsSince, type View } from '../view.js';
@@ -175,7 +175,10 @@ function wrongPort(
   ];
 }
 
-/** A NetworkPolicy that drops the API server's packets would only make the test time out. */
+/**
+ * Tests whether a pod's port is open. Skipped if a NetworkPolicy would drop the API server's packets, which
+ * would only cause a timeout.
+ */
 function probe(view: View, pod: Persisted<Pod>, number: number): boolean | undefined {
   const { namespace = '', labels } = pod.metadata;
   if (view.list(resourceTypes.networkPolicies, namespace) === undefined) return undefined;
@@ -198,7 +201,7 @@ function noAddress(view: View, service: Persisted<Service>): readonly Finding[] 
       }),
     ];
   if (spec.type !== 'LoadBalancer' || (status?.loadBalancer?.ingress ?? []).length > 0) return [];
-  if (secondsSince(view, metadata.creationTimestamp) < patienceSeconds) return [];
+  if (secondsSince(view, metadata.creationTimestamp) < controllerGraceSeconds) return [];
   return [
     finding(service, {
       reason: 'NoLoadBalancer',

@@ -13,7 +13,7 @@ import { type Finding, finding, refBeside, via } from '../finding.js';
 import { claimProblems } from '../infrastructure/claim.js';
 import { analyseNode } from '../infrastructure/node.js';
 import { strandedVolumes } from '../infrastructure/volume.js';
-import { patienceSeconds } from '../limits.js';
+import { controllerGraceSeconds } from '../limits.js';
 import { didYouMean, flag, kubectl, listText, patchCommand } from '../text.js';
 import { conditionOf, namesOf, secondsSince, type View } from '../view.js';
 import { workloadCommand, workloadScope } from '../workloads.js';
@@ -67,7 +67,7 @@ function notAttempted(view: View, pod: Persisted<Pod>): Cause | undefined {
       command: patchCommand(pod, { spec: { schedulingGates: null } }),
     };
   }
-  if (secondsSince(view, pod.metadata.creationTimestamp) < patienceSeconds) return undefined;
+  if (secondsSince(view, pod.metadata.creationTimestamp) < controllerGraceSeconds) return undefined;
   return {
     reason: 'NoScheduler',
     cause: `Scheduler "${schedulerName}" has not processed pod ${pod.metadata.name}`,
