@@ -19,7 +19,7 @@ const values: readonly (readonly [behavior: string, text: string, value: unknown
   ['tags', '[!!str 1, !!int "2", !!float 3, !!binary aGk=, !other 4, !!str ]', ['1', 2, 3, 'hi', '4', '']],
   ['a tag on the line before its scalar', 'a: !!str\n  1', { a: '1' }],
   [
-    'keys of other types',
+    'boolean and numeric keys as strings',
     '{on: a, 0x10: b, 1.50: c, 1e7: d, "off": e}',
     { true: 'a', 16: 'b', 1.5: 'c', '1e+07': 'd', off: 'e' },
   ],
@@ -54,7 +54,7 @@ const rejected: readonly (readonly [fault: string, text: string, message: RegExp
   ['a non-breaking space', 'a:\xa01\nb: 2', /replace the non-breaking space/],
   ['an unknown alias', 'a: *x', /unidentified alias/],
   ['a recursive alias', 'a: &x [*x]', /contains itself/],
-  ['aliases that double a list', `a0: &a0 [x]\n${doubling}`, /excessive aliasing/],
+  ['aliases that expand exponentially', `a0: &a0 [x]\n${doubling}`, /excessive aliasing/],
   ['aliases of a long string', `a: &x ${'x'.repeat(100_000)}\nb: [${'*x,'.repeat(40)}]`, /excessive aliasing/],
   ['aliases of a long key', `a: &x {${'x'.repeat(100_000)}: 1}\nb:\n${'- <<: *x\n'.repeat(40)}`, /excessive aliasing/],
   ['deep nesting', '['.repeat(100_000), /max depth/],

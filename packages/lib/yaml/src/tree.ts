@@ -82,7 +82,7 @@ const tooDeep = `exceeded max depth of ${depthMax}`;
 function reasonOf({ reason, mark }: YAMLException, text: string): string {
   if (reason.startsWith('nesting exceeded')) return tooDeep;
   if (reason.startsWith('null byte')) return 'found a null byte; save the file as UTF-8, or as UTF-16 with a byte order mark';
-  // Text that was copied from a web page. The parser notices it on the same line or the next.
+  // Look for artifacts of copying from a web page. The parser fails on the artifact's line or the next one.
   const lines = text
     .slice(0, mark.position + 3)
     .split('\n')
@@ -146,7 +146,7 @@ class TreeBuilder {
   nodeOf(result: unknown, offset: number): YamlNode {
     const node = typeof result === 'number' ? this.#nodes[result] : undefined;
     if (node !== undefined) return node;
-    // A single pair in a flow sequence, `[a: b]`, has no events.
+    // The parser emits no listener events for a single-pair mapping in a flow sequence, `[a: b]`.
     if (typeof result === 'object' && result !== null) return this.#collection(result, offset, offset);
     return this.#scalar('', '?', offset, offset);
   }

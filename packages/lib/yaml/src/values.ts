@@ -21,7 +21,10 @@ export interface ReadOptions {
 export interface DuplicateKey {
   /** As in Kubernetes: `line 4: key "a" already set in map`. */
   readonly message: string;
-  /** One of the two came from a merge key. Strict decoding in Kubernetes rejects that too. */
+  /**
+   * Whether one of the duplicate keys came from a merge key. Strict decoding in Kubernetes rejects that
+   * too.
+   */
   readonly isMerged: boolean;
   readonly offset: number;
 }
