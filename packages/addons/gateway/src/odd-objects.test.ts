@@ -46,7 +46,7 @@ before(async () => {
 });
 after(() => gateway.stop());
 
-test(`odd Ingresses, Services and slices do not affect others, seed ${seed}`, async () => {
+test(`unusual Ingresses, Services and EndpointSlices do not affect other routes, seed ${seed}`, async () => {
   const { one, some, maybe, text, cidr } = odd;
   const backend = () => ({ service: { name: odd.serviceName(), port: one([{ number: odd.port() }, { name: 'http' }]) } });
   const value = () => one([text(), cidr(), one(patterns), 'true', 'basic', '/$9', '9'.repeat(400)]);

@@ -72,9 +72,9 @@ export class History {
     for (const level of levels) level.add(atMs, cpu, memory);
   }
 
-  /** Deletes the series for which `isThere` returns false. */
-  keep(isThere: (key: string) => boolean): void {
-    for (const key of this.#series.keys()) if (!isThere(key)) this.#series.delete(key);
+  /** Deletes the series for which `stillExists` returns false. */
+  keep(stillExists: (key: string) => boolean): void {
+    for (const key of this.#series.keys()) if (!stillExists(key)) this.#series.delete(key);
   }
 
   /** A series' points, oldest first, each at the finest resolution that covers its time. */

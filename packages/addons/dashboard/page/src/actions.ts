@@ -36,7 +36,7 @@ export async function revisionsOf({ metadata }: KubeObject): Promise<readonly Ku
     .sort((a, b) => revision(b) - revision(a));
 }
 
-/** Back to the template of an older ReplicaSet, as `kubectl rollout undo`. */
+/** Rolls a Deployment back to an older ReplicaSet's template, as `kubectl rollout undo` does. */
 export function rollBack(resource: Resource, object: KubeObject, set: KubeObject): Promise<unknown> {
   const { 'pod-template-hash': _, ...labels } = set['spec'].template.metadata?.labels ?? {};
   const template = { ...set['spec'].template, metadata: { ...set['spec'].template.metadata, labels } };

@@ -11,7 +11,7 @@ export async function objectText({ apiVersion, kind, metadata, ...rest }: KubeOb
   return stringifyYaml({ apiVersion, kind, metadata: readable, ...rest }, { sortKeys: false });
 }
 
-/** The same for diffs: without the resourceVersion, which changes with everything else. */
+/** An object as YAML for diffs. Omits the resourceVersion, which changes on every write. */
 export function comparableText(object: KubeObject): Promise<string> {
   const { resourceVersion: _, ...metadata } = object.metadata;
   return objectText({ ...object, metadata });

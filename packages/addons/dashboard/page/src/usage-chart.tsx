@@ -9,7 +9,7 @@ export interface UsagePoint {
 }
 
 const spans = { 'Last hour': 3_600_000, 'Last day': 24 * 3_600_000 } as const;
-/** How far all charts reach back. */
+/** The time range of all charts. */
 const span = signal<keyof typeof spans>('Last hour');
 /** The plot area; labels are drawn around it. */
 const size = { width: 260, height: 80 } as const;

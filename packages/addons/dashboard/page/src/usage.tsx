@@ -48,7 +48,7 @@ function amount(quantity: string): number {
   return Number(parseQuantity(quantity).nano) / 1e9;
 }
 
-/** The overview's charts; each node's own page has its chart too. */
+/** The maximum number of node charts on the overview. Each node's page also has its chart. */
 const nodesShownMax = 6;
 
 const nodeItems = ({ items }: KubeObject) =>

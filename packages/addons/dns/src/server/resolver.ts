@@ -41,7 +41,7 @@ export class Resolver {
       const question = { ...query.question, name: alias.data };
       const inCluster = zone.answer(question);
       const next = inCluster ?? (await aliases.ask({ ...query, question }));
-      for (const record of next.answers) answers.push(record); // a headless Service may have too many to spread
+      for (const record of next.answers) answers.push(record); // push(...) could overflow the stack for a large headless Service
       // Upstream servers follow CNAMEs themselves. Their AD bit does not cover the cluster's CNAME.
       if (inCluster === undefined || next.answers.length === 0) {
         return { answer: { ...next, answers, authenticData: false }, local: true };

@@ -17,7 +17,7 @@ for (const [text, name] of [
   [`${long}.${long}.${long}.${'a'.repeat(61)}`, `${`\x3f${long}`.repeat(3)}\x3d${'a'.repeat(61)}\0`],
   [`${long}.${long}.${long}.${'a'.repeat(62)}`, undefined],
 ] as const) {
-  test(`parseName ${JSON.stringify(text.slice(0, 20))}, ${text.length} characters`, () => {
+  test(`parseName ${name === undefined ? 'rejects' : 'accepts'} ${JSON.stringify(text.slice(0, 20))} (${text.length} characters)`, () => {
     assert.equal(parseName(text), name);
   });
 }

@@ -39,7 +39,7 @@ export class Mirrors {
     }
     const chunks: Buffer[] = [];
     let size = 0;
-    request.pause(); // or the 'data' listener would start the stream before the backend is connected
+    request.pause(); // otherwise the 'data' listener would start the stream before the backend is connected
     request.on('data', (chunk: Buffer) => {
       size += chunk.length;
       if (size <= mirrorBytesMax) chunks.push(chunk);

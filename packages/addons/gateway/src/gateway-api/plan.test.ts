@@ -180,7 +180,7 @@ const listeners: readonly (readonly [string, readonly Listener[], readonly strin
     ['s', 't', 'u'].map((name) => `${name}: ResolvedRefs/InvalidCertificateRef, Programmed/Invalid`),
   ],
   [
-    'cross-namespace certificates need a ReferenceGrant',
+    'cross-namespace certificates, which need a ReferenceGrant',
     [secure('s', { name: 'good', namespace: 'far' }), secure('t', { name: 'good', namespace: 'granting' })],
     ['s: ResolvedRefs/RefNotPermitted, Programmed/Invalid', 't: '],
   ],
@@ -208,7 +208,8 @@ const grant = object<ReferenceGrant>(
   'granting',
 );
 for (const [what, given, expected] of listeners)
-  test(`listeners: ${what}`, () => assert.deepEqual(complaints(plan(web(...given), [], { grants: [grant] })), expected));
+  test(`computes listener conditions for ${what}`, () =>
+    assert.deepEqual(complaints(plan(web(...given), [], { grants: [grant] })), expected));
 
 const selector = { matchLabels: { name: 'picked' } };
 const attachments: readonly (readonly [string, Partial<Listener>, Persisted<HTTPRoute>, string])[] = [
@@ -260,7 +261,7 @@ const attachments: readonly (readonly [string, Partial<Listener>, Persisted<HTTP
   ['with a malformed timeout', {}, route([], [{ timeouts: { request: 'soon' } }]), 'UnsupportedValue'],
 ];
 for (const [what, listener, given, reason] of attachments)
-  test(`a route ${what}: ${reason}`, () => {
+  test(`a route ${what} gets the condition reason ${reason}`, () => {
     const { routes } = plan(web(http(listener)), [given]);
     const [planned] = routes;
     const backends = { find: () => ({ endpoints: [], isHttp2: false, isExternal: false }) };

@@ -53,7 +53,7 @@ export interface PlannedRoute {
 export interface Plan {
   readonly rules: readonly Rule[];
   readonly certificates: readonly (CertificateClaim & { readonly entryId: string })[];
-  /** Only this controller's classes; `gateways` likewise. */
+  /** The GatewayClasses of this controller. `gateways` has only the Gateways of these classes. */
   readonly classes: readonly Persisted<GatewayClass>[];
   readonly gateways: readonly PlannedGateway[];
   readonly routes: readonly PlannedRoute[];

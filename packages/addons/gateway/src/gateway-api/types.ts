@@ -153,7 +153,7 @@ export interface RouteParentStatus {
   readonly conditions: readonly Condition[];
 }
 
-/** The first two are served. The others only get a status. */
+/** HTTPRoutes and GRPCRoutes are served. Routes of the other kinds only get a status. */
 export const routeKinds = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
 export type RouteKind = (typeof routeKinds)[number];
 
