@@ -17,7 +17,7 @@ const onEveryHost = [`${certificateNames.ca}.crt`, ...pair(certificateNames.heal
 /** As with kubeadm, administrators work on control planes. */
 const onControlPlanes = [kubeconfigNames.admin, kubeconfigNames.adminExternal, ...pair(certificateNames.storeClient)];
 
-/** Derived from the flags of the host's processes, so that there is no second list to keep up to date. */
+/** The credential files that a host needs, derived from its processes' flags to avoid maintaining a second list. */
 function filesOf(cluster: Cluster, host: string): ReadonlySet<string> {
   const paths = { pki: '/pki', data: '/data' };
   const values = hostProcesses(cluster, host, paths).flatMap(({ args }) => args.map((arg) => arg.slice(arg.indexOf('=') + 1)));

@@ -33,7 +33,7 @@ test('without namespaces, doctor names every degraded mode and their one cause',
 });
 
 test(
-  'a check tries the operation: a program that is only installed does not pass',
+  'a check fails if its program is installed but does not work',
   requires(privileged, program('ip', 'nft', 'conntrack')),
   (t) => {
     const results = (...broken: string[]) =>

@@ -14,7 +14,7 @@ const stalledMs = 120_000;
 const waitMsMax = 30 * 60_000;
 /** A step that takes longer prints what it waits for. */
 const quietMs = 30_000;
-/** How long the diagnosis may delay the error. */
+/** The time limit for diagnosing a failed wait before its error is reported. */
 const diagnosisMs = 10_000;
 
 export interface WaitContext {
