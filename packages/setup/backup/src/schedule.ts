@@ -56,7 +56,7 @@ export async function runScheduledBackup(plane: ControlPlane, reporter: Reporter
     const repository = new Repository(settings);
     await repository.list(); // unlike `ensure`, fails if the repository has vanished, as with an unmounted disk
     const { manifest } = await createBackup(plane, repository, reporter).finally(() => postpone(retryMs));
-    if (!existsSync(files.schedule)) return; // removed meanwhile
+    if (!existsSync(files.schedule)) return; // the schedule was removed during the backup
     const tookMs = clock.wallMs() - startMs;
     postpone(everyMs - (tookMs % everyMs));
     await writeStatus(plane, {

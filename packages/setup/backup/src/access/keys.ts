@@ -9,7 +9,7 @@ export type Keys = Readonly<Record<string, string>>;
 export const encryptionConfigName = 'encryption-config.yaml';
 
 const pairOf = (name: string) => [`${name}.key`, `${name}.crt`];
-/** Kubeconfigs and service account tokens depend on these. */
+/** The key pairs that a backup must contain, because kubeconfigs and service account tokens depend on them. */
 const requiredPairs = [pairOf(certificateNames.ca), ['sa.key', 'sa.pub']];
 /** A new cluster can replace these CAs. Compose's control planes lack their keys. */
 const optionalPairs = [pairOf(certificateNames.storeCa), pairOf(certificateNames.frontProxyCa)];

@@ -154,7 +154,7 @@ const addonKubeconfigs: readonly Named[] = [
 
 const cloudControllerKubeconfig: Named = [kubeconfigNames.cloudControllerManager, client('system:cloud-controller-manager')];
 
-/** It watches Services and Nodes, as a proxy does. */
+/** The port forwarder is in the proxies' group, because it also watches Services and Nodes. */
 const portForwarderKubeconfig: Named = [kubeconfigNames.portForwarder, client('flotilla:port-forwarder', proxyIdentity.group)];
 
 const administrator = client('kubernetes-admin', 'system:masters');

@@ -2,9 +2,9 @@ import { addonPorts } from './addon-components.js';
 import { hasAddon } from './addon-names.js';
 import type { Cluster } from './cluster.js';
 
-/** The store, the gateway, and the kubelet and other components. */
+/** The TCP ports of the store, the gateway, the kubelet and the other components. */
 const tcpPorts = [2_379, 2_380, 2_381, 10_080, 10_443, 10_250, 10_256, 10_257, 10_259];
-/** VXLAN, and the election of the virtual IP's holder. */
+/** The UDP ports of VXLAN and of the virtual IP election. */
 const udpPorts = [8_472, 8_682];
 
 /**

@@ -19,11 +19,11 @@ export async function joinAsNode(
 ): Promise<void> {
   const { pki } = state;
   const { host } = machine;
-  const begunBefore = state.load() !== undefined;
+  const isRetry = state.load() !== undefined;
   const specs = await configureMachine(state, machine);
   const identity = join(pki, kubeconfigNames.kubelet(host.name));
   if (!existsSync(identity)) {
-    await becomeNode(pki, host, info, bootstrap, begunBefore);
+    await becomeNode(pki, host, info, bootstrap, isRetry);
     say('[kubelet-start] The cluster has signed the certificates of this node');
   }
   const { server } = bootstrap.transport;

@@ -36,7 +36,7 @@ export function writePair(pki: string, name: string, pair: KeyPair): void {
  * Obtains a client certificate, creates the Node, then obtains a serving certificate. The order
  * matters: the serving certificate is signed for the Node's addresses.
  * @param bootstrap authenticated with a bootstrap token
- * @param begunBefore whether an earlier attempt on this machine may have created the Node
+ * @param isRetry whether an earlier attempt on this machine may have created the Node
  * @throws ConfigError if the node name is taken
  */
 export async function becomeNode(
@@ -44,12 +44,12 @@ export async function becomeNode(
   host: Host,
   info: ClusterInfo,
   bootstrap: ApiClient,
-  begunBefore: boolean,
+  isRetry: boolean,
 ): Promise<void> {
   const pair = await requestCertificate(bootstrap, nodeClient(host.name));
   const own = connect({ servers: [bootstrap.transport.server], ca: info.ca, cert: pair.cert, key: pair.key });
   await withClient(own, async (client) => {
-    await createNode(client, host, begunBefore);
+    await createNode(client, host, isRetry);
     const [serving, hasProxyCredentials] = await Promise.all([
       requestServingCertificate(client, host),
       requestProxyCredentials(client, pki, host.name, info),

@@ -12,7 +12,7 @@ export interface NodeRuntime {
   readonly warnings: readonly string[];
 }
 
-/** What the official build needs from the host, too. */
+/** System libraries that are not bundled: the official Node.js build also takes them from the host. */
 const systemLibrary = /^(ld-linux.*|lib(c|m|dl|rt|pthread|stdc\+\+|gcc_s))\.so/;
 const licensePaths = ['LICENSE', 'share/doc/nodejs/copyright'];
 

@@ -81,7 +81,7 @@ export async function createCluster(
       join(others, 'certs upload', ...bindPort),
       join(file.nodes, 'token create --ttl 1h --print-join-command'),
     ]);
-    // Without an address, each control plane now uses itself, and the nodes are spread over them.
+    // Without a load balancer, the domain resolves to each control plane itself, and nodes are spread over the control planes.
     const all = [...file.controlPlanes, ...file.nodes];
     await allOrFirstError(all.map((host, i) => pointDomain(host, file.controlPlanes[i % file.controlPlanes.length] ?? first)));
     const kubeconfig = await machines.read(first, `${stateDir}/kubeconfig`);

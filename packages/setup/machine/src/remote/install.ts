@@ -7,7 +7,7 @@ import type { RemoteShell } from './ssh.js';
 const prefix = '/usr/local';
 const home = `${prefix}/lib/node_modules/flotilla`;
 
-/** Brings one version of Flotilla to hosts. */
+/** Installs one version of Flotilla on hosts. */
 export interface Installer {
   isInstalled(shell: RemoteShell): Promise<boolean>;
   install(shell: RemoteShell): Promise<void>;

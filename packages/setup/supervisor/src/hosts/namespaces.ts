@@ -8,7 +8,7 @@ import type { HostNetworks } from './host-networks.js';
 
 const script = join(checkoutRoot, 'packages/setup/supervisor/launch/hosts.sh');
 const pollMs = 5;
-const goneMsMax = 10_000;
+const exitTimeoutMs = 10_000;
 
 /**
  * The namespaces of a local cluster: user, mount, PID and IPC namespaces that all hosts share, and
@@ -84,11 +84,11 @@ export class Namespaces {
     ];
   }
 
-  /** Kills all processes in the namespaces, and waits up to `goneMsMax` for them to exit. */
+  /** Kills all processes in the namespaces, and waits up to `exitTimeoutMs` for them to exit. */
   async end(clock: Clock): Promise<void> {
     const { holder } = this;
     if (holder !== undefined) signalProcess(holder, 'SIGKILL');
-    const deadlineMs = clock.monotonicMs() + goneMsMax;
+    const deadlineMs = clock.monotonicMs() + exitTimeoutMs;
     while (holder !== undefined && isAlive(holder) && clock.monotonicMs() < deadlineMs) await sleep(clock, pollMs);
     rmSync(this.#folder, { recursive: true, force: true });
   }

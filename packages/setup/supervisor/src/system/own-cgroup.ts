@@ -27,15 +27,15 @@ export function ownCgroup(): readonly string[] {
 /**
  * Warns that systemd stops the delegated cgroup at logout unless lingering is enabled.
  * @param env the shell's environment; only SSH users are warned, as they are likely to log out
- * @param isLent whether the cluster runs in a cgroup delegated by the session
+ * @param isDelegated whether the cluster runs in a cgroup delegated by the session
  * @returns the warning, or undefined if it does not apply
  */
 export function endsAtLogout(
   env: NodeJS.ProcessEnv = process.env,
   lingering = '/var/lib/systemd/linger',
-  isLent: () => boolean = () => ownCgroup().length > 0,
+  isDelegated: () => boolean = () => ownCgroup().length > 0,
 ): string | undefined {
   const username = userName();
-  if (env['SSH_CONNECTION'] === undefined || existsSync(join(lingering, username)) || !isLent()) return undefined;
+  if (env['SSH_CONNECTION'] === undefined || existsSync(join(lingering, username)) || !isDelegated()) return undefined;
   return `The cluster stops when you log out; to keep it running, run "sudo loginctl enable-linger ${username}".`;
 }
