@@ -83,7 +83,7 @@ async function execute(command: readonly string[], stdin: PassThrough | null = n
   return { status, stdout: out.text(), stderr: err.text() };
 }
 
-test('exec: output, errors, exit code', async () => {
+test('exec returns stdout, stderr and the exit code', async () => {
   const { status, stdout, stderr } = await execute(['sh', '-c', 'echo $HOSTNAME; echo oh >&2; exit 7']);
   assert.deepEqual([stdout, stderr, status.status, status.reason], ['talks\n', 'oh\n', 'Failure', 'NonZeroExitCode']);
   assert.deepEqual(status.details?.causes, [{ reason: 'ExitCode', message: '7' }]);

@@ -89,7 +89,7 @@ test('applies JSON, merge and strategic merge patches', async () => {
   }
 });
 
-test('server-side apply: owners, a conflict, force', async () => {
+test('server-side apply tracks field managers, and reports a conflict unless forced', async () => {
   const apply = (fieldManager: string, replicas: number, force = false) =>
     config.makeApiClient(AppsV1Api).patchNamespacedDeployment(
       {

@@ -79,7 +79,7 @@ describe('plain curl', () => {
     });
   });
 
-  test('create, get, list by labels and fields, delete', async () => {
+  test('creates, gets and deletes objects, and lists them by selector', async () => {
     for (const [name, labels] of [
       ['a', { tier: 'web' }],
       ['b', { tier: 'db' }],

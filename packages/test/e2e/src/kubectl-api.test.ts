@@ -74,7 +74,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     await kubectl('delete', `clusterrole/${global('c')}`, `clusterrolebinding/${global('c')}`, `priorityclass/${global('p')}`);
   });
 
-  test('get: columns, templates, order, chunks, selectors, managed fields', async () => {
+  test('get supports custom columns, templates, sorting, pagination, selectors and managed fields', async () => {
     assert.equal(
       await kubectl('get', 'deploy', 'web', '-o', 'custom-columns=N:.metadata.name,R:.spec.replicas'),
       'N     R\nweb   0\n',
@@ -173,7 +173,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(pruned, /configmap\/base unchanged\n[\s\S]*configmap\/gone pruned/);
   });
 
-  test('apply --server-side: conflict, force; replace, replace --force', async () => {
+  test('apply --server-side reports a conflict unless forced, and replace works with and without --force', async () => {
     const one = write('one.yaml', configMap('ssa', '1'));
     const two = write('two.yaml', configMap('ssa', '2'));
     await kubectl('apply', '--server-side', '-f', one, '--field-manager=first');

@@ -70,7 +70,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     );
   });
 
-  test('patch, scale, status, server-side apply, and another version', async () => {
+  test('custom resources support patch, scale, status, server-side apply and a second version', async () => {
     const patch = JSON.stringify({ spec: { crew: 3 } });
     assert.match(await kubectl('patch', 'bt', 'one', '--type=merge', '-p', patch), /patched/);
     assert.match(await kubectl('scale', '--replicas=4', 'bt/one'), /scaled/);

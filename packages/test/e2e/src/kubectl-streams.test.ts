@@ -76,7 +76,7 @@ function streams({ path, version }: KubectlBinary): void {
     return { child, printed };
   };
 
-  test('exec: output, errors, exit code, the environment of the container', async () => {
+  test('exec runs in the container environment, and returns stdout, stderr and the exit code', async () => {
     const done = await command(['exec', 'web', '-c', 'main', '--', 'sh', '-c', 'echo $HOSTNAME; echo oh >&2; exit 7']);
     assert.deepEqual([done.code, done.stdout], [7, 'web\n']);
     assert.match(done.stderr, /^oh\n(?:.*\n)?command terminated with exit code 7\n$/);
@@ -93,7 +93,7 @@ function streams({ path, version }: KubectlBinary): void {
     assert.equal(sum.split(' ')[0], createHash('sha256').update(text).digest('hex'));
   });
 
-  test('exec -it: a terminal of the size of the client', async () => {
+  test('exec -it allocates a TTY with the size of the client terminal', async () => {
     const script = `stty rows 33 cols 77; exec ${path} exec -it web -c main -- sh -c 'tty; until stty size | grep 77; do sleep 0.05; done; exit 5'`;
     const { code, stdout } = await run('script', ['-qec', script, '/dev/null'], { env: { KUBECONFIG: cluster.kubeconfig } });
     assert.match(stdout, /\/dev\/pts\/\d+\r\n/);
@@ -226,7 +226,7 @@ function streams({ path, version }: KubectlBinary): void {
     assert.match(debugged.stdout, /\/dev\/pts\/\d+\r\n[\s\S]*bye\r\n/);
   });
 
-  test('debug: a copy of a pod, and a pod on a node', async () => {
+  test('debug creates a copy of a pod, and a debug pod on a node', async () => {
     const copy = `copy-${version.replace('.', '-')}`;
     await succeeds([
       'debug',

@@ -231,7 +231,7 @@ function verbs({ path }: KubectlBinary): void {
     await kubectl('delete', 'pod', 'dies', '--now');
   });
 
-  test('delete the Deployment: pods and ReplicaSets go too', async () => {
+  test('deleting the Deployment also deletes its ReplicaSets and pods', async () => {
     assert.match(
       await kubectl('delete', '-f', hello),
       /deployment\.apps "hello" deleted( from kubectl namespace)?\nservice "hello" deleted/,

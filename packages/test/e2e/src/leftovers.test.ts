@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { eventually, fileRequires, longRun, privileged, releaseRun, requires } from '@flotilla/testing';
-import { type Belongings, belongingsOf } from './harness/belongings.js';
 import { TestCluster } from './harness/cluster.js';
+import { countHostResources, type HostResources } from './harness/host-resources.js';
 import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, test } = fileRequires(longRun, privileged, namespaceHosts, recentKubectl);
@@ -28,13 +28,13 @@ test('hundreds of pods leave no process, mount, namespace, network link or file 
     await kubectl('wait', '--for=delete', 'pod', '-l', 'app=many', '--timeout=120s');
   };
   await round(2); // warm-up: creates the resources that all pods share
-  const before = await belongingsOf(cluster);
+  const before = await countHostResources(cluster);
   for (let i = 0; i < rounds; i++) await round(podsPerRound);
   await eventually(
     'all host resources of the pods are released',
     async () => {
-      const now = Object.entries(await belongingsOf(cluster));
-      const more = now.filter(([what, count]) => count > before[what as keyof Belongings]);
+      const now = Object.entries(await countHostResources(cluster));
+      const more = now.filter(([what, count]) => count > before[what as keyof HostResources]);
       assert.deepEqual(more, [], `before: ${JSON.stringify(before)}`);
     },
     60_000,

@@ -20,7 +20,7 @@ describe('flotilla/testing in the installed package', requires(longRun), () => {
     writeFileSync(join(project, 'package.json'), '{"type":"module"}');
     const tarball = await pack(checkout, project);
     await output('npm', ['install', '--offline', '--no-audit', '--no-fund', tarball], { cwd: project, timeoutMs });
-    rmSync(join(project, 'node_modules/flotilla/packages/cli/bundle/native'), { recursive: true }); // must work without add-ons
+    rmSync(join(project, 'node_modules/flotilla/packages/cli/bundle/native'), { recursive: true }); // no native addon is needed
     mkdirSync(temporary());
     chmodSync(project, 0o755);
     chmodSync(temporary(), 0o777);

@@ -39,7 +39,7 @@ describe('a test cluster', () => {
     await assert.rejects(cluster.request('GET', `${podsPath}/probed/log`), /no preferred addresses/);
   });
 
-  test('applies a fate to running and future pods that match, and the last one wins', async () => {
+  test('applies the last matching simulated outcome to running and future pods', async () => {
     const once = { restartPolicy: 'Never' };
     await cluster.apply([pod('first', once, { app: 'a' }), pod('other', once, { app: 'b' })]);
     await eventually(() => isReady('first'));

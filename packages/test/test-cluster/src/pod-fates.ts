@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import type { PodFate, PodSelector } from './types.js';
 
-/** The test's decisions about pods, newest first. */
+/** The pod outcomes that the test has set, newest first. */
 export class PodFates {
   readonly #rules: { readonly selector: PodSelector; readonly fate: PodFate }[] = [];
 

@@ -5,7 +5,7 @@ import type { ContainerConfig, ContainerStatus, ExecResult } from '@flotilla/run
 import type { PodFates } from './pod-fates.js';
 import type { PodFate } from './types.js';
 
-/** Asks the runtime for the container's fate. */
+/** A probe that the simulated runtime passes if the test has set the container to be ready. */
 const readinessProbe: Probe = { exec: { command: ['ready'] }, periodSeconds: 1, successThreshold: 1, failureThreshold: 1 };
 const addressesPerNode = 253;
 
@@ -36,7 +36,7 @@ export class SimulatedRuntime extends ScriptedRuntime {
     return { ...pod, spec };
   }
 
-  /** Ends the running containers whose fate is to exit. */
+  /** Terminates the running containers that the test has set to exit. */
   applyFates(): void {
     for (const container of this.state.containers.values()) {
       if (container.state !== 'CONTAINER_RUNNING') continue;

@@ -65,7 +65,7 @@ export interface TestCluster {
    * @throws an error with the `code` and `reason` of the server's Status
    */
   request<T = unknown>(method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE', path: string, body?: unknown): Promise<T>;
-  /** Decides the fate of running and future pods. If several calls match a pod, the last one wins. */
+  /** Sets the simulated outcome of running and future pods. If several calls match a pod, the last one wins. */
   setPodFate(selector: PodSelector, fate: PodFate): void;
   /** Stops a node's kubelet. Resolves once the node is unreachable and its pods are not ready. */
   failNode(name: string): Promise<void>;

@@ -61,11 +61,11 @@ test('a changed field is a difference, and an extra object is reported by its na
 
 test('intended differences are neither printed nor counted', () => {
   const lines: string[] = [];
-  const isMeant = (line: string) => /^scenario Pod\/.* \.spec\.containers/.test(line);
+  const isIntended = (line: string) => /^scenario Pod\/.* \.spec\.containers/.test(line);
   const theirs = recording('7c9', ['bbbbb'], 'i:1');
   const ours = recording('7c9', ['bbbbb'], 'i:2');
   assert.equal(
-    differencesOf('scenario', theirs, ours, (line) => lines.push(line), isMeant),
+    differencesOf('scenario', theirs, ours, (line) => lines.push(line), isIntended),
     0,
   );
   assert.deepEqual(lines, []);

@@ -3,7 +3,7 @@ import type { Recording } from './run-scenarios.js';
 
 /**
  * Prints each difference of a scenario once, at the first checkpoint that shows it.
- * @param isMeant whether a line such as `STORY Pod/web .status.phase: "Running"` may differ
+ * @param isIntended whether a line such as `SCENARIO Pod/web .status.phase: "Running"` may differ
  * @returns the number of differences
  */
 export function differencesOf(
@@ -11,7 +11,7 @@ export function differencesOf(
   theirs: Recording[string],
   ours: Recording[string],
   print: (line: string) => void,
-  isMeant: (line: string) => boolean = () => false,
+  isIntended: (line: string) => boolean = () => false,
 ): number {
   const told = new Set<string>();
   const allLeft = plainLooks(theirs);
@@ -22,7 +22,7 @@ export function differencesOf(
     const lines = [...new Set([...left.keys(), ...right.keys()])].toSorted().flatMap((line) => {
       const before = left.get(line) ?? 0;
       const after = right.get(line) ?? 0;
-      if (before === after || isMeant(`${scenario} ${line}`)) return [];
+      if (before === after || isIntended(`${scenario} ${line}`)) return [];
       const there = countOf(left, line);
       const here = countOf(right, line);
       const isOneMore = there === 0 || here === 0 || (there !== here && before > 0 && after > 0);

@@ -62,7 +62,7 @@ export class ObservedCluster {
 }
 
 /**
- * The scenario of an object: its namespace, the prefix of a name `STORY.something`, or the scenario
+ * The scenario of an object: its namespace, the prefix of a name `SCENARIO.something`, or the scenario
  * of the object that it refers to.
  */
 function scenarioOf(object: Persisted<KubernetesObject>): string {

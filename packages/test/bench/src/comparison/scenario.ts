@@ -46,7 +46,7 @@ export class Scenario {
     return this.cluster.client.resource(type).patch(name, patch, { ...this.#at(type), ...options });
   }
 
-  /** Adds a Ready node without a kubelet, named `STORY.name`. */
+  /** Adds a Ready node without a kubelet, named `SCENARIO.name`. */
   async node(name: string, { taints, labels = {}, ...status }: NodeWishes = {}): Promise<void> {
     const full = `${this.namespace}.${name}`;
     await addNode(this.cluster.client, full, { script: this.namespace, ...labels }, status);
@@ -63,9 +63,9 @@ export class Scenario {
   }
 
   /** @throws Error if the condition is not met within `withinMs` */
-  async until(what: string, isSo: () => boolean, withinMs = patienceMs): Promise<void> {
+  async until(what: string, predicate: () => boolean, withinMs = patienceMs): Promise<void> {
     const untilMs = performance.now() + withinMs;
-    while (!isSo()) {
+    while (!predicate()) {
       if (performance.now() > untilMs) throw new Error(`timed out after ${withinMs} ms waiting for: ${what}`);
       await sleep(pollMs);
     }

@@ -359,7 +359,7 @@ const table: readonly (readonly [string, string, Call, number, string, RegExp])[
 ];
 
 for (const [name, path, call, code, reason, message] of table) {
-  test(`bad input: ${name}`, async () => {
+  test(`responds with ${code} to ${name}`, async () => {
     const reply = await server.call(path, call);
     assert.deepEqual(
       [reply.code, reply.json?.kind, reply.json?.reason ?? ''],

@@ -107,7 +107,7 @@ function token(start: string): string {
 }
 
 for (const [name, bytes, codes] of table) {
-  test(`raw bytes: ${name}`, async () => {
+  test(`responds with ${codes.join(', ') || 'no status'} to ${name}`, async () => {
     const received = await send(bytes);
     assert.deepEqual(codesOf(received), codes, received.slice(0, 1_000));
     assert.ok(!received.includes(marker));

@@ -193,7 +193,7 @@ export class TestMachines {
     await shell(this.#inBridge, 'ip link set client master br0 up');
   }
 
-  /** Pulls the network cable, or plugs it in again. */
+  /** Disconnects or reconnects a machine's network link. */
   async connected(name: string, isConnected: boolean): Promise<void> {
     await shell(this.#inBridge, `ip link set ${name} ${isConnected ? 'up' : 'down'}`);
   }

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 export const probes = ['dns', 'dns-flow', 'service', 'ingress', 'api', 'top'] as const;
 export type Probe = (typeof probes)[number];
 
-/** How long after the loss of a host its effects may be seen, but for those on `service`. */
+/** How long requests may fail after a host is lost. Does not apply to the `service` probe. */
 export const interruptionLimitMs = 15_000;
 /** The longest time from the start of a request until it is recorded. */
 export const recordDelayMs = 2_500;

@@ -13,7 +13,7 @@ const { after, before, describe, test } = fileRequires(longRun, machineHosts, is
 /** Only detects hangs. `pnpm soak` checks the real limit on interruptions. */
 const hangMs = 120_000;
 
-describe('a short soak, then a planted fault for each check', () => {
+describe('a short soak test passes, and each check detects an injected violation', () => {
   let cluster: SoakCluster;
   let workload: Workload;
   before(async () => {
@@ -33,7 +33,7 @@ describe('a short soak, then a planted fault for each check', () => {
       500,
     );
 
-  test('one fault of each kind violates nothing', async (t) => {
+  test('all invariants hold after each fault kind', async (t) => {
     assert.deepEqual(await soak(workload, 512, 1.25, (line) => t.diagnostic(line), hangMs), []);
   });
 

@@ -9,7 +9,7 @@ import type { HostKind } from './host.js';
 const cache = join(checkout, '.tools/test/machines');
 const timeoutMs = 15 * 60_000;
 
-/** A shallow clone lacks it. */
+/** Requires the release's commit, which a shallow clone lacks. */
 export function releaseInHistory(release: string): Requirement {
   return probe(`commit ${release}`, 'git', '-C', checkout, 'cat-file', '-e', release);
 }

@@ -12,22 +12,27 @@ const keepAlive: PlainCommand = { leaseKeepAlive: { id: 7n } };
 const expire = (renewals: number): PlainCommand => ({ leaseExpire: { id: 7n, renewals } });
 
 const cases: readonly (readonly [string, RegExp | undefined, readonly TimedCommand[], number])[] = [
-  ['accepts it after the TTL', undefined, log([0, grant], [10_000, expire(0)]), 60_000],
-  ['accepts it within the clock drift', undefined, log([0, grant], [9_091, expire(0)]), 60_000],
-  ['rejects it before the TTL', /expired after/, log([0, grant], [9_000, expire(0)]), 60_000],
-  ['rejects it too soon after a renewal', /expired after/, log([0, grant], [5_000, keepAlive], [10_000, expire(1)]), 60_000],
+  ['accepts an expiry after the TTL', undefined, log([0, grant], [10_000, expire(0)]), 60_000],
+  ['accepts an early expiry within the clock drift', undefined, log([0, grant], [9_091, expire(0)]), 60_000],
+  ['rejects an expiry before the TTL', /expired after/, log([0, grant], [9_000, expire(0)]), 60_000],
   [
-    'accepts one that a renewal superseded',
+    'rejects an expiry too soon after a renewal',
+    /expired after/,
+    log([0, grant], [5_000, keepAlive], [10_000, expire(1)]),
+    60_000,
+  ],
+  [
+    'accepts an expiry that a renewal superseded',
     undefined,
     log([0, grant], [5_000, keepAlive], [5_001, expire(0)], [15_000, expire(1)]),
     60_000,
   ],
-  ['a revoked lease needs none', undefined, log([0, grant], [1, { leaseRevoke: { id: 7n } }]), 60_000],
+  ['accepts a revoked lease without an expiry', undefined, log([0, grant], [1, { leaseRevoke: { id: 7n } }]), 60_000],
   ['rejects a lease that never expires', /should have expired/, log([0, grant]), 60_000],
   ['accepts a lease that is only slightly overdue', undefined, log([0, grant]), 12_000],
 ];
 for (const [name, promise, commands, endMs] of cases) {
-  test(`checks a lease expiry: ${name}`, () => {
+  test(`checkLeases ${name}`, () => {
     const check = () => checkLeases(commands, 0, endMs, limits);
     if (promise === undefined) check();
     else assert.throws(check, promise);

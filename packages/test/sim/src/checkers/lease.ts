@@ -27,10 +27,10 @@ interface Span {
  * pass after any member first applied its last renewal. (An acknowledged renewal has been applied.)
  * Also checks that every lease eventually expires.
  * @param commands in log order
- * @param calmSinceMs the time since which there have been no faults and no leader changes
+ * @param stableSinceMs the time since which there have been no faults and no leader changes
  * @throws AssertionError
  */
-export function checkLeases(commands: readonly TimedCommand[], calmSinceMs: number, endMs: number, limits: LeaseLimits): void {
+export function checkLeases(commands: readonly TimedCommand[], stableSinceMs: number, endMs: number, limits: LeaseLimits): void {
   const leases = new Map<bigint, Span>();
   for (const { command, atMs, index } of commands) {
     const decoded = decodeCommand(command);
@@ -55,7 +55,7 @@ export function checkLeases(commands: readonly TimedCommand[], calmSinceMs: numb
     }
   }
   for (const [id, { ttlMs, sinceMs }] of leases) {
-    const lastMs = Math.max(sinceMs, calmSinceMs) + ttlMs / limits.clockRateMin + limits.graceMs;
+    const lastMs = Math.max(sinceMs, stableSinceMs) + ttlMs / limits.clockRateMin + limits.graceMs;
     assert(endMs <= lastMs, `lease: ${id} should have expired by ${lastMs}, and is there at ${endMs}`);
   }
 }

@@ -103,7 +103,7 @@ function versionOf({ json }: Reply): string {
 function stateOf({ json }: Reply, pauseMs: number): Json {
   const { managedFields = [], ...metadata } = (json?.metadata ?? {}) as Json & { managedFields?: readonly Json[] };
   const owners = managedFields.map(({ manager, operation, subresource, apiVersion, time, ...rest }) => {
-    if (subresource === 'scale') return [`${manager} scale`, rest]; // Kubernetes records no time for these
+    if (subresource === 'scale') return [`${manager} scale`, rest]; // Kubernetes records no time for scale entries
     const seconds = pauseMs > 0 && typeof time === 'string' ? Math.round((Date.now() - Date.parse(time)) / pauseMs) : typeof time;
     return [[manager, operation, subresource, apiVersion].join(' '), { ...rest, time: seconds }];
   });

@@ -4,7 +4,7 @@ import { runPodScenarios } from './run-pod-scenarios.js';
 import { podScenarios } from './scenarios/index.js';
 
 /**
- * Runs in a sandboxed machine: `tell.js MACHINE KUBELET FOLDER STORY…`, with an empty KUBELET for
+ * Runs in a sandboxed machine: `in-machine.js MACHINE KUBELET FOLDER SCENARIO…`, with an empty KUBELET for
  * Flotilla's. Writes the observations to `FOLDER.json`.
  */
 const [, , machine = '', kubelet = '', folder = '', ...names] = process.argv;

@@ -47,7 +47,7 @@ const onPurpose: readonly (readonly [what: RegExp, why: string])[] = [
 export class Meant {
   readonly #counts = new Map<string, number>();
 
-  /** @param line `STORY Pod/web .status.phase: "Running"` */
+  /** @param line `SCENARIO Pod/web .status.phase: "Running"` */
   readonly has = (line: string): boolean => {
     const why = onPurpose.find(([what]) => what.test(line))?.[1];
     if (why !== undefined) this.#counts.set(why, (this.#counts.get(why) ?? 0) + 1);

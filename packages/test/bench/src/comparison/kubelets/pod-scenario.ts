@@ -119,8 +119,8 @@ export class PodScenario extends Scenario {
   }
 
   /** Waits for a pod status. A timeout is ignored, because it shows up as a difference later. */
-  async when(name: string, isSo: (status: PodStatus) => boolean, withinMs = 40_000): Promise<void> {
-    await this.until(name, () => isSo(this.statusOf(name)), withinMs).catch(() => {});
+  async when(name: string, predicate: (status: PodStatus) => boolean, withinMs = 40_000): Promise<void> {
+    await this.until(name, () => predicate(this.statusOf(name)), withinMs).catch(() => {});
   }
 
   /** Waits until the named pods, or all pods, have terminated. */
@@ -145,14 +145,14 @@ export class PodScenario extends Scenario {
   }
 
   /**
-   * Waits until a container satisfies `isSo`, however briefly. The next checkpoint records the pod
+   * Waits until a container satisfies `predicate`, however briefly. The next checkpoint records the pod
    * in that state.
    */
-  async passes(name: string, isSo: (container: ContainerStatus) => boolean): Promise<void> {
+  async passes(name: string, predicate: (container: ContainerStatus) => boolean): Promise<void> {
     const find = () =>
       [...this.#states, ...this.podsNow()].find(
         ({ metadata, status: { containerStatuses = [], initContainerStatuses = [] } = {} }) =>
-          metadata.name === name && [...containerStatuses, ...initContainerStatuses].some(isSo),
+          metadata.name === name && [...containerStatuses, ...initContainerStatuses].some(predicate),
       );
     await this.when(name, () => find() !== undefined);
     const pod = find();

@@ -36,7 +36,7 @@ const containers: Readonly<Record<string, Partial<Container>>> = {
   terminal: { stdin: true, tty: true },
 };
 
-/** The view from inside a container. */
+/** Scenarios that inspect a container from inside. */
 export const inside = {
   'inside-view': async (scenario: PodScenario) => {
     for (const [name, container] of Object.entries(containers)) {

@@ -7,8 +7,8 @@ export const staticPods = {
     const runs = { terminationGracePeriodSeconds: 1, containers };
     scenario.manifest('stays', runs);
     scenario.manifest('ends', { restartPolicy: 'Never', containers: [scenario.sh('exit 3')] });
-    const isThere = (name: string) => () => scenario.podsNow().some(({ metadata }) => metadata.name === name);
-    await scenario.until('the mirror pods exist', () => isThere('stays-node-1')() && isThere('ends-node-1')());
+    const podExists = (name: string) => () => scenario.podsNow().some(({ metadata }) => metadata.name === name);
+    await scenario.until('the mirror pods exist', () => podExists('stays-node-1')() && podExists('ends-node-1')());
     await scenario.ready('stays-node-1');
     await scenario.ended('ends-node-1');
     await scenario.snapshot('run');

@@ -6,7 +6,7 @@ import { output } from './command.js';
 /**
  * Counts of the host resources that a cluster's nodes hold, which pods must release when deleted.
  */
-export interface Belongings {
+export interface HostResources {
   readonly mounts: number;
   readonly files: number;
   readonly networkLinks: number;
@@ -15,7 +15,7 @@ export interface Belongings {
 }
 
 /** Requires root and a cluster whose hosts are namespaces. */
-export async function belongingsOf(cluster: TestCluster): Promise<Belongings> {
+export async function countHostResources(cluster: TestCluster): Promise<HostResources> {
   const kubelets = (await cluster.processes()).filter(({ component }) => component === 'kubelet');
   const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
   const links = await Promise.all(kubelets.map(({ pid }) => output('nsenter', ['-t', String(pid), '-n', 'ip', '-o', 'link'])));
