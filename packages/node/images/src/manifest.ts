@@ -46,7 +46,7 @@ const digestPattern = /^sha256:[0-9a-f]{64}$/;
 /** @throws ImageError when the bytes are neither an index nor a manifest */
 export function parseManifest(bytes: Buffer): ImageIndex | Manifest {
   const value = parseJson(bytes);
-  if (Array.isArray(value['manifests']) && value['manifests'].every(isDescriptor)) return value as unknown as ImageIndex; // checked
+  if (Array.isArray(value['manifests']) && value['manifests'].every(isDescriptor)) return value as unknown as ImageIndex; // validated by the condition
   if (isDescriptor(value['config']) && Array.isArray(value['layers']) && value['layers'].every(isDescriptor)) {
     const manifest = value as unknown as Manifest; // validated above
     if (manifest.layers.length > layersMax)

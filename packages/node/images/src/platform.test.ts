@@ -8,7 +8,7 @@ const manifest = (text: string) => {
 };
 const choose = (wanted: string, ...offered: string[]) => choosePlatform(offered.map(manifest), manifest(wanted).platform)?.digest;
 
-// As containerd's `platforms.Only` orders them.
+// The order of preference is that of containerd's `platforms.Only`.
 const cases = [
   ['linux/amd64', ['linux/arm64', 'linux/amd64', 'linux/386'], 'linux/amd64'],
   ['linux/amd64', ['windows/amd64', 'linux/386'], undefined],

@@ -14,7 +14,7 @@ interface DockerConfig {
 }
 
 /**
- * What `docker login` has stored for an image's registry, in `config.json` or in the credential helper that it names.
+ * The credentials that `docker login` stored for an image's registry, in `config.json` or in the credential helper that it names.
  * A broken file or helper is logged and skipped: the image may be public.
  * @param dirs searched before `$DOCKER_CONFIG` or `~/.docker`
  */

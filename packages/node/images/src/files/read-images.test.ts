@@ -68,7 +68,7 @@ test('loads a "docker save" archive, compressed or not', async () => {
   await assertLoaded(`${file}.gz`, ['docker.io/team/app:1']);
 });
 
-test('loading an image lifts the restriction of its pull, and its garbage collection is reported', async () => {
+test('a loaded image needs no pull credentials, and its garbage collection is reported', async () => {
   const storeDir = join(dir, 'reported');
   const store = await ImageStore.open({ dir: storeDir, log: silentLogger, clock: realClock });
   const pulls = new PullRecords(storeDir);

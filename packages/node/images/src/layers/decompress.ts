@@ -23,7 +23,7 @@ async function* gunzip(source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   const fed = pipeline(source, codec);
   fed.catch(() => {}); // reading `codec` throws the same error
   try {
-    for await (const chunk of codec) yield chunk as Buffer; // zlib yields nothing else
+    for await (const chunk of codec) yield chunk as Buffer; // zlib yields only Buffers
     await fed;
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;

@@ -157,7 +157,7 @@ function newDirectory(parent: Directory | undefined, name: string): Directory {
   return dir;
 }
 
-/** Parents before their children. */
+/** Yields all directories, parents before their children. */
 function* directories(root: Directory): Iterable<Directory> {
   const pending = [root];
   for (let dir = pending.pop(); dir !== undefined; dir = pending.pop()) {

@@ -25,7 +25,7 @@ before(async () => {
 after(() => rm(dir, { recursive: true, force: true }));
 
 /** A clock that skips retry delays. */
-const hastyClock: Clock = { ...realClock, after: (_, fn) => realClock.after(0, fn) };
+const noDelayClock: Clock = { ...realClock, after: (_, fn) => realClock.after(0, fn) };
 
 async function start(t: TestContext, ...args: Parameters<typeof startFakeRegistry>) {
   const registry = await startFakeRegistry(...args);
@@ -34,7 +34,7 @@ async function start(t: TestContext, ...args: Parameters<typeof startFakeRegistr
 }
 
 async function openStore(registries: RegistrySettings = {}) {
-  return ImageStore.open({ dir: await mkdtemp(join(dir, 'store-')), log: silentLogger, clock: hastyClock, registries });
+  return ImageStore.open({ dir: await mkdtemp(join(dir, 'store-')), log: silentLogger, clock: noDelayClock, registries });
 }
 
 async function assertPulled(
@@ -155,7 +155,7 @@ test('a redirect to another host does not forward the Authorization header', asy
 const noise = gzipSync(writeTar([{ name: 'text', type: '0', data: `hello ${randomBytes(300_000).toString('hex')}` }]));
 
 for (const ranges of [true, false]) {
-  test(`a broken download resumes ${ranges ? 'by a range' : 'or from the beginning where there are no ranges'}`, async (t) => {
+  test(`a broken download resumes ${ranges ? 'with a Range request' : 'from the beginning if the registry ignores Range'}`, async (t) => {
     const registry = await start(t, noise);
     const asked: (string | undefined)[] = [];
     registry.intercept = (request, response) => {

@@ -164,7 +164,7 @@ export class ImageIndex {
     const deleteFiles = await this.#locked(undefined, async () => {
       const needed = await this.#neededLayers();
       const old = await this.layers.olderThan(this.#clock.wallMs() - orphanAgeMsMin);
-      return this.layers.takeAway(old.filter((layer) => !needed.has(layer)));
+      return this.layers.detachLayers(old.filter((layer) => !needed.has(layer)));
     });
     await deleteFiles();
   }
@@ -175,7 +175,7 @@ export class ImageIndex {
       const needless = await this.#neededLayers();
       const result = await work();
       for (const layer of await this.#neededLayers()) needless.delete(layer);
-      return { result, deleteFiles: await this.layers.takeAway(needless) };
+      return { result, deleteFiles: await this.layers.detachLayers(needless) };
     });
     await deleteFiles();
     return result;

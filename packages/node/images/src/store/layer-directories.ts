@@ -84,7 +84,7 @@ export class LayerDirectories {
    * Renames layers out of the store.
    * @returns a function that deletes their files
    */
-  async takeAway(names: Iterable<string>): Promise<() => Promise<void>> {
+  async detachLayers(names: Iterable<string>): Promise<() => Promise<void>> {
     const taken: string[] = [];
     for (const name of names) {
       const folder = join(this.#work, `${name}${deletedPart}${randomBytes(4).toString('hex')}`);
@@ -132,7 +132,7 @@ export class LayerDirectories {
       await rm(folder, { recursive: true, force: true });
       await mkdir(folder);
       try {
-        await chmod(folder, 0o755); // whatever the umask
+        await chmod(folder, 0o755); // overrides the umask
         return await work(folder);
       } finally {
         await rm(folder, { recursive: true, force: true });
