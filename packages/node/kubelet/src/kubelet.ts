@@ -183,7 +183,7 @@ export class Kubelet {
       this.#monitor.start(signal);
       hostShutdown.addEventListener('abort', () => void this.#shutDown(), { once: true });
       await this.#csi.volumes.recover();
-      void this.#eviction.tryLook(); // detect resource pressure before admitting pods
+      void this.#eviction.tryCheck(); // detect resource pressure before admitting pods
       await this.#followManifests();
       await this.#agent.start(signal, (node) => this.#seeNode(node));
       void this.#csi.start();
@@ -297,7 +297,7 @@ export class Kubelet {
       ready: async (pod) => {
         const ownNetwork = pod.spec.hostNetwork !== true;
         await (ownNetwork ? this.#monitor.untilReady(signal) : this.#monitor.untilRuntimeReady(signal));
-        await this.#monitor.insist(() => this.#workers.removeNamesakes(pod), signal);
+        await this.#monitor.insist(() => this.#workers.removeSameNamePods(pod), signal);
       },
     });
   }

@@ -59,7 +59,7 @@ export const terminationLogTail = { lines: 80, bytesMax: 2_048 } as const;
 /** Flotilla's: default age and size limits for the logs of deleted containers. */
 export const endedLogsByDefault = { ageMaxMs: 24 * 3_600_000, bytesMax: 256 * 1024 * 1024 } as const;
 /** Flotilla's: how often archived logs are trimmed. They may exceed the limits in between. */
-export const endedLogsLookMs = 60_000;
+export const endedLogsTrimMs = 60_000;
 /** Flotilla's: all archived logs are deleted when the disk has less free space than this. */
 export const diskKeptFreeBytes = 1024 * 1024 * 1024;
 /** Flotilla's: maximum result of one search of archived logs. The newest lines are kept. */
@@ -68,7 +68,7 @@ export const endedLinesAnswer = { linesMax: 10_000, charactersMax: 8 * 1024 * 10
 export const terminationMessagesOfPodBytesMax = 12 * 1024;
 
 /** The interval of eviction checks, and the termination grace period of a hard eviction. */
-export const evictionLookMs = 10_000;
+export const evictionCheckMs = 10_000;
 export const hardEvictionGraceSeconds = 1;
 /** Flotilla's: how long an eviction waits for the sizes of writable layers. containerd measures them every 10 s. */
 export const layerStatsWait = { pollMs: 1_000, maxMs: 15_000 } as const;
@@ -114,13 +114,13 @@ export const runtimeSilenceMaxMs = 30_000;
 /** Timeout of a call to a CSI driver. */
 export const csiTimeoutMs = 120_000;
 /** Flotilla's: rescan interval of the plugin directory, which retries failed registrations. */
-export const pluginLookMs = 10_000;
+export const pluginRescanMs = 10_000;
 /** Flotilla's: how soon a change to `nodeAllocatableUpdatePeriodSeconds` is noticed. */
 export const csiDriverRereadMs = 60_000;
 /** How long a pod waits for its volumes to be attached before the timeout is reported. */
 export const attachWaitMs = 123_000;
 /** Flotilla's: polling interval while a pod waits for its volumes to be attached. */
-export const attachLookMs = 500;
+export const attachPollMs = 500;
 
 /**
  * Flotilla's: how long the kubelet tries to report pod statuses after terminating all pods. The API

@@ -10,7 +10,7 @@ export interface Tar {
   kill(): void;
 }
 
-/** SELinux labels and `trusted.*` belong to the node. */
+/** SELinux labels and `trusted.*` xattrs are node-specific, so they are not archived. */
 const attributes = ['user.*', 'security.capability', 'system.posix_acl_*'];
 const commonFlags = ['--file=-', '--numeric-owner', '--xattrs', ...attributes.map((name) => `--xattrs-include=${name}`)];
 const filesChangedExitCode = 1;
@@ -27,7 +27,7 @@ export function packVolume(directory: string, mayChange: boolean): Tar {
     '--sparse',
     '--one-file-system',
     '--blocking-factor=128',
-    '--warning=no-file-ignored', // sockets
+    '--warning=no-file-ignored', // tar would warn about each socket
     // Unchanged files yield the same bytes, which a repository deduplicates.
     '--sort=name',
     '--pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime',

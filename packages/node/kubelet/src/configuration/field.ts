@@ -49,7 +49,7 @@ export function oneOf<const T extends string>(...values: readonly T[]): Field<T>
   return new Field(values[0], read, (value) => value === '');
 }
 
-/** In milliseconds. */
+/** A duration field, parsed to milliseconds. */
 export function duration(byDefault: string): Field<number> {
   const read = (value: unknown) => {
     const ms = parseGoDuration(readText(value));
@@ -77,7 +77,7 @@ export function boolean(byDefault: boolean): Field<boolean> {
   });
 }
 
-/** In bytes. */
+/** A quantity field, parsed to bytes. */
 export function bytes(byDefault: string): Field<number> {
   return new Field(
     byDefault,

@@ -42,7 +42,7 @@ export async function withDropIns(fields: Fields, dir: string, onSkipped: (file:
     }
     const document: unknown = read(file, () => parseConfig(readFileSync(file)));
     const patch = fieldsOf(isRecord(document) ? document : {}, `--config-dir: ${file}`);
-    merged = jsonMergePatch(merged, patch) as Fields; // merging two mappings yields one
+    merged = jsonMergePatch(merged, patch) as Fields; // merging two mappings yields a mapping
   }
   return merged;
 }

@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
 import { type PressureCondition, type StarvedResource, signals, type Threshold } from '../configuration/eviction-thresholds.js';
-import { evictionLookMs, hardEvictionGraceSeconds } from '../limits.js';
+import { evictionCheckMs, hardEvictionGraceSeconds } from '../limits.js';
 import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from '../pods/pod-worker.js';
 import type { NodeSignals } from './node-signals.js';
@@ -29,7 +29,7 @@ export interface EvictionOptions {
   /** Terminates a pod, and resolves when its resources are released. */
   terminate(pod: Pod, termination: Termination): Promise<void>;
   /** Records an event on the Node. */
-  tellNode(reason: string, message: string): void;
+  recordNodeEvent(reason: string, message: string): void;
   /** The node's conditions have changed. */
   onChange(): void;
 }
@@ -54,11 +54,11 @@ export class EvictionManager {
 
   /** Checks periodically, and immediately after an eviction, until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) await sleep(this.#options.clock, (await this.tryLook()) ? 0 : evictionLookMs, signal);
+    while (!signal.aborted) await sleep(this.#options.clock, (await this.tryCheck()) ? 0 : evictionCheckMs, signal);
   }
 
   /** @returns whether a pod was evicted */
-  async tryLook(): Promise<boolean> {
+  async tryCheck(): Promise<boolean> {
     try {
       const evicted = await this.look();
       this.#isBlind = false;
@@ -76,22 +76,22 @@ export class EvictionManager {
    * @throws Error if node or container statistics are unavailable
    */
   async look(): Promise<boolean> {
-    const { thresholds, transitionMs, clock, readSignals, tellNode, log } = this.#options;
+    const { thresholds, transitionMs, clock, readSignals, recordNodeEvent, log } = this.#options;
     const seen = await readSignals();
     const pressure = judge(thresholds, seen.observations, this.#state, { nowMs: clock.monotonicMs(), transitionMs });
     this.#state = pressure.state;
     this.#setConditions(pressure.conditions);
-    if (await this.#evictGreedy()) return true;
+    if (await this.#evictOverStorageLimit()) return true;
     if (pressure.act === undefined) return false;
     const { resource } = signals[pressure.act.signal];
     log.warn({ resource, signal: pressure.act.signal }, 'an eviction threshold is exceeded');
-    tellNode('EvictionThresholdMet', `Attempting to reclaim ${resource}`);
+    recordNodeEvent('EvictionThresholdMet', `Attempting to reclaim ${resource}`);
     if (await this.#reclaim(pressure.act, seen)) return false;
     return this.#evictOne(pressure.act, seen);
   }
 
   /** @returns whether a pod was evicted for exceeding its ephemeral storage limits */
-  async #evictGreedy(): Promise<boolean> {
+  async #evictOverStorageLimit(): Promise<boolean> {
     const { pods, storageExcesses, terminate, log } = this.#options;
     const measured = await storageExcesses(pods()).catch((error: unknown) => {
       log.warn({ error: errorMessage(error) }, 'failed to check the ephemeral storage limits of pods');

@@ -208,7 +208,7 @@ test('under disk pressure deletes unused images first, then evicts non-critical 
       done.push(`${reason} ${name} ${graceSeconds}${deserved ? ' deserved' : ''}`);
       pods = pods.filter(({ metadata }) => metadata.name !== name);
     },
-    tellNode: (reason, message) => done.push(`${reason}: ${message}`),
+    recordNodeEvent: (reason, message) => done.push(`${reason}: ${message}`),
     onChange: () => done.push([...manager.conditions].join() || 'well'),
   });
   assert.equal(await manager.look(), true);
@@ -253,7 +253,7 @@ for (const [signal, condition, order] of [
         evicted.push(`${victim.metadata.name} ${graceSeconds}`);
         pods = pods.filter((one) => one !== victim);
       },
-      tellNode() {},
+      recordNodeEvent() {},
       onChange() {},
     });
     assert.equal(await manager.look(), false);

@@ -69,7 +69,7 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
       events.record(pod, 'Warning', termination.reason, termination.message);
       await deps.workers().terminate(pod, termination);
     },
-    tellNode(reason, message) {
+    recordNodeEvent(reason, message) {
       const node = deps.node();
       if (node !== undefined) recorder.warning(node, reason, message);
     },

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Pod } from '@flotilla/api';
 import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import { findLogDirectory, type PinnedPath, removeTree } from '@flotilla/runtimes';
-import { diskKeptFreeBytes, endedLogsLookMs } from '../limits.js';
+import { diskKeptFreeBytes, endedLogsTrimMs } from '../limits.js';
 
 interface EndedLogsOptions {
   readonly dir: string;
@@ -135,7 +135,7 @@ export class EndedLogs {
 
   #lookLater(): void {
     const { clock, log } = this.#options;
-    this.#cancel = clock.after(endedLogsLookMs, async () => {
+    this.#cancel = clock.after(endedLogsTrimMs, async () => {
       const cancel = this.#cancel;
       await this.trim().catch((error: unknown) =>
         log.warn({ error: errorMessage(error) }, 'failed to delete expired container logs'),

@@ -27,7 +27,7 @@ export interface LogSource {
 const chunkBytes = 65_536;
 const newline = 0x0a;
 /** Polling interval, in case a file system event is lost. */
-const lookAgainMs = 5_000;
+const logPollMs = 5_000;
 
 /**
  * Yields a container's log in chunks. With `follow`, it continues across log rotation until the
@@ -54,7 +54,7 @@ export async function* readLog(
 
 async function* logLines(source: LogSource, options: LogOptions, signal: AbortSignal): AsyncGenerator<Buffer, void, undefined> {
   const changes = options.follow ? new ChangeWaiter(source, signal) : undefined;
-  let file = await openIfThere(source.path);
+  let file = await openIfExists(source.path);
   try {
     let position = file === undefined || options.tailLines === undefined ? 0 : await tailOffset(file, options.tailLines);
     let rest: Buffer = Buffer.alloc(0);
@@ -76,7 +76,7 @@ async function* logLines(source: LogSource, options: LogOptions, signal: AbortSi
         yield* lines;
         if (signal.aborted) return;
       }
-      const rotated = isRotated ? await openIfThere(source.path) : undefined;
+      const rotated = isRotated ? await openIfExists(source.path) : undefined;
       if (rotated !== undefined) {
         await file?.close();
         file = rotated;
@@ -134,7 +134,7 @@ class ChangeWaiter {
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
       this.#wake = resolve;
-      timer = setTimeout(resolve, lookAgainMs);
+      timer = setTimeout(resolve, logPollMs);
     });
     clearTimeout(timer);
   }
@@ -146,7 +146,7 @@ class ChangeWaiter {
 }
 
 /** @throws Error if something other than a regular file has taken the log's place */
-async function openIfThere(path: string): Promise<FileHandle | undefined> {
+async function openIfExists(path: string): Promise<FileHandle | undefined> {
   return findLogDirectory(dirname(path))?.use((dir) => dir.openFile(basename(path)).catch(ignoreCodes('ENOENT')));
 }
 

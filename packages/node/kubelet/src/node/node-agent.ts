@@ -60,7 +60,7 @@ export class NodeAgent {
    * The informer's cache may be stale, as after missed heartbeats, so the Node must be read from
    * the API.
    */
-  #lostTouch = false;
+  #mustRereadNode = false;
   #allocatable: Readonly<Record<string, string>> = {};
   readonly #cancels = new Map<string, Cancel>();
   #reporting: Promise<void> | undefined;
@@ -140,7 +140,7 @@ export class NodeAgent {
     const { facts, nodes, clock, informer, log, statusReportMs } = this.#options;
     if (this.#node === undefined) return;
     try {
-      const afresh = this.#lostTouch || this.#isDeleted || (informer.hasSynced && informer.get(facts.name) === undefined);
+      const afresh = this.#mustRereadNode || this.#isDeleted || (informer.hasSynced && informer.get(facts.name) === undefined);
       const seen = afresh
         ? await this.#soon((signal) => nodes.get(facts.name, { signal }))
         : (informer.get(facts.name) ?? this.#node);
@@ -166,11 +166,11 @@ export class NodeAgent {
         this.#sentKey = key;
         this.#sentAtMs = clock.monotonicMs();
       }
-      if (afresh) this.#lostTouch = false;
+      if (afresh) this.#mustRereadNode = false;
     } catch (error) {
       if (hasReason(error, 'NotFound')) return this.#noteDeletion();
       // The Node was recreated with another UID.
-      if (hasReason(error, 'Conflict')) this.#lostTouch = true;
+      if (hasReason(error, 'Conflict')) this.#mustRereadNode = true;
       log.warn({ err: error }, 'error updating node status, will retry');
     }
   }
@@ -206,7 +206,7 @@ export class NodeAgent {
       const wasSilent = nowMs - this.#renewedAtMs > 1.5 * leaseRenewMs;
       this.#renewedAtMs = nowMs;
       if (!wasSilent) return;
-      this.#lostTouch = true;
+      this.#mustRereadNode = true;
       void this.report();
     } catch (error) {
       this.#lease = undefined; // possibly modified or deleted: reload it next time

@@ -8,7 +8,7 @@ import { nodeImageNamesMax, nodeImagesMs } from '../limits.js';
  * locality score.
  * @param max -1 for all
  */
-function toldImages(images: readonly Image[], max: number): readonly ContainerImage[] {
+function reportedImages(images: readonly Image[], max: number): readonly ContainerImage[] {
   const told = [...images]
     .sort((a, b) => b.sizeBytes - a.sizeBytes || (a.ref < b.ref ? -1 : 1))
     .map(({ names, sizeBytes }) => ({ names: names.slice(0, nodeImageNamesMax), sizeBytes }));
@@ -44,7 +44,7 @@ export class NodeImages {
 
   async #ask(): Promise<void> {
     try {
-      this.#images = toldImages(await this.#runtime.listImages(), this.#max);
+      this.#images = reportedImages(await this.#runtime.listImages(), this.#max);
     } catch {
       // Keep the cached list while the runtime is down.
     }

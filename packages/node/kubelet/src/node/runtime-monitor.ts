@@ -92,7 +92,7 @@ export class RuntimeMonitor {
     });
   }
 
-  #tellWaiting(): void {
+  #notifyWaiters(): void {
     for (const one of this.#waiting) {
       if (!one.isMet()) continue;
       this.#waiting.delete(one);
@@ -134,13 +134,13 @@ export class RuntimeMonitor {
     const { clock, log, onChange } = this.#options;
     const isDown = clock.monotonicMs() - this.#answeredAtMs > runtimeSilenceMaxMs;
     const message = isDown ? 'container runtime is down' : problemOf(this.#status);
-    this.#tellWaiting(); // `untilRuntimeReady` may be met without a change in readiness
+    this.#notifyWaiters(); // `untilRuntimeReady` may be met without a change in readiness
     if (message === this.#readiness.message) return;
     const ready = message === '';
     if (ready) log.info({ podCIDR: this.#podCidr }, 'the node is ready to run pods');
     else if (this.#readiness.ready) log.warn({ message }, 'the node is not ready');
     this.#readiness = { ready, message };
-    this.#tellWaiting();
+    this.#notifyWaiters();
     onChange();
   }
 }

@@ -5,7 +5,7 @@ import { type Attempt, latestOf, podUid, type RuntimePod } from './pod-state.js'
 /** `Attempt.restart` by container ID. */
 export type Restarts = Readonly<Record<string, Attempt['restart']>>;
 
-/** The end of a container that is not running, but whose exit was never observed. */
+/** The terminated state of a container that is not running, but whose exit was never observed. */
 export const unknownEnd: ContainerStateTerminated = {
   exitCode: 137,
   reason: 'ContainerStatusUnknown',

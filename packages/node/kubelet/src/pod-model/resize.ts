@@ -84,7 +84,7 @@ export function withResources(
   };
 }
 
-/** In thousandths; infinite without a limit. */
+/** The effective limit in milli-units; Infinity if there is none. */
 function limitOf({ container, pod }: Actuated, name: Resizable): number {
   const millis = (resources: ResourceRequirements | undefined) => quantityMilliValue(resources?.limits?.[name] ?? '0');
   return millis(container) || millis(pod) || Number.POSITIVE_INFINITY;

@@ -8,7 +8,7 @@ interface ApiConfigSource extends ConfigSource {
 }
 
 /** Maximum number of objects cached for API server outages. */
-const rememberedMax = 1_000;
+const cachedObjectsMax = 1_000;
 
 /**
  * Reads ConfigMaps and Secrets from the API on every use (Kubernetes' change detection strategy
@@ -55,5 +55,5 @@ function remember(known: Map<string, unknown>, key: string, value: unknown): voi
   known.delete(key);
   known.set(key, value);
   const oldest = known.keys().next();
-  if (known.size > rememberedMax && oldest.done !== true) known.delete(oldest.value);
+  if (known.size > cachedObjectsMax && oldest.done !== true) known.delete(oldest.value);
 }

@@ -53,7 +53,7 @@ async function openMachine(t: TestContext) {
   t.after(() => rm(dir, { recursive: true }));
   const runtime = new Runtime();
   let pods = 0;
-  /** Starts a kubelet. Its result starts a pod, and returns the failure's reason or `ok`. */
+  /** Starts a kubelet. The returned function starts a pod, and yields the failure's reason or `ok`. */
   const kubelet = (given: Partial<VerificationSettings> = {}, nodeName = 'n1', pullsMax = 0) => {
     const clock = new ManualClock();
     const settings: VerificationSettings = {

@@ -17,7 +17,7 @@ export interface ImagePullerOptions {
   readonly verifier: PullVerifier | undefined;
   /** The maximum number of concurrent pulls; 0 for no limit. */
   readonly pullsMax: number;
-  /** In the order in which they are tried. Empty for an anonymous pull. */
+  /** The credentials to try, in order. Empty for an anonymous pull. */
   logins(pod: Pod, image: string): Promise<readonly PullLogin[]>;
 }
 

@@ -9,7 +9,7 @@ const ruled = (action: string, operator: string, ...values: number[]) => ({
   restartPolicyRules: [{ action, exitCodes: { operator, values } }],
 });
 
-test('a rule restarts a container for its exit codes only', async (t) => {
+test('restartPolicyRules restart a container only for matching exit codes', async (t) => {
   const rig = new WorkerRig(t);
   await rig.add('p', {}, ruled('Restart', 'In', 42));
   await rig.exit('main', 42);

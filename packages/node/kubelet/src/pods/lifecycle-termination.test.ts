@@ -7,7 +7,7 @@ const cpu = (amount: string) => ({ resources: { requests: { cpu: amount } } });
 const preStop = (seconds: number) => ({ lifecycle: { preStop: { sleep: { seconds } } } });
 
 for (const step of ['status', 'stop main', 'stop sandbox', 'release', 'patch', 'delete']) {
-  test(`a deletion waits while "${step}" fails, then completes once`, async (t) => {
+  test(`a deletion waits while the "${step}" call fails, then completes once`, async (t) => {
     const rig = new WorkerRig(t);
     await rig.add('p');
     rig.runtime.failing.add(step);
@@ -118,7 +118,7 @@ test('the files of a removed pod are deleted again after a failure', async (t) =
   assert.deepEqual([rig.runtime.calls, rig.clock.pending], [['remove p'], 0]);
 });
 
-test('a halt during an eviction runs the stop once and reports the eviction', async (t) => {
+test('a node halt during an eviction stops containers once and reports the eviction', async (t) => {
   const rig = new WorkerRig(t);
   await rig.add('p');
   rig.runtime.onSigterm.set('main', 'ignore');
@@ -160,7 +160,7 @@ test('a node selector is checked against a fresh Node before the pod is rejected
   assert.deepEqual([rig.pod('fits').status?.phase, rig.pod('unknown').status?.reason], ['Running', 'NodeAffinity']);
 });
 
-test('a static pod waits for an old namesake that has several sandboxes', async (t) => {
+test('a static pod waits for an old pod of the same name that has several sandboxes', async (t) => {
   const rig = new WorkerRig(t);
   const pod = (uid: string) => ({
     apiVersion: 'v1',
@@ -170,7 +170,7 @@ test('a static pod waits for an old namesake that has several sandboxes', async 
   });
   rig.runtime.addSandbox(pod('old'));
   rig.runtime.addSandbox(pod('old'));
-  await rig.workers.removeNamesakes(pod('new'));
+  await rig.workers.removeSameNamePods(pod('new'));
   assert.deepEqual(rig.runtime.sandboxes, []);
 });
 

@@ -30,7 +30,7 @@ type Activity =
   | { readonly kind: 'starting'; readonly starts: readonly Start[]; readonly cancel: AbortController }
   | { readonly kind: 'killing'; readonly stop: ContainerStop };
 
-/** The data and the sync of a `PodWorker`'s state `running`: starts, restarts and resizes containers. */
+/** Implements a `PodWorker`'s `running` state: starts, restarts and resizes containers. */
 export class PodRun {
   readonly resizer: PodResizer;
   readonly #deps: PodWorkerDeps;

@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { type ContainerRuntime, type PodSandbox, StopDeadline } from '@flotilla/runtimes';
-import { attachLookMs, postStartTimeoutMs } from '../limits.js';
+import { attachPollMs, postStartTimeoutMs } from '../limits.js';
 import type { PodLogs } from '../logs/pod-logs.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { Plan, Start } from '../pod-model/plan.js';
@@ -76,7 +76,7 @@ export class PodStarter {
       return failures;
     } catch (error) {
       if (error instanceof VolumePending)
-        return [{ container: undefined, reason: 'ContainerCreating', message: error.message, retryMs: attachLookMs }];
+        return [{ container: undefined, reason: 'ContainerCreating', message: error.message, retryMs: attachPollMs }];
       const reason = error instanceof VolumeError ? 'FailedMount' : 'FailedCreatePodSandBox';
       const message = errorMessage(error);
       this.#deps.events.record(pod, 'Warning', reason, message);

@@ -98,7 +98,7 @@ export class PodWorkers {
    * Removes other pods with the same name, and resolves when they are gone. They remain when a
    * static pod's manifest changes while the kubelet is down.
    */
-  async removeNamesakes({ metadata }: Pod): Promise<void> {
+  async removeSameNamePods({ metadata }: Pod): Promise<void> {
     const others = (await this.#deps.runtime.listPodSandboxes()).filter(
       ({ podUid: uid, namespace, name }) =>
         uid !== metadata.uid &&

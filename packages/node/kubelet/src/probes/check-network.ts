@@ -15,7 +15,7 @@ export async function checkHttp(target: HttpTarget, timeoutMs: number): Promise<
     if (code < 300) return { healthy: true, output: '' };
     return { healthy: true, output: '', warning: `Probe terminated redirects, Response body: ${body}` };
   } catch (error) {
-    // As in Kubernetes, a response that breaks off after its headers counts neither way.
+    // As in Kubernetes, a response that breaks off after its headers is neither a success nor a failure.
     return { healthy: false, output: errorMessage(error), ...(error instanceof BodyError && { isVoid: true }) };
   }
 }

@@ -15,7 +15,7 @@ import type { NodeFeatures } from '../pod-model/unsupported-fields.js';
 import { apiTime } from './api-time.js';
 
 /** The inputs for computing a container's status. */
-export interface StatusFacts {
+export interface ContainerStatusInput {
   /** The pod with its allocated resources and its previous status. */
   readonly pod: Pod;
   /** As returned by `withHistory`. */
@@ -31,7 +31,7 @@ export interface StatusFacts {
 }
 
 export function containerStatusOf(
-  facts: StatusFacts,
+  facts: ContainerStatusInput,
   container: Container,
   old: readonly ApiContainerStatus[] | undefined,
 ): ApiContainerStatus {
@@ -40,7 +40,7 @@ export function containerStatusOf(
   const state = stateOf(facts, container, latest);
   if (before?.state?.terminated !== undefined) {
     const isFrozen = state.terminated === undefined && !mayRunAgain(facts.pod.spec, container, before.state.terminated.exitCode);
-    // The API would reject the whole status, for example while an init container runs again in a new sandbox.
+    // Keep the terminated state, or the API would reject the status, as when an init container runs again in a new sandbox.
     if (isFrozen || state.terminated === before.state.terminated) return before;
   }
   const started = latest?.state === 'CONTAINER_RUNNING' && facts.isStarted(latest.id);
@@ -92,7 +92,7 @@ function volumeMountOf(
 }
 
 function resources(
-  facts: StatusFacts,
+  facts: ContainerStatusInput,
   container: Container,
   latest: Attempt,
 ): Pick<ApiContainerStatus, 'resources' | 'allocatedResources'> {
@@ -103,7 +103,7 @@ function resources(
   };
 }
 
-function stateOf(facts: StatusFacts, container: Container, latest: Attempt | undefined): ContainerState {
+function stateOf(facts: ContainerStatusInput, container: Container, latest: Attempt | undefined): ContainerState {
   if (latest?.state === 'CONTAINER_RUNNING') return { running: { startedAt: apiTime(latest.startedAtMs ?? latest.createdAtMs) } };
   const { spec } = facts.pod;
   const waiting = facts.waiting.get(container.name);
@@ -121,7 +121,7 @@ const restartingAll = {
   message: 'The container waits for its turn after a RestartAllContainers rule matched',
 };
 
-function terminated(facts: StatusFacts, status: Attempt): ContainerStateTerminated {
+function terminated(facts: ContainerStatusInput, status: Attempt): ContainerStateTerminated {
   if (status.lost !== undefined) return status.lost;
   const finishedAtMs = status.finishedAtMs ?? status.createdAtMs;
   return {
@@ -135,6 +135,6 @@ function terminated(facts: StatusFacts, status: Attempt): ContainerStateTerminat
   };
 }
 
-function containerId(facts: StatusFacts, status: Attempt): string {
+function containerId(facts: ContainerStatusInput, status: Attempt): string {
   return status.lost?.containerID ?? `${facts.runtimeName}://${status.id}`;
 }

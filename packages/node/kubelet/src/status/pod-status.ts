@@ -7,9 +7,9 @@ import type { ResizeCondition } from '../pod-model/resize.js';
 import { podRequests, podRequirements } from '../pod-model/resources.js';
 import { apiTime } from './api-time.js';
 import { podConditions } from './conditions.js';
-import { containerStatusOf, type StatusFacts } from './container-status.js';
+import { type ContainerStatusInput, containerStatusOf } from './container-status.js';
 
-export interface PodStatusInput extends StatusFacts {
+export interface PodStatusInput extends ContainerStatusInput {
   readonly hostIp: string;
   /** When the kubelet first saw the pod. Used unless `status.startTime` is already set. */
   readonly startTimeMs: number;
@@ -23,7 +23,7 @@ export interface PodStatusInput extends StatusFacts {
   readonly actuatedSpec: PodSpec;
 }
 
-/** The end of an init container that was removed from the runtime before its exit was reported. */
+/** The terminated state of an init container that was removed from the runtime before its exit was reported. */
 const assumedCompletion = {
   exitCode: 0,
   reason: 'Completed',

@@ -69,7 +69,7 @@ test('damaged files are rebuilt, and a failed refresh is reported', async (t) =>
   assert.deepEqual(warnings, ['MountVolume.SetUp failed for volume "config" : configmap "deleted" not found']);
 });
 
-test('a secret on disk moves to a tmpfs, but not from under a running pod', requires(privileged), async (t) => {
+test('a secret on disk moves to a tmpfs, but not while its pod is running', requires(privileged), async (t) => {
   const { manager } = await open(t, {}, true);
   const pod = podWith([secret]);
   const dir = join(manager.podDir(pod), 'volumes/kubernetes.io~secret/secret');

@@ -105,7 +105,7 @@ async function readSlowly(stream: Readable, onChunk = (_chunk: Buffer) => {}): P
   return Buffer.concat(chunks);
 }
 
-/** Acts like `tee`, whose output nobody reads once the client has closed. */
+/** Acts like `tee`, whose output is no longer read once the client has closed. */
 async function assertTeeReceivesPayload(command: Awaited<ReturnType<typeof serveCommand>>): Promise<void> {
   const input = await readSlowly(command.stdin, () => command.stdout.write('progress'));
   assert.ok(input.equals(payload), `received ${input.length} bytes`);

@@ -4,7 +4,7 @@ import type { ResourceClient } from '@flotilla/client';
 import { attachedVolumeName, attachmentName } from '@flotilla/controller-kit';
 import { attachWaitMs } from '../../limits.js';
 import { VolumeError, VolumePending } from '../payload.js';
-import type { VolumeFacts } from './volume-info.js';
+import type { CsiVolumeInfo } from './volume-info.js';
 
 /** The gRPC status code `RESOURCE_EXHAUSTED`. */
 const resourceExhausted = 8;
@@ -47,7 +47,7 @@ export class Attachments {
    * @returns the publish context from the VolumeAttachment
    * @throws VolumePending until it is attached, or VolumeError after `attachWaitMs`
    */
-  async wait(path: string, facts: VolumeFacts): Promise<Readonly<Record<string, string>>> {
+  async wait(path: string, facts: CsiVolumeInfo): Promise<Readonly<Record<string, string>>> {
     const { nodeName, nodes, report } = this.#options;
     const name = attachedVolumeName(facts);
     if (this.#used.get(path) !== name) {
@@ -66,7 +66,7 @@ export class Attachments {
   }
 
   /** Whether the driver refused to attach the volume because the node has too many. */
-  async isExhausted(facts: VolumeFacts): Promise<boolean> {
+  async isExhausted(facts: CsiVolumeInfo): Promise<boolean> {
     const status = (await this.#attachment(facts))?.status;
     return status?.attached !== true && status?.attachError?.errorCode === resourceExhausted;
   }
@@ -81,7 +81,7 @@ export class Attachments {
     return [...this.#used.keys()].filter((path) => path.startsWith(`${folder}/`));
   }
 
-  #attachment(facts: VolumeFacts): Promise<VolumeAttachment | undefined> {
+  #attachment(facts: CsiVolumeInfo): Promise<VolumeAttachment | undefined> {
     const { attachments, nodeName } = this.#options;
     return attachments.get(attachmentName(facts, nodeName)).catch((error) => {
       // The Node authorizer forbids reading an attachment that does not exist.
@@ -90,7 +90,7 @@ export class Attachments {
     });
   }
 
-  #notYet(path: string, { specName }: VolumeFacts): VolumeError {
+  #notYet(path: string, { specName }: CsiVolumeInfo): VolumeError {
     const nowMs = this.#options.clock.monotonicMs();
     const sinceMs = this.#waitingSinceMs.get(path) ?? nowMs;
     this.#waitingSinceMs.set(path, sinceMs);

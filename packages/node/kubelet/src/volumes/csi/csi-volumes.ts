@@ -26,7 +26,7 @@ import {
   type VolumeData,
   writeVolumeData,
 } from './volume-data.js';
-import { factsOf, hasOneWriter, type VolumeFacts } from './volume-info.js';
+import { type CsiVolumeInfo, factsOf, hasOneWriter } from './volume-info.js';
 import { readVolumeStats, type VolumeStats } from './volume-stats.js';
 
 export interface CsiVolumesOptions {
@@ -50,7 +50,7 @@ interface Published {
   readonly podUid: string;
   /** The volume's name in the pod's spec. */
   readonly volumeName: string;
-  readonly facts: VolumeFacts;
+  readonly facts: CsiVolumeInfo;
   readonly paths: DriverPaths;
   /** The attachment metadata from `ControllerPublishVolume`. */
   readonly publishContext: Readonly<Record<string, string>>;
@@ -148,7 +148,7 @@ export class CsiVolumes {
   }
 
   async #begin(
-    facts: VolumeFacts,
+    facts: CsiVolumeInfo,
     podDir: string,
     context: PayloadContext,
   ): Promise<Pick<Published, 'paths' | 'publishContext' | 'again'>> {
@@ -194,7 +194,7 @@ export class CsiVolumes {
   }
 
   async #stage(
-    facts: VolumeFacts,
+    facts: CsiVolumeInfo,
     stagingTargetPath: string,
     driver: CsiDriver,
     context: PayloadContext,
@@ -214,7 +214,7 @@ export class CsiVolumes {
   }
 
   async #publish(
-    facts: VolumeFacts,
+    facts: CsiVolumeInfo,
     paths: DriverPaths,
     driver: CsiDriver,
     context: PayloadContext,
@@ -252,7 +252,13 @@ export class CsiVolumes {
     await removeStagingPath(data, paths);
   }
 
-  async #giveToGroup(facts: VolumeFacts, path: string, driver: CsiDriver, pod: Pod, told: CSIDriver | undefined): Promise<void> {
+  async #giveToGroup(
+    facts: CsiVolumeInfo,
+    path: string,
+    driver: CsiDriver,
+    pod: Pod,
+    told: CSIDriver | undefined,
+  ): Promise<void> {
     const { fsGroup, fsGroupChangePolicy } = pod.spec.securityContext ?? {};
     const policy = told?.spec.fsGroupPolicy ?? 'ReadWriteOnceWithFSType';
     const isOwn = policy === 'File' || (policy !== 'None' && facts.fsType !== '' && hasOneWriter(facts.accessModes));
@@ -282,7 +288,7 @@ function nameOf({ driverName, volumeHandle }: VolumeData): string {
   return attachedVolumeName({ driver: driverName, handle: volumeHandle });
 }
 
-function checkLifecycle({ lifecycle, driver }: VolumeFacts, told: CSIDriver | undefined): void {
+function checkLifecycle({ lifecycle, driver }: CsiVolumeInfo, told: CSIDriver | undefined): void {
   const modes = told?.spec.volumeLifecycleModes ?? ['Persistent'];
   if (modes.includes(lifecycle)) return;
   const why = told === undefined ? 'no CSIDriver object' : `only supports ${JSON.stringify(modes)}`;

@@ -8,7 +8,7 @@ import type { CsiDriver } from './drivers.js';
 import { isFinalError } from './final-error.js';
 import { node } from './protocol.js';
 import { capabilityOf, secretOf } from './request-parts.js';
-import type { VolumeFacts } from './volume-info.js';
+import type { CsiVolumeInfo } from './volume-info.js';
 
 export interface ExpansionOptions {
   readonly claims: Pick<ResourceClient<PersistentVolumeClaim>, 'get' | 'patchStatus'>;
@@ -30,7 +30,7 @@ export class Expansion {
   }
 
   /** Never rejects: the volume stays usable at its old size, and the next refresh retries. */
-  async expand(facts: VolumeFacts, paths: DriverPaths, driver: CsiDriver, context: PayloadContext): Promise<void> {
+  async expand(facts: CsiVolumeInfo, paths: DriverPaths, driver: CsiDriver, context: PayloadContext): Promise<void> {
     const { claims, volumes, log } = this.#options;
     try {
       if (facts.claim === undefined || facts.readOnly || !(await driver.can('EXPAND_VOLUME'))) return;

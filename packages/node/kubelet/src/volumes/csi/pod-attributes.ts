@@ -1,12 +1,12 @@
 import type { CSIDriver, Pod } from '@flotilla/api';
 import { podUid } from '../../pod-model/pod-state.js';
 import type { PayloadContext } from '../payload.js';
-import type { VolumeFacts } from './volume-info.js';
+import type { CsiVolumeInfo } from './volume-info.js';
 
 type Entries = Readonly<Record<string, string>>;
 
 /** The volume context entries that the CSIDriver's `podInfoOnMount` requests. */
-export function podAttributes(pod: Pod, { lifecycle }: Pick<VolumeFacts, 'lifecycle'>, driver: CSIDriver | undefined): Entries {
+export function podAttributes(pod: Pod, { lifecycle }: Pick<CsiVolumeInfo, 'lifecycle'>, driver: CSIDriver | undefined): Entries {
   if (driver?.spec.podInfoOnMount !== true) return {};
   return {
     'csi.storage.k8s.io/pod.name': pod.metadata.name ?? '',

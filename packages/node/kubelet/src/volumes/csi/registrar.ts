@@ -3,7 +3,7 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Cancel, type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import { GrpcClient } from '@flotilla/protobuf/grpc';
-import { csiTimeoutMs, pluginLookMs } from '../../limits.js';
+import { csiTimeoutMs, pluginRescanMs } from '../../limits.js';
 import type { AllocatableUpdater } from './allocatable-updater.js';
 import { CsiDriver, type CsiDrivers } from './drivers.js';
 import type { NodeDrivers } from './node-drivers.js';
@@ -84,7 +84,7 @@ export class Registrar {
       for (const [path, known] of this.#registered) if (sockets.get(path) !== known.socket) await this.#forget(path, known);
       for (const [path, socket] of sockets) if (!this.#registered.has(path)) await this.#register(path, socket);
     }
-    if (!this.#closed) this.#cancel = this.#options.clock.after(pluginLookMs, () => void this.look());
+    if (!this.#closed) this.#cancel = this.#options.clock.after(pluginRescanMs, () => void this.look());
   }
 
   async #register(path: string, socket: string): Promise<void> {

@@ -1,10 +1,10 @@
 import type { Pod } from '@flotilla/api';
 import { type PayloadContext, VolumeError } from '../payload.js';
 import type { CsiDriver } from './drivers.js';
-import { accessModeOf, type VolumeFacts } from './volume-info.js';
+import { accessModeOf, type CsiVolumeInfo } from './volume-info.js';
 
 /** Builds the `VolumeCapability` of stage, publish and expand requests. */
-export async function capabilityOf(facts: VolumeFacts, driver: CsiDriver, pod: Pod) {
+export async function capabilityOf(facts: CsiVolumeInfo, driver: CsiDriver, pod: Pod) {
   const { fsGroup } = pod.spec.securityContext ?? {};
   const group = fsGroup !== undefined && (await driver.can('VOLUME_MOUNT_GROUP')) ? String(fsGroup) : '';
   const mount = { fsType: facts.fsType, mountFlags: facts.mountOptions, volumeMountGroup: group };
@@ -16,7 +16,7 @@ export async function capabilityOf(facts: VolumeFacts, driver: CsiDriver, pod: P
 
 /** @throws VolumeError when there is no such Secret */
 export async function secretOf(
-  ref: VolumeFacts['stageSecret'],
+  ref: CsiVolumeInfo['stageSecret'],
   { config }: Pick<PayloadContext, 'config'>,
 ): Promise<Readonly<Record<string, string>>> {
   if (ref === undefined) return {};

@@ -10,7 +10,7 @@ interface SecretRef {
 }
 
 /** The parameters of a CSI volume, from a PersistentVolume or an inline ephemeral volume. */
-export interface VolumeFacts {
+export interface CsiVolumeInfo {
   /** The name of the volume's directory under the pod's directory. */
   readonly specName: string;
   readonly driver: string;
@@ -28,7 +28,7 @@ export interface VolumeFacts {
   readonly claim: PersistentSource | undefined;
 }
 
-export function factsOf(pod: Pod, { name, csi, persistent, persistentVolumeClaim }: SourcedVolume): VolumeFacts | undefined {
+export function factsOf(pod: Pod, { name, csi, persistent, persistentVolumeClaim }: SourcedVolume): CsiVolumeInfo | undefined {
   const secret = (ref: { readonly name?: string; readonly namespace?: string } | undefined): SecretRef | undefined =>
     ref?.name === undefined ? undefined : { namespace: ref.namespace ?? pod.metadata.namespace ?? '', name: ref.name };
   const source = persistent?.spec.csi;

@@ -13,7 +13,7 @@ export const emptyDir: VolumePlugin = {
   async setUp({ emptyDir: { medium = '', sizeLimit } = {} }, dir, context, isNew) {
     if (medium !== '' && medium !== 'Memory')
       throw new VolumeError(`emptyDir medium "${medium}" is not supported; use Memory or omit it`);
-    const marker = `${dir}.ready`; // the name of a volume has no dot
+    const marker = `${dir}.ready`; // cannot collide: volume names have no dots
     if (medium === 'Memory' && context.canMount && !(await hasTmpfs(dir))) {
       await rm(marker, { force: true });
       await mountPodTmpfs(dir, context, sizeLimit);
