@@ -37,7 +37,7 @@ function strict(run: RunCommand, errors: unknown[]): RunCommand {
     });
 }
 
-/** Adds odd Services and slices, and checks each time that a newer, ordinary Service follows its endpoint. */
+/** Adds edge-case Services and slices, and checks each time that a newer, ordinary Service follows its endpoint. */
 async function checkServices(dataPlane: DataPlane, clusterIP: string, targets: readonly Target[], ask: () => Promise<string>) {
   const storage = new FakeStorage();
   const odd = new OddObjects(storage, seed);
@@ -74,7 +74,7 @@ async function checkServices(dataPlane: DataPlane, clusterIP: string, targets: r
   assert.deepEqual([...warned].sort(), ['odd EndpointSlice', 'odd Service']);
 }
 
-test(`odd Services and slices do not affect others in nftables mode, seed ${seed}`, { skip }, async (t) => {
+test(`edge-case Services and slices do not affect others in nftables mode, seed ${seed}`, { skip }, async (t) => {
   const { podA, podB, run } = await makeTestHosts(t);
   const errors: unknown[] = [];
   const loopback = new UserspaceDataPlane({ ...deps, claim });
@@ -86,7 +86,7 @@ test(`odd Services and slices do not affect others in nftables mode, seed ${seed
   assert.deepEqual(errors, []);
 });
 
-test(`odd Services and slices do not affect others in userspace mode, seed ${seed}`, { skip }, async (t) => {
+test(`edge-case Services and slices do not affect others in userspace mode, seed ${seed}`, { skip }, async (t) => {
   const plane = new UserspaceDataPlane({ ...deps, claim });
   const sockets = new Sockets();
   t.after(() => Promise.all([plane.close(), sockets.close()]));
@@ -94,7 +94,7 @@ test(`odd Services and slices do not affect others in userspace mode, seed ${see
   await checkServices(plane, '127.72.9.1', targets, () => sockets.ask('127.72.9.1', 8_080));
 });
 
-test(`odd policies and pods do not affect others, seed ${seed}`, { skip }, async (t) => {
+test(`edge-case policies and pods do not affect others, seed ${seed}`, { skip }, async (t) => {
   const { podA, podB, run } = await makeTestHosts(t);
   const errors: unknown[] = [];
   const storage = new FakeStorage();
@@ -125,7 +125,7 @@ test(`odd policies and pods do not affect others, seed ${seed}`, { skip }, async
   assert.deepEqual(errors, []);
 });
 
-test(`odd nodes do not affect the routes to others, seed ${seed}`, { skip }, async (t) => {
+test(`edge-case nodes do not affect the routes to others, seed ${seed}`, { skip }, async (t) => {
   const { run } = await makeTestHosts(t);
   const storage = new FakeStorage();
   const odd = new OddObjects(storage, seed);

@@ -70,7 +70,7 @@ export async function removeAcceptRules(run: RunCommand): Promise<void> {
   }
 }
 
-/** Spelled as `iptables -S` prints them. */
+/** The accept rules, in the format that `iptables -S` prints. */
 function rulesFor(pods: Subnet, services: Subnet | undefined): Rules {
   // These two cover Services whose endpoints are hosts: the API, cluster DNS and the gateway.
   const nodePorts = safe`-m conntrack --ctstate DNAT --ctorigdstport 30000:32767`;

@@ -105,7 +105,7 @@ export class KernelTable {
   }
 
   /** Whether the table exists in the kernel, possibly from an earlier process. */
-  async isThere(): Promise<boolean> {
+  async existsInKernel(): Promise<boolean> {
     const { name, run } = this.#options;
     return (await run('nft', ['list', 'tables'])).split('\n').includes(`table ${name}`);
   }
@@ -118,7 +118,7 @@ export class KernelTable {
     this.#flushes = flushes();
     if (this.#present === undefined || (!isSuspect && nowMs - this.#checkedMs < tableCheckMs)) return;
     this.#checkedMs = nowMs;
-    if (await (isSuspect ? hasCanary(name, (args) => run('nft', args)) : this.isThere())) return;
+    if (await (isSuspect ? hasCanary(name, (args) => run('nft', args)) : this.existsInKernel())) return;
     log.warn({ table: name }, 'the table was flushed; restoring it');
     this.#present = undefined;
   }

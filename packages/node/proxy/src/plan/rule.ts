@@ -1,6 +1,6 @@
 import type { Ip, Port, Subnet } from '@flotilla/base';
 
-/** How nft spells each protocol. */
+/** The nft keyword of each protocol. */
 export const protocolWords = { TCP: 'tcp', UDP: 'udp', SCTP: 'sctp' } as const;
 
 export type Protocol = keyof typeof protocolWords;

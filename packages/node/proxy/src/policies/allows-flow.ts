@@ -59,7 +59,7 @@ export function allowsFlow(
             (noneOrSome(rule.ports ?? [], matchesPort) && noneOrSome(peersOf(rule), (one) => matchesPeer(one, namespace, peer))),
         );
       } catch {
-        return false; // an invalid selector closes the policy; `PolicyPlanner` reports it
+        return false; // an invalid selector fails closed; `PolicyPlanner` reports it
       }
     });
   };

@@ -76,11 +76,13 @@ export class PodFirewall {
   };
 
   get problem(): string | undefined {
-    return this.#wait === 'over' && !this.#isTold() ? 'the proxy is forbidden to list NetworkPolicies' : this.#warning?.problem;
+    return this.#wait === 'over' && !this.#hasSyncedInputs()
+      ? 'the proxy is forbidden to list NetworkPolicies'
+      : this.#warning?.problem;
   }
 
   allows(flow: Flow): boolean {
-    if (!this.#isTold()) return this.#wait === 'over';
+    if (!this.#hasSyncedInputs()) return this.#wait === 'over';
     const { nodes, nodeName } = this.#deps;
     const family = familyOf(flow.target.ip);
     const groups =
@@ -105,7 +107,7 @@ export class PodFirewall {
     const { nodes, nodeName } = this.#deps;
     const policies = this.#policies.list();
     if (policies.length > 0 && this.#peers === undefined) this.#watchPeers();
-    if (!this.#isTold()) {
+    if (!this.#hasSyncedInputs()) {
       // Keep the rules of an earlier process. If there are none, block pod traffic until the
       // policies have synced.
       for (const table of this.#tables.values()) {
@@ -148,7 +150,7 @@ export class PodFirewall {
   }
 
   /** Whether the policies, and the objects that they select, have synced. */
-  #isTold(): boolean {
+  #hasSyncedInputs(): boolean {
     const { hasSynced } = this.#policies;
     const peers = this.#peers;
     return (
@@ -164,7 +166,7 @@ export class PodFirewall {
     const { client, clock, log } = this.#deps;
     while (this.#wait !== 'over') {
       await sleep(clock, policiesWaitMs, signal);
-      if (this.#isTold()) return;
+      if (this.#hasSyncedInputs()) return;
       const response = await client
         .resource(resourceTypes.networkPolicies)
         .list({ limit: 1, signal })

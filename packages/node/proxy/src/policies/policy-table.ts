@@ -56,13 +56,13 @@ export class PolicyTable {
    * @throws CommandError
    */
   async close(): Promise<boolean> {
-    if (this.#podRange === undefined || (await this.#table.isThere())) return false;
+    if (this.#podRange === undefined || (await this.#table.existsInKernel())) return false;
     await this.#write(everythingClosed(this.#family, this.#podRange));
     return true;
   }
 
   async #write(contents: ReadonlyMap<string, Contents>): Promise<ReadonlyMap<string, Error>> {
-    this.#isUsed ??= this.#podRange !== undefined || (await this.#table.isThere());
+    this.#isUsed ??= this.#podRange !== undefined || (await this.#table.existsInKernel());
     this.#isUsed ||= [...contents.values()].some(({ chains }) => chains.some(({ rules }) => rules.length > 0));
     return this.#isUsed ? this.#table.apply(contents) : new Map();
   }

@@ -15,7 +15,7 @@ export function serviceClash(routes: readonly ListedRoute[], range: Ipv4Range): 
   return routes.find((route) => {
     const network = overlapping(route, range);
     // A wider network behind a gateway, such as a VPN's `10.0.0.0/8`, is like a default route.
-    return network !== undefined && (isInterfaces(route) || network.size <= range.size);
+    return network !== undefined && (isConnectedRoute(route) || network.size <= range.size);
   });
 }
 
@@ -28,7 +28,7 @@ export function podClash(routes: readonly ListedRoute[], range: Ipv4Range, own: 
   return routes.find((route) => {
     const network = overlapping(route, range);
     return (
-      network !== undefined && isInterfaces(route) && !own.some((mine) => network.size <= mine.size && overlap(network, mine))
+      network !== undefined && isConnectedRoute(route) && !own.some((mine) => network.size <= mine.size && overlap(network, mine))
     );
   });
 }
@@ -83,6 +83,6 @@ function overlapping({ dst, protocol }: ListedRoute, range: Ipv4Range): Ipv4Rang
 }
 
 /** Whether this is a connected route, which the kernel adds for each interface address. */
-function isInterfaces({ protocol }: ListedRoute): boolean {
+function isConnectedRoute({ protocol }: ListedRoute): boolean {
   return protocol === 'kernel';
 }

@@ -41,7 +41,7 @@ export class RouteTable {
     const failures: RouteFailure[] = [];
     const attempt = async (change: string, verb: 'add' | 'replace' | 'del', route: PodRoute) => {
       try {
-        await this.#run('ip', [family(route.destination), 'route', verb, route.destination, ...wayOf(route), ...tag]);
+        await this.#run('ip', [family(route.destination), 'route', verb, route.destination, ...nextHopArgs(route), ...tag]);
         this.#log.info({ ...route }, change);
       } catch (error) {
         if (isForeign(error)) this.#log.debug({ ...route }, 'skipping a route: another program has one to the same destination');
@@ -104,7 +104,7 @@ export class RouteTable {
 }
 
 /** The next-hop arguments. A tunnel peer is on no connected subnet, so it needs `onlink`. */
-function wayOf({ via, tunnel }: PodRoute): readonly SafeText[] {
+function nextHopArgs({ via, tunnel }: PodRoute): readonly SafeText[] {
   return [safe`via`, via, ...(tunnel === true ? [safe`dev`, safe`${overlayTunnel}`, safe`onlink`] : [])];
 }
 

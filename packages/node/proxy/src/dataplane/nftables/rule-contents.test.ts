@@ -81,7 +81,7 @@ const golden: Record<string, { rule: Rule; commands: string }> = {
 const lines = (text: string) => text.trim().split(/\n\s*/);
 
 for (const [title, { rule: given, commands }] of Object.entries(golden)) {
-  test(`commands: ${title}`, () => {
+  test(`renders nft commands: ${title}`, () => {
     assert.deepEqual(renderChanges(safe`T`, [{ before: nothing, after: contents(given) }]), lines(commands));
   });
 }
