@@ -70,7 +70,7 @@ test('cgroup v1 gets one directory per hierarchy, and none without hierarchies',
   assert.equal(openCgroupHome('pods', { root: await tree(t, { 'proc/self/cgroup': '' }) }), undefined);
 });
 
-test('usage is CPU time and the working set, in both versions', async (t) => {
+test('usage is CPU time and the working set, on cgroup v1 and v2', async (t) => {
   const root = await tree(t, {
     'two/memory.current': '1000\n',
     'two/memory.stat': 'active_file 1\ninactive_file 300\n',

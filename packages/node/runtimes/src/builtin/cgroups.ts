@@ -42,7 +42,7 @@ export function openCgroupHome(name: string, { fromRoot = false, root = '/' }: H
       return openV2(mounted, mounted, path);
     }
   } catch {
-    return undefined; // read-only, or another user's
+    return undefined; // the cgroup is read-only, or owned by another user
   }
 }
 

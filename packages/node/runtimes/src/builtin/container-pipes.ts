@@ -39,7 +39,7 @@ export class ContainerPipes {
       this.#watcher = watch(dir, () => this.look());
       this.#watcher.on('error', () => {});
     } catch {
-      // removed already
+      // the container was already removed
     }
   }
 

@@ -66,7 +66,7 @@ export async function releaseBundle(
   { id, engine, groups = [] }: Pick<ContainerRecord, 'id' | 'engine' | 'groups'>,
 ): Promise<void> {
   const rootfs = join(dir, rootfsName);
-  // Without the mount, the state is from before a reboot or from a copy of the directory, and its processes and cgroups are not ours.
+  // Without the mount, the state is from before a reboot or from a copy of the directory, and its processes and cgroups are not this container's.
   if (existsSync(rootfs) && mountsBelow(await readMounts(), rootfs).length > 0) {
     // The runtime may have been uninstalled. The message goes where the container's parent logs.
     await runProgram(engineOf(engine).deleteCommand(id, dir)).catch((error: unknown) =>

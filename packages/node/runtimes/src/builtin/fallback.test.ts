@@ -10,7 +10,7 @@ import { outputOf, outputWith, testEngine } from './testing/subject.js';
 const test = testEngine('none', longRun);
 for (const suite of [processSuite, mountSuite]) suite(test);
 
-test('warns that it is not a security boundary, and rejects settings that it cannot enforce', async (subject) => {
+test('the fallback engine warns that it is not a security boundary, and rejects settings that it cannot enforce', async (subject) => {
   const warnings: string[] = [];
   const security = { ...shell(subject, '').security, addCapabilities: ['MKNOD'] };
   await outputWith(subject, 'true', { security, warn: (message) => warnings.push(message) });

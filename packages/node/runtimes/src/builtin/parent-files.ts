@@ -4,7 +4,7 @@ import { readJson, readText, type StartedRecord, shimFile, writeJson } from '../
 import { descendsFrom, identify, identityOf, type ProcessIdentity } from '../local/proc.js';
 import { describeSpawnError } from '../local/spawn-error.js';
 
-/** The engine writes the container's PID there once its program runs. */
+/** The file in the bundle to which the engine writes the container's PID once its program runs. */
 export const pidFile = 'pid';
 export const runtimeLogFile = 'runtime.log';
 const processFile = 'process.json';

@@ -33,7 +33,7 @@ import { LogRotation } from './log-rotation.js';
 import { imageService } from './protocol/image-service.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import { Relist } from './relist.js';
-import { imageVolumeSupport, type RuntimeFacts, readRuntimeFacts } from './runtime-info.js';
+import { type CriRuntimeInfo, imageVolumeSupport, readRuntimeInfo } from './runtime-info.js';
 import { ensureSandboxImage } from './sandbox-image.js';
 import { Sandboxes } from './sandboxes.js';
 import { connectCommand, connectPort } from './streaming.js';
@@ -70,7 +70,7 @@ export class CriRuntime implements ContainerRuntime {
   #sandboxImage: Promise<void> | undefined;
   #knowsPodCidr = false;
   /** Read once: a change to the runtime's configuration needs a kubelet restart. */
-  readonly #facts = once(() => readRuntimeFacts(this.#client));
+  readonly #facts = once(() => readRuntimeInfo(this.#client));
   readonly #prepared = once(() => this.#prepare());
 
   /** @param version the runtime's response to `Version` */
@@ -262,7 +262,7 @@ export class CriRuntime implements ContainerRuntime {
     this.#client.close();
   }
 
-  async #prepare(): Promise<RuntimeFacts> {
+  async #prepare(): Promise<CriRuntimeInfo> {
     const facts = await this.#facts();
     const image = facts.sandboxImage;
     if (image !== undefined) await ensureSandboxImage(image, this.#images, this.#options.log);

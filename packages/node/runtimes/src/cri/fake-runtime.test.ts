@@ -22,7 +22,7 @@ import { openCri } from './open-cri.js';
 import { imageService } from './protocol/image-service.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import { Relist } from './relist.js';
-import { readRuntimeFacts } from './runtime-info.js';
+import { readRuntimeInfo } from './runtime-info.js';
 
 /** A fake CRI server whose handlers each test defines. */
 async function fakeRuntime(t: TestContext) {
@@ -248,7 +248,7 @@ test('reads the cgroup driver from RuntimeConfig, or else from the verbose statu
   let info: Record<string, string> = runc(true);
   service.on(runtimeService.status, () => ({ info, runtimeHandlers: [{ name: '', features: { userNamespaces: true } }] }));
   await service.listen(socketPath);
-  const { features, ...facts } = await readRuntimeFacts(client);
+  const { features, ...facts } = await readRuntimeInfo(client);
   assert.deepEqual([features('').userNamespaces, features('kata').userNamespaces], [true, false]);
   assert.equal(features('').supplementalGroupsPolicy, false);
   assert.deepEqual(facts, {
@@ -259,8 +259,8 @@ test('reads the cgroup driver from RuntimeConfig, or else from the verbose statu
     cniBinDirs: ['/opt/cni/bin', '/usr/lib/cni'],
   });
   info = runc(false);
-  assert.equal((await readRuntimeFacts(client)).cgroupDriver, 'CGROUPFS');
+  assert.equal((await readRuntimeInfo(client)).cgroupDriver, 'CGROUPFS');
   info = { config: 'storage = "overlay"' };
   service.on(runtimeService.runtimeConfig, () => ({ linux: { cgroupDriver: 'SYSTEMD' as const } }));
-  assert.equal((await readRuntimeFacts(client)).cgroupDriver, 'SYSTEMD');
+  assert.equal((await readRuntimeInfo(client)).cgroupDriver, 'SYSTEMD');
 });

@@ -8,7 +8,7 @@ import { runtimeService } from './protocol/runtime-service.js';
 export type CgroupDriver = 'SYSTEMD' | 'CGROUPFS';
 
 /** The parts of a runtime's configuration that the kubelet needs. */
-export interface RuntimeFacts {
+export interface CriRuntimeInfo {
   readonly cgroupDriver: CgroupDriver;
   /** The pause image; undefined if the runtime needs none or does not report it. */
   readonly sandboxImage: string | undefined;
@@ -34,13 +34,13 @@ interface CniConfig {
   readonly PluginConfDir?: string;
 }
 
-export async function readRuntimeFacts(client: CriClient): Promise<RuntimeFacts> {
+export async function readRuntimeInfo(client: CriClient): Promise<CriRuntimeInfo> {
   const { info, runtimeHandlers, features } = await client.call(runtimeService.status, { verbose: true });
   const { containerd, sandboxImage, enableSelinux = true, disableApparmor = false } = parse<ContainerdConfig>(info['config']);
   const { PluginDirs, PluginConfDir } = parse<CniConfig>(info['cniconfig']);
   const options = containerd?.runtimes?.[containerd.defaultRuntimeName ?? '']?.options;
   return {
-    cgroupDriver: (await askedDriver(client)) ?? (options?.SystemdCgroup === true ? 'SYSTEMD' : 'CGROUPFS'),
+    cgroupDriver: (await queryCgroupDriver(client)) ?? (options?.SystemdCgroup === true ? 'SYSTEMD' : 'CGROUPFS'),
     sandboxImage,
     cniConfDir: PluginConfDir ?? '/etc/cni/net.d',
     cniBinDirs: PluginDirs ?? ['/opt/cni/bin', '/usr/lib/cni'],
@@ -59,7 +59,7 @@ export async function readRuntimeFacts(client: CriClient): Promise<RuntimeFacts>
 }
 
 /** Gets the cgroup driver from `RuntimeConfig`, which runtimes older than 2023 lack. */
-async function askedDriver(client: CriClient): Promise<CgroupDriver | undefined> {
+async function queryCgroupDriver(client: CriClient): Promise<CgroupDriver | undefined> {
   try {
     return (await client.call(runtimeService.runtimeConfig, {})).linux?.cgroupDriver;
   } catch (error) {
@@ -82,7 +82,7 @@ const imageVolumeVersions: Readonly<Record<string, readonly [volumes: string, su
   'cri-o': ['1.31', '1.33'],
 };
 
-/** An older runtime ignores the fields, and would mount the wrong directory. */
+/** An older runtime ignores CRI's image volume fields, and would mount the wrong directory. */
 export function imageVolumeSupport(name: string, version: string): Pick<RuntimeFeatures, 'imageVolumes' | 'imageVolumeSubPaths'> {
   const [volumes, subPaths] = imageVolumeVersions[name] ?? ['0', '0'];
   const number = version.replace(/^v/, '');

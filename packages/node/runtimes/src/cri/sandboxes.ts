@@ -9,7 +9,7 @@ import { cgroupParent, configureCgroup, releaseCgroup } from './pod-cgroups.js';
 import { runtimeService } from './protocol/runtime-service.js';
 import type { sandboxItem } from './protocol/sandbox-messages.js';
 import { retryStop } from './retry-stop.js';
-import type { RuntimeFacts } from './runtime-info.js';
+import type { CriRuntimeInfo } from './runtime-info.js';
 import { type CriSandboxConfig, criSandboxConfig, readSandboxConfig } from './sandbox-config.js';
 
 export interface SandboxesOptions {
@@ -21,7 +21,7 @@ export interface SandboxesOptions {
   /** `--cgroup-root` */
   readonly cgroupRoot: string;
   /** Ensures that the runtime has the sandbox image, and returns its configuration. */
-  prepare(): Promise<RuntimeFacts>;
+  prepare(): Promise<CriRuntimeInfo>;
 }
 
 /** The immutable properties of a sandbox, which are cached. */

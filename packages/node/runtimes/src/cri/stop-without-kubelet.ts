@@ -8,7 +8,7 @@ import { removeCniConfig } from './cni-config.js';
 import { CriClient } from './cri-client.js';
 import { CriRuntime } from './cri-runtime.js';
 import { releaseNodeCgroups } from './pod-cgroups.js';
-import { readRuntimeFacts } from './runtime-info.js';
+import { readRuntimeInfo } from './runtime-info.js';
 
 interface Record {
   readonly socketPath: string;
@@ -56,7 +56,7 @@ export async function stopLeftPods(rootDir: string, graceMs: number, clock: Cloc
     const sandboxes = await runtime.listPodSandboxes();
     await Promise.all(sandboxes.map(({ id }) => (remove ? runtime.removePodSandbox(id) : runtime.stopPodSandbox(id))));
     if (remove) {
-      const { cniConfDir, cgroupDriver } = await readRuntimeFacts(client);
+      const { cniConfDir, cgroupDriver } = await readRuntimeInfo(client);
       await removeCniConfig(cniConfDir, join(rootDir, 'pod-addresses'));
       await releaseNodeCgroups(cgroupDriver, record.cgroupRoot ?? '/');
     }

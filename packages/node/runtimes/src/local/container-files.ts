@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { writeFileAtomic } from '@flotilla/system/atomic-write'; // not the index: every container's shim loads this file
+import { writeFileAtomic } from '@flotilla/system/atomic-write'; // avoids loading the package index in every container's shim
 import type { ProcessUser } from '../runtime.js';
 import type { ProcessIdentity } from './proc.js';
 

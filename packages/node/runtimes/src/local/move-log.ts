@@ -26,7 +26,7 @@ export function moveLog(path: string, filesMax: number, rotation = 0): string {
   });
 }
 
-/** Sorts after those of earlier rotations, even if the clock was set back. */
+/** Returns a suffix that sorts after those of earlier rotations, even if the clock was set back. */
 function nextSuffix(earlier: readonly string[], rotation: number): string {
   const suffix = (stamp: string, count: number) => `${stamp}-${String(count).padStart(6, '0')}`;
   const now = suffix(new Date().toISOString().replace(/[-:.TZ]/g, ''), rotation);

@@ -30,7 +30,7 @@ export class ImageCatalog {
   readonly #folders: readonly string[];
   #images = new Map<string, CatalogImage>();
 
-  /** @param folders later ones win */
+  /** @param folders catalog directories; later ones take precedence */
   constructor(folders: readonly string[]) {
     this.#folders = folders;
     this.#read();

@@ -1,6 +1,6 @@
 import type { ContainerSecurity } from '../../runtime.js';
 
-/** In the order of their numbers; see capabilities(7). */
+/** All Linux capabilities, in numeric order; see capabilities(7). */
 export const allCapabilities = names(`
   CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE NET_BIND_SERVICE NET_BROADCAST NET_ADMIN
   NET_RAW IPC_LOCK IPC_OWNER SYS_MODULE SYS_RAWIO SYS_CHROOT SYS_PTRACE SYS_PACCT SYS_ADMIN SYS_BOOT SYS_NICE SYS_RESOURCE SYS_TIME

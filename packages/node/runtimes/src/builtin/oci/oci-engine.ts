@@ -58,7 +58,7 @@ export class OciEngine implements Engine {
     const log = `${name}.log`;
     const pid = `${name}.pid`;
     const env = terminal && !main.env.some((entry) => entry.startsWith('TERM=')) ? [...main.env, 'TERM=xterm'] : main.env;
-    // In a file, because the environment may hold secrets and every user can read a command line.
+    // The process spec is passed in a file, because the environment may hold secrets and every user can read a command line.
     writeJson(dir, processFile, { ...main, args, env, terminal });
     const flags = ['--process', join(dir, processFile), '--pid-file', join(dir, pid), ...(terminal ? ['--tty'] : [])];
     // Older versions of crun do not apply the OOM score to an exec.

@@ -33,7 +33,7 @@ test("Docker's conditions in a seccomp profile are applied, and an empty profile
   assert.throws(() => parse({}), /defaultAction/);
 });
 
-test('SELinux options are completed, and cannot inject mount options', () => {
+test('SELinux options get defaults, and cannot inject mount options', () => {
   const labels = (level: string) => seLinuxLabels({ ...security, seLinux: { level } }, 'uid');
   assert.deepEqual(labels('s0:c1,c2'), {
     process: 'system_u:system_r:container_t:s0:c1,c2',

@@ -107,7 +107,7 @@ export function processSuite(test: EngineTest): void {
     cgroups,
   );
 
-  test('Strict omits the groups of the image, and runAsGroup works alone', async (subject) => {
+  test('supplementalGroupsPolicy Strict omits image groups, and runAsGroup works alone', async (subject) => {
     assert.deepEqual(await outputOf(subject, 'id -G', { supplementalGroupsPolicy: 'Strict' }, 'test/ada'), ['1001']);
     assert.deepEqual(await outputOf(subject, 'id -u; id -G', { runAsGroup: 7 }, 'test/ada'), ['1000', '7 2000']);
   });

@@ -41,7 +41,7 @@ const openImages = () => ImageStore.open({ dir: imageDir, log: silentLogger, clo
 
 /**
  * Registers the runtime contract for an engine.
- * @returns how to register more tests
+ * @returns a function that registers more tests
  */
 export function testEngine(engine: string, ...requirements: readonly Requirement[]): EngineTest {
   const all = [...requirements, privileged, program('busybox', 'ip')];
