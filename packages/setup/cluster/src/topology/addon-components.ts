@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { anyNodeAddress, type Host, loadbalancerHost, nodeAddresses } from './cluster.js';
 import { cert, key, numbered, storeMetricsPort } from './component-names.js';
 import { certificateNames, kubeconfigNames } from './credential-names.js';
+import { componentPorts } from './ports.js';
 import { type Plan, type ProcessSpec, stages } from './process-spec.js';
 
 /** The ports on which the add-on manager probes the add-ons. */
@@ -44,7 +45,7 @@ export function metrics({ paths }: Plan, host: Host, index = 0): ProcessSpec {
 
 /** The Ingress controller, which clients reach through node ports. */
 export function gateway({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
-  const port = 10_080;
+  const port = componentPorts.gatewayHttp;
   const healthPort = addonPorts.gatewayHealth;
   const published =
     cluster.ingressAddresses ?? (cluster.bridge === undefined ? nodeAddresses(cluster) : [anyNodeAddress(cluster)]);
@@ -52,7 +53,7 @@ export function gateway({ cluster, paths }: Plan, host: Host, index?: number): P
     `--kubeconfig=${join(paths.pki, kubeconfigNames.gateway)}`,
     `--bind-address=${host.address}`,
     `--http-port=${port}`,
-    '--https-port=10443',
+    `--https-port=${componentPorts.gatewayHttps}`,
     `--healthz-port=${healthPort}`,
     `--publish-addresses=${published.join(',')}`,
     `--tls-cert-file=${cert(paths, certificateNames.gateway)}`,

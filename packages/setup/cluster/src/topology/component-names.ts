@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+import { componentPorts } from './ports.js';
 import type { StatePaths } from './process-spec.js';
 
-export const storeMetricsPort = 2381;
+export const storeMetricsPort = componentPorts.storeMetrics;
 
 type Folder = Pick<StatePaths, 'pki'>;
 

@@ -10,10 +10,11 @@ import {
 } from './cluster.js';
 import { cert, key, numbered, storeMetricsPort } from './component-names.js';
 import { certificateNames, kubeconfigNames } from './credential-names.js';
+import { componentPorts } from './ports.js';
 import { type Plan, type ProcessSpec, type StatePaths, stages } from './process-spec.js';
 
-const storeClientPort = 2379;
-const storePeerPort = 2380;
+const storeClientPort = componentPorts.storeClient;
+const storePeerPort = componentPorts.storePeer;
 export const apiserverPort = 6443;
 
 /**
@@ -221,7 +222,7 @@ function electedStage(index = 0): number {
 }
 
 export function scheduler({ paths }: Plan, host: Host, index?: number): ProcessSpec {
-  const port = 10_259;
+  const port = componentPorts.scheduler;
   const certName = certificateNames.scheduler(host.name);
   const args = [...electedArgs(paths, host, port, certName, kubeconfigNames.scheduler), ...tracingArgs(paths)];
   const address = `${host.address}:${port}`;
@@ -249,7 +250,7 @@ function reservedHosts(cluster: Cluster): readonly string[] {
 }
 
 export function controllerManager({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
-  const port = 10_257;
+  const port = componentPorts.controllerManager;
   const args = [
     ...electedArgs(paths, host, port, certificateNames.controllerManager(host.name), kubeconfigNames.controllerManager),
     '--allocate-node-cidrs=true',
@@ -293,7 +294,7 @@ export function cloudControllerManager({ paths }: Plan, host: Host, pool: readon
 }
 
 export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, host: Host, index?: number): ProcessSpec {
-  const port = 10_250;
+  const port = componentPorts.kubelet;
   const name = numbered('kubelet', index);
   const podsRootDir = join(paths.data, name);
   const certName = certificateNames.kubelet(host.name);
@@ -338,7 +339,7 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
 }
 
 export function proxy({ cluster, paths }: Plan, host: Host, index?: number): ProcessSpec {
-  const port = 10_256;
+  const port = componentPorts.proxy;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.proxy(host.name))}`,
     `--hostname-override=${host.name}`,

@@ -1,6 +1,7 @@
 import { addonPorts } from './addon-components.js';
 import { hasAddon } from './addon-names.js';
 import type { Cluster } from './cluster.js';
+import { componentPorts } from './ports.js';
 
 /** The TCP ports of the store, the gateway, the kubelet and the other components. */
 const tcpPorts = [2_379, 2_380, 2_381, 10_080, 10_443, 10_250, 10_256, 10_257, 10_259];
@@ -15,7 +16,7 @@ export function nodeLoadBalancerArgs(cluster: Cluster): readonly string[] {
   if (cluster.hasNodeLoadBalancer !== true) return [];
   const dns = hasAddon(cluster, 'dns') ? [53] : [];
   const reserved = [
-    ...[cluster.apiPort, ...tcpPorts, ...Object.values(addonPorts), ...dns].map((port) => `${port}/TCP`),
+    ...[cluster.apiPort, ...tcpPorts, ...dns].map((port) => `${port}/TCP`),
     ...[...udpPorts, ...dns].map((port) => `${port}/UDP`),
   ];
   return ['--node-load-balancer=true', `--node-load-balancer-reserved-ports=${reserved.join(',')}`];

@@ -1,9 +1,8 @@
-import { once } from 'node:events';
 import { createServer, type Server } from 'node:https';
 import { join } from 'node:path';
 import type { Logger } from '@flotilla/base';
 import { certificateNames } from '@flotilla/cluster';
-import { type ReloadingTls, reloadingTls } from '@flotilla/process';
+import { listen, type ReloadingTls, reloadingTls } from '@flotilla/process';
 import type { ControlApiOptions } from '../control/control-api.js';
 import { controlListener } from '../control/control-server.js';
 
@@ -27,6 +26,6 @@ export async function serveRemoteControl(
 ): Promise<Server> {
   const server = createServer({ ...tls.current(), requestCert: true, rejectUnauthorized: true }, controlListener(options));
   tls.onChange((next) => server.setSecureContext(next));
-  await once(server.listen(address), 'listening');
+  await listen(server, address.port, address.host);
   return server;
 }
