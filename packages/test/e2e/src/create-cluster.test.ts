@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { imageArchive } from '@flotilla/images';
 import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
@@ -58,6 +59,14 @@ spec:
     assert.match(second, /^n1 {3}\[kubelet-start\] The cluster has signed/m);
     const nodes = await kubectl('get', 'nodes', '-o=wide');
     assert.match(nodes, /cp1 +Ready +control-plane .* containerd:.*\nn1 +Ready +<none> .* containerd:/);
+  });
+
+  test("image load on a control plane imports the image into every machine's containerd", async () => {
+    const archive = join(folder, 'app.tar');
+    await writeFile(archive, imageArchive({ name: 'localhost/app:1', config: {}, files: [{ path: '/version', text: '1' }] }));
+    await machines.output('cp1', 'sh', '-c', 'flotilla image load - <"$0"', archive);
+    for (const name of ['cp1', 'n1'])
+      assert.match(await machines.output(name, 'ctr', '--namespace=k8s.io', 'images', 'list', '--quiet'), /^localhost\/app:1$/m);
   });
 
   test('containerd runs the pods, and none remain after the machine leaves', async () => {
