@@ -113,7 +113,15 @@ export class Kubelet {
     });
     this.#endedLogs = this.#host.openEndedLogs({ dir: join(config.rootDir, 'ended-logs'), ...config.endedLogs, clock, log });
     this.#agent = this.#makeAgent();
-    this.#csi = this.#openCsi();
+    const recorder = new EventRecorder({
+      events: client.resource(resourceTypes.events),
+      component: 'kubelet',
+      host: config.nodeName,
+      clock,
+      random,
+      log,
+    });
+    this.#csi = this.#openCsi(recorder);
     this.#claims = new ClaimedVolumes({
       claims: client.resource(resourceTypes.persistentVolumeClaims),
       volumes: client.resource(resourceTypes.persistentVolumes),
@@ -131,14 +139,6 @@ export class Kubelet {
         countTerminations(before, wanted);
         this.#traces?.statusChanged(pod, before, wanted);
       },
-    });
-    const recorder = new EventRecorder({
-      events: client.resource(resourceTypes.events),
-      component: 'kubelet',
-      host: config.nodeName,
-      clock,
-      random,
-      log,
     });
     const events = podEvents(recorder);
     this.#recordNodeEvents(recorder);
@@ -349,7 +349,7 @@ export class Kubelet {
     });
   }
 
-  #openCsi(): Csi {
+  #openCsi(recorder: EventRecorder): Csi {
     const { client, clock, log } = this.#deps;
     const { nodeName, rootDir } = this.#config;
     return this.#host.openCsi({
@@ -360,6 +360,7 @@ export class Kubelet {
       log,
       canOwn: this.#runtime.ownRoot,
       report: () => this.#agent.report(),
+      recordNodeEvent: (type, reason, message) => this.#node && recorder[type](this.#node, reason, message),
       rejectPod: (pod) => {
         const message = 'Node has reached its volume attachment limit, rejecting pod';
         void this.#workers.terminate(pod, { reason: 'VolumeAttachmentLimitExceeded', message, graceSeconds: 1 });

@@ -119,6 +119,8 @@ export const pluginRescanMs = 10_000;
 export const csiDriverRereadMs = 60_000;
 /** How long a pod waits for its volumes to be attached before the timeout is reported. */
 export const attachWaitMs = 123_000;
+/** Backoff between attempts to unstage a CSI volume. */
+export const unstageRetry = { baseMs: 500, maxMs: 122_000 };
 /** Flotilla's: polling interval while a pod waits for its volumes to be attached. */
 export const attachPollMs = 500;
 

@@ -128,3 +128,10 @@ test('names the drained, lost or deleted node of the volume that a pod waits for
   assert.match(report(objects), /Volume pv is on a node that is no longer in the cluster/);
   assert.match(report([...objects, node('a')]), /^No node can run pod p/);
 });
+
+test('reports a volume that a node fails to unstage, until that is resolved', () => {
+  const about = (volume: string, reason: string) => ({ ...event('n', reason, 5), message: `volume "${volume}"` });
+  const objects = [node('n'), about('pv', 'FailedUnmount')];
+  assert.match(report([...objects, about('other', 'UnmountResolved')]), /^Node n fails to unmount volume pv /);
+  assert.equal(report([...objects, about('pv', 'UnmountResolved')]), '');
+});

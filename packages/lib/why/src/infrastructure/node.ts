@@ -4,6 +4,7 @@ import { fullDisk } from '../limits.js';
 import { kubectl } from '../text.js';
 import { conditionOf, type View } from '../view.js';
 import { dnsRedundancy } from './dns.js';
+import { failingUnstages } from './volume.js';
 
 const pressures: Readonly<Record<string, string>> = {
   MemoryPressure: 'Move pods to other nodes, or set memory limits on the largest.',
@@ -29,7 +30,7 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
   }
   return {
     summary: `Node ${name} is ${conditionOf(node, 'Ready', 'True') ? 'Ready' : 'NotReady'}.`,
-    findings: [...down, ...diskFull(view, node), ...findings],
+    findings: [...down, ...diskFull(view, node), ...failingUnstages(view, node), ...findings],
   };
 }
 

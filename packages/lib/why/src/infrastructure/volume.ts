@@ -1,5 +1,6 @@
 import {
   claimNamesOf,
+  type Event,
   matchesTerm,
   type Node,
   type Persisted,
@@ -9,8 +10,11 @@ import {
 } from '@flotilla/api';
 import { type Finding, finding, via } from '../finding.js';
 import { kubectl, listText } from '../text.js';
-import { conditionOf, lastWarning, type View } from '../view.js';
+import { conditionOf, eventsOf, lastWarning, type View } from '../view.js';
 import { pendingRestore } from './backup.js';
+
+const unmountFix =
+  'Check that the CSI driver runs on that node, and stop any process there that still uses the volume. The kubelet keeps retrying.';
 
 /** Why a pod cannot be scheduled: it needs a volume that only drained, lost or deleted nodes can reach. */
 export function strandedVolumes(view: View, pod: Persisted<Pod>): readonly Finding[] {
@@ -58,7 +62,29 @@ export function failingUnmount(view: View, pod: Persisted<Pod>): readonly Findin
       reason: 'FailedUnmount',
       cause: `Pod ${name} cannot be deleted: node ${pod.spec.nodeName} fails to unmount its volume`,
       evidence: [warning.message, 'Until then, no other node can use the volume.'],
-      fix: 'Check that the CSI driver runs on that node, and stop any process there that still uses the volume. The kubelet keeps retrying.',
+      fix: unmountFix,
     }),
   ];
+}
+
+/** Volumes that stay mounted on a node although their pods are gone. */
+export function failingUnstages(view: View, node: Persisted<Node>): readonly Finding[] {
+  // Timestamps have whole seconds. Within one, the resolution is taken to follow the failure.
+  const rank = ({ lastTimestamp, reason }: Event) => Date.parse(lastTimestamp ?? '') + Number(reason === 'UnmountResolved');
+  const events = eventsOf(view, node)
+    .filter(({ reason }) => reason === 'FailedUnmount' || reason === 'UnmountResolved')
+    .sort((a, b) => rank(b) - rank(a));
+  const seen = new Set<string>();
+  return events.flatMap(({ reason, message = '' }) => {
+    const volume = /volume "([^"]+)"/i.exec(message)?.[1];
+    if (volume === undefined || seen.has(volume)) return []; // only a volume's latest event counts
+    seen.add(volume);
+    if (reason !== 'FailedUnmount') return [];
+    return finding(node, {
+      reason: 'FailedUnmount',
+      cause: `Node ${node.metadata.name} fails to unmount volume ${volume}`,
+      evidence: [message, 'Until it succeeds, the volume cannot be detached from the node.'],
+      fix: unmountFix,
+    });
+  });
 }

@@ -10,19 +10,21 @@ import type { SourcedVolume } from '../claims.js';
 import { applyFsGroup } from '../ownership.js';
 import { type PayloadContext, VolumeError } from '../payload.js';
 import type { Attachments } from './attachments.js';
-import { type DriverPaths, driverPaths } from './driver-paths.js';
+import { type DriverPaths, driverPaths, stagingPathOf } from './driver-paths.js';
 import type { CsiDriver, CsiDrivers } from './drivers.js';
 import type { Expansion } from './expansion.js';
 import { isFinalError } from './final-error.js';
 import { podAttributes, podTokens } from './pod-attributes.js';
 import { node } from './protocol.js';
 import { capabilityOf, secretOf } from './request-parts.js';
+import { type RecordNodeEvent, UnstageRetries } from './unstage-retries.js';
 import {
   publishedIn,
   publishedOnNode,
   removeDeviceFile,
   removeVolumeFolder,
   targetPathOf,
+  uniqueNameOf,
   type VolumeData,
   writeVolumeData,
 } from './volume-data.js';
@@ -40,8 +42,9 @@ export interface CsiVolumesOptions {
   readonly expansion: Expansion;
   /** Whether this process may change the group of files. */
   readonly canOwn: boolean;
-  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly clock: Clock;
   readonly log: Logger;
+  readonly recordNodeEvent: RecordNodeEvent;
   /** Called when a volume cannot be attached because the node has reached the driver's limit. */
   onExhausted(pod: Pod, driver: string): Promise<void>;
 }
@@ -65,11 +68,13 @@ interface Published {
 export class CsiVolumes {
   readonly #options: CsiVolumesOptions;
   readonly #lock = new KeyedLock();
+  readonly #retries: UnstageRetries;
   /** By target path. After a kubelet restart, volumes are published again, which is idempotent. */
   readonly #published = new Map<string, Published>();
 
   constructor(options: CsiVolumesOptions) {
     this.#options = options;
+    this.#retries = new UnstageRetries({ ...options, lock: this.#lock, unstage: (data) => this.#unstage(data) });
   }
 
   /**
@@ -78,7 +83,12 @@ export class CsiVolumes {
    */
   async recover(): Promise<void> {
     for (const { data, targetPath } of await publishedOnNode(this.#options.podsDir))
-      if (data.attachmentID !== undefined) this.#options.attachments.use(targetPath, nameOf(data));
+      if (data.attachmentID !== undefined) this.#options.attachments.use(targetPath, uniqueNameOf(data));
+    await this.#retries.recover();
+  }
+
+  close(): void {
+    this.#retries.close();
   }
 
   /**
@@ -105,20 +115,25 @@ export class CsiVolumes {
   }
 
   /**
-   * Unpublishes and unstages a pod's CSI volumes. Idempotent.
+   * Unpublishes and unstages a pod's CSI volumes. Idempotent. A failed unstage is retried in the
+   * background and does not block the pod's deletion.
    * @throws VolumeError or GrpcError, in which case volumes may still be mounted
    */
   async tearDown(podDir: string): Promise<void> {
     const { attachments, drivers, pluginsDir } = this.#options;
     // A driver that is down must not keep the volumes of others mounted.
     const removals = (await publishedIn(podDir)).map(({ data, targetPath }) =>
-      this.#lock.run(nameOf(data), async () => {
+      this.#lock.run(uniqueNameOf(data), async () => {
         const driver = drivers.get(data.driverName);
         const paths = driverPaths(pluginsDir, podDir, data);
         await driver.call(node.unpublishVolume, { volumeId: data.volumeHandle, targetPath: driver.seen(paths.target) });
         this.#published.delete(targetPath);
         if (data.volumeMode === 'Block') await removeDeviceFile(paths.target);
-        if (!(await this.#hasOtherUsers(data, targetPath))) await this.#unstage(data, paths, driver);
+        if (!(await this.#hasOtherUsers(data, targetPath)))
+          await this.#unstage(data).then(
+            () => this.#retries.remove(data),
+            (error: unknown) => this.#retries.add(data, error),
+          );
         await removeVolumeFolder(targetPath);
         await attachments.release(targetPath);
       }),
@@ -174,6 +189,8 @@ export class CsiVolumes {
     };
     const paths = driverPaths(pluginsDir, podDir, data);
     const mayBeStaged = (await publishedIn(podDir)).some(({ targetPath }) => targetPath === path);
+    // The CSIDriver may have waived attachment while the pod was waiting for it.
+    if (!isAttached && !mayBeStaged) await attachments.release(path);
     await writeVolumeData(path, data);
     try {
       await this.#stage(facts, paths.staging, driver, context, publishContext);
@@ -183,7 +200,7 @@ export class CsiVolumes {
       if (isFinalError(error) && !mayBeStaged) {
         await removeVolumeFolder(path);
         if (!(await this.#hasOtherUsers(data, path)))
-          await removeStagingPath(data, paths).catch(ignoreCodes('ENOTEMPTY', 'EBUSY'));
+          await removeStagingPath(data, paths.staging).catch(ignoreCodes('ENOTEMPTY', 'EBUSY'));
       }
       throw error;
     }
@@ -240,16 +257,18 @@ export class CsiVolumes {
 
   async #hasOtherUsers(data: VolumeData, targetPath: string): Promise<boolean> {
     const users = await publishedOnNode(this.#options.podsDir);
-    return users.some((user) => user.targetPath !== targetPath && nameOf(user.data) === nameOf(data));
+    return users.some((user) => user.targetPath !== targetPath && uniqueNameOf(user.data) === uniqueNameOf(data));
   }
 
-  async #unstage(data: VolumeData, paths: DriverPaths, driver: CsiDriver): Promise<void> {
+  async #unstage(data: VolumeData): Promise<void> {
+    const driver = this.#options.drivers.get(data.driverName);
+    const staging = stagingPathOf(this.#options.pluginsDir, data);
     if (data.volumeLifecycleMode === 'Ephemeral' || !(await driver.can('STAGE_UNSTAGE_VOLUME'))) return;
     await driver.call(node.unstageVolume, {
       volumeId: data.volumeHandle,
-      stagingTargetPath: driver.seen(paths.staging),
+      stagingTargetPath: driver.seen(staging),
     });
-    await removeStagingPath(data, paths);
+    await removeStagingPath(data, staging);
   }
 
   async #giveToGroup(
@@ -278,14 +297,10 @@ export class CsiVolumes {
   }
 }
 
-async function removeStagingPath({ volumeMode }: VolumeData, { staging }: DriverPaths): Promise<void> {
+async function removeStagingPath({ volumeMode }: VolumeData, staging: string): Promise<void> {
   // For a device, the directory holds only the driver's own files.
   if (volumeMode === 'Block') await rmdir(staging).catch(ignoreCodes('ENOENT', 'ENOTEMPTY'));
   else await removeVolumeFolder(staging);
-}
-
-function nameOf({ driverName, volumeHandle }: VolumeData): string {
-  return attachedVolumeName({ driver: driverName, handle: volumeHandle });
 }
 
 function checkLifecycle({ lifecycle, driver }: CsiVolumeInfo, told: CSIDriver | undefined): void {

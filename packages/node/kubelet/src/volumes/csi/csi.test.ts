@@ -26,6 +26,7 @@ class Storage {
   readonly rootDir: string;
   readonly cluster: FakeCluster;
   readonly driver: FolderDriver;
+  readonly events: string[] = [];
   readonly rejected: Pod[] = [];
   readonly #open = new Set<Csi>();
 
@@ -66,6 +67,7 @@ class Storage {
       canOwn: false,
       clock,
       log: silentLogger,
+      recordNodeEvent: (_type, reason, message) => this.events.push(`${reason}: ${message}`),
       rejectPod: (pod) => this.rejected.push(pod),
       report: async () => {
         const status = { volumesInUse: csi.volumesInUse() };
@@ -439,4 +441,60 @@ test("follows the claim's resize status, and reports failed expansions in it", a
   assert.deepEqual(await step('NodeResizeInfeasible'), infeasible);
   assert.deepEqual(await step('NodeResizePending'), ['2Gi', undefined]);
   assert.deepEqual(await step('NodeResizePending', 'OutOfRange'), ['2Gi', 'NodeResizeInfeasible', 'NodeResizeError']);
+});
+
+test('a failed unstage frees the pod, keeps the volume in use, and is retried after a restart', async (t) => {
+  const storage = await Storage.start(t);
+  const clock = new ManualClock();
+  const before = await storage.kubelet(clock);
+  const pod = podWith(await storage.claim('data'));
+  const attached = { driverName: name, volumeHandle: 'vol-data', specVolID: 'pv-data', attachmentID: 'csi-1' };
+  await writeVolumeData(await storage.setUp(before, pod), attached);
+  storage.driver.failures.set('unstage', new GrpcError('Internal', 'target is busy'));
+  await before.volumes.tearDown(storage.podDir(pod));
+  await rm(storage.podDir(pod), { recursive: true });
+  assert.match(storage.events.join(), /^FailedUnmount: .* volume "pv-data": .*target is busy$/);
+  before.close();
+  const after = await storage.kubelet(clock);
+  clock.advance(500);
+  await eventually('the retry fails', () => storage.events.length === 2);
+  for (const csi of [before, after]) assert.deepEqual(csi.volumesInUse(), [`kubernetes.io/csi/${name}^vol-data`]);
+  storage.driver.failures.clear();
+  clock.advance(1_000);
+  await eventually('the volume is released', () => after.volumesInUse().length === 0);
+  assert.deepEqual(storage.methods.slice(2), ['unpublish', 'unstage', 'unstage', 'unstage']);
+  assert.deepEqual((await storage.kubelet(clock)).volumesInUse(), []);
+});
+
+test('does not retry a failed unstage once another pod uses the volume', async (t) => {
+  const storage = await Storage.start(t);
+  const clock = new ManualClock();
+  const csi = await storage.kubelet(clock);
+  const volume = await storage.claim('data');
+  await storage.setUp(csi, podWith(volume));
+  storage.driver.failures.set('unstage', new GrpcError('Internal', 'target is busy'));
+  await csi.volumes.tearDown(storage.podDir(podWith(volume)));
+  storage.driver.failures.clear();
+  await storage.setUp(csi, podWith(volume, 'b'));
+  clock.advance(500);
+  await eventually('the retries end', () => storage.events.some((event) => event.startsWith('UnmountResolved')));
+  await csi.volumes.tearDown(storage.podDir(podWith(volume, 'b')));
+  assert.deepEqual(storage.methods.slice(3), ['unstage', 'stage', 'publish', 'unpublish', 'unstage']);
+});
+
+test('a waiting volume leaves volumesInUse when a new CSIDriver waives attachment', async (t) => {
+  const storage = await Storage.start(t, {}, {});
+  const csi = await storage.kubelet();
+  const pod = podWith(await storage.claim('data'));
+  await assert.rejects(storage.setUp(csi, pod), VolumePending);
+  const drivers = storage.cluster.client().resource(kinds.csiDrivers);
+  await drivers.delete(name);
+  await drivers.create({
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'CSIDriver',
+    metadata: { name },
+    spec: { attachRequired: false },
+  });
+  await storage.setUp(csi, pod);
+  assert.deepEqual(csi.volumesInUse(), []);
 });

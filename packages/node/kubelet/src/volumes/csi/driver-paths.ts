@@ -10,12 +10,16 @@ export interface DriverPaths {
 
 /** Returns Kubernetes' paths, which drivers' manifests rely on. */
 export function driverPaths(pluginsDir: string, podDir: string, data: VolumeData): DriverPaths {
-  const { driverName, volumeHandle, specVolID = '' } = data;
+  const { volumeMode, specVolID = '' } = data;
+  const target =
+    volumeMode === 'Block'
+      ? join(pluginsDir, 'kubernetes.io', 'csi', 'volumeDevices', 'publish', specVolID, basename(podDir))
+      : targetPathOf(podDir, specVolID);
+  return { staging: stagingPathOf(pluginsDir, data), target };
+}
+
+export function stagingPathOf(pluginsDir: string, { driverName, volumeHandle, volumeMode, specVolID = '' }: VolumeData): string {
   const root = join(pluginsDir, 'kubernetes.io', 'csi');
-  if (data.volumeMode === 'Block')
-    return {
-      staging: join(root, 'volumeDevices', 'staging', specVolID),
-      target: join(root, 'volumeDevices', 'publish', specVolID, basename(podDir)),
-    };
-  return { staging: join(root, driverName, sha256(volumeHandle), 'globalmount'), target: targetPathOf(podDir, specVolID) };
+  if (volumeMode === 'Block') return join(root, 'volumeDevices', 'staging', specVolID);
+  return join(root, driverName, sha256(volumeHandle), 'globalmount');
 }

@@ -9,6 +9,7 @@ import { CsiDrivers } from './drivers.js';
 import { Expansion } from './expansion.js';
 import { NodeDrivers } from './node-drivers.js';
 import { Registrar } from './registrar.js';
+import type { RecordNodeEvent } from './unstage-retries.js';
 
 export interface CsiOptions {
   readonly client: ApiClient;
@@ -17,6 +18,7 @@ export interface CsiOptions {
   readonly canOwn: boolean;
   readonly clock: Clock;
   readonly log: Logger;
+  readonly recordNodeEvent: RecordNodeEvent;
   /** Sends the node's status with the current `volumesInUse`. */
   report(): Promise<void>;
   /** Fails a pod whose volume cannot be attached because the node has too many. */
@@ -33,7 +35,7 @@ export interface Csi {
 }
 
 /** Creates and connects the kubelet's CSI components. */
-export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report, rejectPod }: CsiOptions): Csi {
+export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report, rejectPod, recordNodeEvent }: CsiOptions): Csi {
   const drivers = new CsiDrivers();
   const nodes = client.resource(resourceTypes.nodes);
   const nodeDrivers = new NodeDrivers(nodeName, nodes, client.resource(resourceTypes.csiNodes));
@@ -64,6 +66,7 @@ export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report,
     canOwn,
     clock,
     log,
+    recordNodeEvent,
     async onExhausted(pod, driver) {
       await updater.update(driver); // first, so that the pod's replacement goes to another node
       rejectPod(pod);
@@ -77,6 +80,7 @@ export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report,
       await registrar.start().catch((error) => log.warn({ err: error }, 'failed to start CSI driver registration'));
     },
     close() {
+      volumes.close();
       registrar.close();
       drivers.close();
     },

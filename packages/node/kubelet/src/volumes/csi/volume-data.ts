@@ -1,6 +1,7 @@
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ignoreCodes } from '@flotilla/base';
+import { attachedVolumeName } from '@flotilla/controller-kit';
 import { writeFileAtomic } from '@flotilla/system';
 
 /**
@@ -24,6 +25,11 @@ const fileName = 'vol_data.json';
 export interface PublishedVolume {
   readonly data: VolumeData;
   readonly targetPath: string;
+}
+
+/** The volume's name in a Node's status. */
+export function uniqueNameOf({ driverName, volumeHandle }: VolumeData): string {
+  return attachedVolumeName({ driver: driverName, handle: volumeHandle });
 }
 
 /** The target path of a file system volume. It also identifies a pod's use of a block volume. */
