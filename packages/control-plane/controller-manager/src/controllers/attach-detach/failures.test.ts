@@ -214,3 +214,14 @@ test('records SuccessfulAttachVolume once, even if the node status is written ag
     .map(({ count = 1 }) => count);
   assert.deepEqual(counts, [1]);
 });
+
+test('records an event on a pod whose attacher has not responded for two minutes', async () => {
+  putVolume('data');
+  putPod('db', 'a', 'data');
+  await probe('a');
+  assert.ok(!hasEvent(/timed out/));
+  const pending = attachment('data', 'a') as VolumeAttachment;
+  const metadata = { ...pending.metadata, creationTimestamp: '2000-01-01T00:00:00Z' };
+  storage().put(kinds.volumeAttachments, { ...pending, metadata });
+  await eventually('it reports the timeout', () => hasEvent(/"data" : timed out waiting for external-attacher/));
+});

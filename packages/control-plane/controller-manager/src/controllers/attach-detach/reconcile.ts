@@ -10,6 +10,8 @@ import type { PodVolumes, VolumeUser } from './volumes.js';
 
 /** Bounds the memory for deduplicating events; beyond it, some are repeated. */
 const reportedMax = 10_000;
+/** How long the external attacher may be silent before pods get an event, as in Kubernetes. */
+const attachTimeoutMs = 120_000;
 
 export interface AttachDetachDeps {
   readonly nodes: Informer<Node>;
@@ -59,6 +61,7 @@ export class AttachDetach {
     const plan = this.#plan(nodeName, wanted, own);
     this.#reportBlocked(nodeName, plan.blocked, users);
     this.#reportAttachErrors(own, wanted, users);
+    const timeoutMs = this.#reportTimeouts(own, wanted, users);
 
     // The kubelet mounts only what the status lists, so a volume must leave it before the detach.
     const status = node === undefined ? Promise.resolve() : this.#writeStatus(node, plan, own, users, signal);
@@ -69,7 +72,8 @@ export class AttachDetach {
       this.#dropAbandoned(nodeName, wanted, signal),
     ]);
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
-    return plan.againMs === undefined ? done : { requeueAfterMs: plan.againMs };
+    const requeueAfterMs = Math.min(timeoutMs, plan.againMs ?? Number.POSITIVE_INFINITY);
+    return Number.isFinite(requeueAfterMs) ? { requeueAfterMs } : done;
   }
 
   #usersOn(nodeName: string): readonly VolumeUser[] {
@@ -162,6 +166,28 @@ export class AttachDetach {
         if (this.#isFirst(`${pod.metadata.uid}/${metadata.uid}/${error.time}`))
           this.#reportFailure(pod, volume, error.message ?? '');
     }
+  }
+
+  /** @returns the time until the next attachment times out, or Infinity */
+  #reportTimeouts(
+    own: readonly Persisted<VolumeAttachment>[],
+    wanted: ReadonlyMap<string, WantedVolume>,
+    users: readonly VolumeUser[],
+  ): number {
+    const waitsMs: number[] = [];
+    for (const { metadata, status } of own) {
+      const volume = wanted.get(metadata.name);
+      if (volume === undefined || status?.attached === true || status?.attachError !== undefined) continue;
+      const leftMs = Date.parse(metadata.creationTimestamp) + attachTimeoutMs - this.#deps.clock.wallMs();
+      if (leftMs > 0) {
+        waitsMs.push(leftMs);
+        continue;
+      }
+      const cause = `timed out waiting for external-attacher of ${volume.driver} CSI driver to attach volume ${volume.handle}`;
+      for (const pod of podsUsing(volume, users))
+        if (this.#isFirst(`${pod.metadata.uid}/${metadata.uid}/timeout`)) this.#reportFailure(pod, volume, cause);
+    }
+    return Math.min(...waitsMs);
   }
 
   #reportFailure(pod: Persisted<Pod>, { name }: WantedVolume, cause: string): void {
