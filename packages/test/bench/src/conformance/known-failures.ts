@@ -43,4 +43,25 @@ export const knownFailures: readonly KnownFailure[] = [
     class: 'difference',
     reason: 'A hostPath under /var/lib/kubelet is redirected to --root-dir, so commands on the node do not find it.',
   },
+  {
+    spec: 'DNS configMap nameserver',
+    class: 'difference',
+    reason: "The specs edit CoreDNS's Corefile and restart its pods. Cluster DNS is a host process that reads coredns-custom.",
+  },
+  {
+    spec: 'should not set default value if no default IngressClass',
+    class: 'difference',
+    reason: 'The cluster comes with a default IngressClass.',
+  },
+  {
+    spec: 'health handlers should contain necessary checks',
+    class: 'difference',
+    reason: "The spec expects a check for each of kube-apiserver's internal post-start hooks.",
+  },
+  {
+    spec: 'should run a Pod requesting a RuntimeClass with scheduling with taints',
+    class: 'difference',
+    reason:
+      'The spec needs a runtime handler named test-handler. Custom handlers need containerd; the built-in runtime has none.',
+  },
 ];

@@ -38,7 +38,6 @@ const providedFeatures = new Set([
   'MutatingAdmissionPolicy',
   'NetworkPolicy',
   'NodeAuthorizer',
-  'PodGarbageCollector',
   'PodLevelResources',
   'PodPriority',
   'PodReadyToStartContainersCondition',

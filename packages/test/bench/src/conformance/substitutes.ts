@@ -122,7 +122,8 @@ export function substitutes(
       busybox: { ...shell, layers: [tools, [program('bin/sh', 'ash')]] },
       'distroless-iptables': shell,
       etcd: { layers: [tools, [program('usr/local/bin/etcd', 'etcd')]], config: { Cmd: ['etcd'] } },
-      'glibc-dns-testing': shell,
+      // Block volume specs need the `oflag=nocache` of GNU dd.
+      'glibc-dns-testing': { ...shell, layers: [tools, [program('usr/local/bin/dd', 'dd')]] },
       'ipc-utils': shell,
       kitten: website('kitten'),
       nautilus: website('nautilus'),
