@@ -64,7 +64,7 @@ export interface MapLiteral extends Located {
   readonly entries: readonly { readonly key: Expression; readonly value: Expression; readonly optional: boolean }[];
 }
 
-/** `Object.spec{replicas: 1}`. */
+/** An object literal, such as `Object.spec{replicas: 1}`. */
 export interface ObjectLiteral extends Located {
   readonly kind: 'object';
   readonly typeName: string;

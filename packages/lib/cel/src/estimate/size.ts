@@ -30,7 +30,7 @@ export function times(a: number, b: number): number {
   return Math.min(a * b, ceiling);
 }
 
-/** Rounded up. */
+/** Multiplies by a cost factor and rounds up. */
 export function scaled(amount: number, factor: number): number {
   return Math.ceil(times(amount, factor));
 }

@@ -2,7 +2,7 @@ import { CelError } from '../values.js';
 
 const verbs = ['s', 'd', 'f', 'e', 'b', 'x', 'X', 'o'] as const;
 
-/** `%s`, `%.2f` and the like. */
+/** A formatting clause, such as `%s` or `%.2f`. */
 export interface Clause {
   readonly verb: (typeof verbs)[number];
   readonly digits: number | undefined;
