@@ -64,7 +64,9 @@ function isUri(text: string): boolean {
 
 /** An address, optionally with a display name: `Ann <ann@example.com>`. */
 function isEmail(text: string): boolean {
-  const address = /^[^<>]*<([^<>]*)>$/.exec(text.trim())?.[1] ?? text.trim();
+  const mailbox = /^[^<>]*<([^<>]*)>$/.exec(text.trim())?.[1] ?? text.trim();
+  // A quoted local part may contain special characters, so a placeholder is validated instead.
+  const address = mailbox.replace(/^"(?:[^"\\\p{Cc}]|\\\P{Cc})+"@/u, 'quoted@');
   return /^[^\s@<>()[\],;:\\"]+@[^\s@<>()[\],;:\\"]+$/.test(address) && !/(^|\.)\.|\.@|@\.|\.$/.test(address);
 }
 
