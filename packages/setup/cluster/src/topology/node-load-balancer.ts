@@ -3,8 +3,7 @@ import { hasAddon } from './addon-names.js';
 import type { Cluster } from './cluster.js';
 import { componentPorts } from './ports.js';
 
-/** The TCP ports of the store, the gateway, the kubelet and the other components. */
-const tcpPorts = [2_379, 2_380, 2_381, 10_080, 10_443, 10_250, 10_256, 10_257, 10_259];
+const tcpPorts = [...Object.values(componentPorts), ...Object.values(addonPorts)];
 /** The UDP ports of VXLAN and of the virtual IP election. */
 const udpPorts = [8_472, 8_682];
 
