@@ -34,6 +34,7 @@ class CelFormat extends CelOpaque {
 }
 
 const urlRegexSize = 400;
+const dateRegexSize = 71;
 
 const named: readonly CelFormat[] = [
   new CelFormat('dns1123Label', 30, dns1123LabelProblems),
@@ -47,8 +48,8 @@ const named: readonly CelFormat[] = [
   new CelFormat('uri', urlRegexSize, uriProblems),
   pattern('uuid', /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i, 'does not match the UUID format'),
   pattern('byte', /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/, 'invalid base64'),
-  new CelFormat('date', 100, (text) => (isTime(`${text}T00:00:00Z`) ? [] : ['invalid date'])),
-  new CelFormat('datetime', 100, (text) => (isTime(text.toUpperCase()) ? [] : ['invalid datetime'])),
+  new CelFormat('date', dateRegexSize, (text) => (isTime(`${text}T00:00:00Z`) ? [] : ['invalid date'])),
+  new CelFormat('datetime', dateRegexSize, (text) => (isTime(text.toUpperCase()) ? [] : ['invalid datetime'])),
 ];
 
 const f = 'kubernetes.NamedFormat';

@@ -161,3 +161,28 @@ test('the authorizer receives the attributes that the expression specifies', () 
     new CelError('resource must not be empty'),
   );
 });
+
+function runtimeCost(source: string): number {
+  let total = 0;
+  compile(source, new Map()).evaluate(
+    () => undefined,
+    (units) => {
+      total += units;
+    },
+  );
+  return total;
+}
+
+test('list functions round the cost of a non-empty string down, to at least one unit', () => {
+  const cost = (length: number) => runtimeCost(`["${'a'.repeat(length)}"].isSorted()`);
+  assert.deepEqual(
+    [1, 19, 20].map((length) => cost(length) - cost(0)),
+    [1, 1, 2],
+  );
+});
+
+test('the date formats cost 18 units per ten characters', () => {
+  for (const name of ['date', 'datetime']) {
+    assert.equal(runtimeCost(`format.${name}().validate("2030-01-01")`) - runtimeCost(`format.${name}().validate("")`), 18);
+  }
+});

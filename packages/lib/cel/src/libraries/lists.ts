@@ -1,4 +1,3 @@
-import { traversalCost } from '../cost.js';
 import { compareValues, equalValues } from '../equality.js';
 import { type CostFunction, type Overload, overload } from '../overload.js';
 import { checkedDuration } from '../time.js';
@@ -22,8 +21,13 @@ export const lists: readonly Overload[] = [
   overload('list(A).lastIndexOf(A): int', lastPosition, traversed),
 ];
 
+/** Rounds down like Kubernetes, but charges for short strings too, so that the cost limit bounds the work on them. */
+function stringCost(length: number): number {
+  return length === 0 ? 0 : Math.max(1, Math.floor(length / 10));
+}
+
 function treeCost(value: Value): number {
-  if (typeof value === 'string' || value instanceof Uint8Array) return traversalCost(value.length);
+  if (typeof value === 'string' || value instanceof Uint8Array) return stringCost(value.length);
   if (isList(value)) return [...value].reduce<number>((total, item) => total + treeCost(item), 0);
   if (isMap(value))
     return [...value.keys()].reduce<number>((total, key) => total + treeCost(key) + treeCost(value.get(key) ?? null), 0);
