@@ -189,6 +189,9 @@ export class CsiVolumes {
     };
     const paths = driverPaths(pluginsDir, podDir, data);
     const mayBeStaged = (await publishedIn(podDir)).some(({ targetPath }) => targetPath === path);
+    // The scheduler checks this too, but a pod with `nodeName` bypasses it.
+    if (!mayBeStaged && facts.accessModes.includes('ReadWriteOncePod') && (await this.#hasOtherUsers(data, path)))
+      throw new VolumeError('volume uses the ReadWriteOncePod access mode and is already in use by another pod');
     // The CSIDriver may have waived attachment while the pod was waiting for it.
     if (!isAttached && !mayBeStaged) await attachments.release(path);
     await writeVolumeData(path, data);

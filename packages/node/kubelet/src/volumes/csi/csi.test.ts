@@ -498,3 +498,18 @@ test('a waiting volume leaves volumesInUse when a new CSIDriver waives attachmen
   await storage.setUp(csi, pod);
   assert.deepEqual(csi.volumesInUse(), []);
 });
+
+test('mounts a ReadWriteOncePod volume for one pod at a time, also after a restart', async (t) => {
+  const storage = await Storage.start(t);
+  const volume = await storage.claim('data');
+  const volumes = storage.cluster.client().resource(kinds.persistentVolumes);
+  await volumes.patch('pv-data', { spec: { accessModes: ['ReadWriteOncePod'] } });
+  const before = await storage.kubelet();
+  await storage.setUp(before, podWith(volume, 'a'));
+  before.close();
+  const csi = await storage.kubelet();
+  await assert.rejects(storage.setUp(csi, podWith(volume, 'b')), /already in use by another pod/);
+  await storage.setUp(csi, podWith(volume, 'a'));
+  await csi.volumes.tearDown(storage.podDir(podWith(volume, 'a')));
+  await storage.setUp(csi, podWith(volume, 'b'));
+});
