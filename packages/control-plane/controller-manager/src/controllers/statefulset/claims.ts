@@ -12,6 +12,9 @@ import { type Informer, joinKey, keyOf, type ObjectReader, type ResourceClient }
 import { controllerOf, controllerReference, type EventRecorder, hasReached, tryEach } from '@flotilla/controller-kit';
 import { claimsAt, isWanted, ordinalOf, podNameOf } from './identity.js';
 
+/** A pod, or the manifest of one whose creation failed, which has no UID. */
+type Replica = Persisted<Pod> | Pod;
+
 export interface ClaimDeps {
   readonly claims: Informer<PersistentVolumeClaim>;
   /** By StatefulSet key, the resourceVersion of its last claim write, until the cache has it. */
@@ -38,12 +41,13 @@ export function claimsCaughtUp(key: string, { claims, written }: ClaimDeps): boo
 export function claimOwners(
   claim: Persisted<PersistentVolumeClaim>,
   set: Persisted<StatefulSet>,
-  pod: Persisted<Pod>,
+  pod: Replica,
 ): readonly OwnerReference[] | undefined {
   const { whenDeleted, whenScaled } = set.spec.persistentVolumeClaimRetentionPolicy ?? {};
   const old = claim.metadata.ownerReferences ?? [];
   const setReference = controllerReference(set, resourceTypes.statefulSets);
-  const podReference = controllerReference(pod, resourceTypes.pods);
+  const { name = '', uid: podUid = '' } = pod.metadata;
+  const podReference = { ...setReference, apiVersion: 'v1', kind: resourceTypes.pods.kind, name, uid: podUid };
   const names = (reference: OwnerReference) => (owner: OwnerReference) =>
     owner.kind === reference.kind && owner.name === reference.name && owner.apiVersion === reference.apiVersion;
   const ours = old.filter((owner) => names(setReference)(owner) || names(podReference)(owner));
@@ -124,7 +128,7 @@ export async function createClaims(
  */
 export async function ownClaims(
   set: Persisted<StatefulSet>,
-  pod: Persisted<Pod>,
+  pod: Replica,
   { claims, claimClient, written, recorder }: ClaimDeps,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -145,7 +149,7 @@ export async function ownClaims(
 }
 
 /** Whether the set would delete the claim, but another object controls it. */
-function isPolicyIgnored(claim: PersistentVolumeClaim, set: Persisted<StatefulSet>, pod: Persisted<Pod>): boolean {
+function isPolicyIgnored(claim: PersistentVolumeClaim, set: Persisted<StatefulSet>, pod: Replica): boolean {
   const { whenDeleted, whenScaled } = set.spec.persistentVolumeClaimRetentionPolicy ?? {};
   const uid = controllerOf(claim)?.uid;
   return [whenDeleted, whenScaled].includes('Delete') && ![undefined, set.metadata.uid, pod.metadata.uid].includes(uid);

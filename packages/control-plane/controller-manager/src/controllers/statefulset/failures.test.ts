@@ -134,3 +134,53 @@ test('a pod that another client deletes during a scale-down does not stall the s
   await change({ replicas: 2 });
   assert.equal(pods().length, 2);
 });
+
+test('a change to Retain reaches the claim of a pod that cannot be created', async (t) => {
+  const { cluster, create, change, reject, claims, pods, settle } = await start(t);
+  await create({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
+  cluster.storage.delete(kinds.pods, namespace, 'db-0', { gracePeriodSeconds: 0 });
+  reject(/^Pod\//);
+  await settle();
+  await change({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } });
+  assert.equal(pods().length, 0);
+  assert.deepEqual(
+    claims().map(({ metadata }) => metadata.ownerReferences ?? []),
+    [[]],
+  );
+});
+
+test('a rejected pod does not block the rest of its batch in a parallel set', async (t) => {
+  const { create, reject, pods } = await start(t);
+  reject(/^Pod\/db-1$/);
+  await create({ replicas: 3, podManagementPolicy: 'Parallel' });
+  assert.deepEqual(
+    pods().map(({ metadata }) => metadata.name),
+    ['db-0', 'db-2'],
+  );
+});
+
+test('a pod name that is taken blocks no other pod of a parallel set', async (t) => {
+  const { cluster, create, pods } = await start(t);
+  const { spec } = template('other');
+  cluster.storage.create(kinds.pods, namespace, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'db-0' }, spec });
+  await create({ replicas: 4, podManagementPolicy: 'Parallel' });
+  assert.equal(pods().length, 4);
+});
+
+test('the current revision is recorded although the template changes during the sync', async (t) => {
+  const { cluster, create, change, sets, pods } = await start(t);
+  let edit: Promise<unknown> | undefined;
+  cluster.fault = (line) => {
+    if (/^POST .*controllerrevisions/.test(line)) {
+      edit ??= sets.patch('db', { spec: { template: template('two') } }, { namespace, type: 'merge' });
+    }
+    return undefined;
+  };
+  await create({ updateStrategy: { rollingUpdate: { partition: 2 } } });
+  await edit;
+  await change({ replicas: 3 });
+  assert.deepEqual(
+    pods().map(({ spec }) => spec.containers[0]?.image),
+    ['one', 'one', 'two'],
+  );
+});

@@ -110,3 +110,8 @@ test('without a partition, an updated pod is recreated from the update revision 
   const set = setOf({ replicas: 3, updateStrategy: { type: 'RollingUpdate' } }, 3);
   assert.deepEqual(planPods(set, podsOf('0old 1old'), revisions, nowMs).create, [{ ordinal: 2, revision: 'new' }]);
 });
+
+test('an ordered set waits for a pod that is Ready but not Running', () => {
+  const pods = podsOf('0new').map((pod) => ({ ...pod, status: { ...pod.status, phase: 'Pending' as const } }));
+  assert.deepEqual(planPods(setOf({ replicas: 2 }), pods, revisions, nowMs).create, []);
+});

@@ -24,7 +24,7 @@ interface View {
    * may still include a pod that the rolling update has just deleted.
    */
   readonly currentReplicas: number;
-  /** Whether the pod is available and not terminating. */
+  /** Whether the pod is running, available and not terminating. */
   isHealthy(pod: Persisted<Pod>): boolean;
 }
 
@@ -47,7 +47,9 @@ export function planPods(
   const { minReadySeconds = 0, podManagementPolicy, updateStrategy } = set.spec;
   const byOrdinal = new Map(pods.map((pod) => [ordinalOf(set, pod) ?? -1, pod]));
   const isHealthy = (pod: Persisted<Pod>) =>
-    pod.metadata.deletionTimestamp === undefined && !podIsTerminal(pod) && podIsAvailable(pod, minReadySeconds, nowMs);
+    pod.metadata.deletionTimestamp === undefined &&
+    pod.status?.phase === 'Running' &&
+    podIsAvailable(pod, minReadySeconds, nowMs);
   const currentReplicas = [...byOrdinal].filter(
     ([ordinal, pod]) =>
       isWanted(set, ordinal) && pod.metadata.deletionTimestamp === undefined && revisionOf(pod) === revisions.current,

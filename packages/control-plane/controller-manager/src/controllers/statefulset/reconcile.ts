@@ -1,4 +1,12 @@
-import { type ControllerRevision, hasReason, type Persisted, type Pod, type StatefulSet } from '@flotilla/api';
+import {
+  type ControllerRevision,
+  equalJson,
+  hasReason,
+  type Persisted,
+  type Pod,
+  type StatefulSet,
+  type StatefulSetStatus,
+} from '@flotilla/api';
 import { type Clock, defined, errorMessage } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { done, podIsActive, podIsTerminal, type ReconcileResult } from '@flotilla/controller-kit';
@@ -6,7 +14,7 @@ import { lookAgainMs, type OwnedPods } from '../../shared/pods/owned-pods.js';
 import { type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { type ClaimDeps, claimsCaughtUp, createClaims, hasStaleClaim, ownClaims } from './claims.js';
-import { identityLabels, isWanted, ordinalOf, podAt, revisionOf } from './identity.js';
+import { identityLabels, isWanted, ordinalOf, ordinalsOf, podAt, revisionOf } from './identity.js';
 import { nothing, planPods, type SetPlan } from './plan.js';
 import { observeSet } from './status.js';
 
@@ -39,11 +47,32 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
   const error = managed ? await carryOut(set, { ...plan, create }, pods, revisions.all, deps, signal) : undefined;
 
   const { status, nextAvailableMs } = observeSet(set, pods, names, revisions.collisionCount, nowMs);
-  await writeStatus(deps.pods.owners.resource, set, status, signal);
+  await recordStatus(deps.pods.owners.resource, set, status, signal);
   await trim(set, pods, revisions.all, [names.current, names.update], deps, signal);
   if (error !== undefined) throw error;
   if (waits) return { requeueAfterMs: lookAgainMs };
   return nextAvailableMs === undefined ? done : { requeueAfterMs: nextAvailableMs };
+}
+
+/**
+ * Writes the status. A new current revision is written despite a concurrent edit, because the next
+ * sync cannot derive it from a changed template, and pods below the partition are created from it.
+ */
+async function recordStatus(
+  client: ResourceClient<StatefulSet>,
+  set: Persisted<StatefulSet>,
+  status: StatefulSetStatus,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    await writeStatus(client, set, status, signal);
+  } catch (error) {
+    if (!hasReason(error, 'Conflict') || status.currentRevision === set.status?.currentRevision) throw error;
+    const { name, namespace, uid } = set.metadata;
+    const live = await client.get(name, { namespace, signal });
+    if (live.metadata.uid !== uid || !equalJson(live.status, set.status)) throw error;
+    await writeStatus(client, live, status, signal);
+  }
 }
 
 /**
@@ -59,7 +88,7 @@ async function carryOut(
   signal: AbortSignal,
 ): Promise<unknown> {
   const errors: unknown[] = [];
-  const attempt = (work: Promise<void>) => work.catch((error: unknown) => void errors.push(error));
+  const attempt = (work: Promise<unknown>) => work.catch((error: unknown) => void errors.push(error));
   const isReplica = (pod: Pod) => isWanted(set, ordinalOf(set, pod) ?? -1);
   const restored = new Set<Pod>();
   for (const pod of pods) {
@@ -69,24 +98,43 @@ async function carryOut(
     await attempt(restore(set, pod, claims, podClient, signal).then(() => void restored.add(pod)));
   }
   const errorsBefore = errors.length;
-  const waiting = [...plan.create];
-  let created: unknown;
+  let isRejected = false;
+  const createPod = async (pod: Pod) => {
+    const error = await owned.create(set, [pod], signal);
+    if (error === undefined) return;
+    errors.push(error);
+    if (hasReason(error, 'AlreadyExists')) return; // a taken name says nothing about other pods
+    isRejected = true;
+    await attempt(ownClaims(set, pod, claims, signal)); // the retention policy applies without a pod too
+  };
   // Claims are part of the slow start, so that no volumes are provisioned for pods that are rejected.
-  for (let size = 1; waiting.length > 0 && created === undefined; size *= 2) {
+  for (const planned of batchesOf(set, plan.create)) {
     const batch: Pod[] = [];
-    for (const { ordinal, revision } of waiting.splice(0, size)) {
+    for (const { ordinal, revision } of planned) {
       const found = revisions.find(({ metadata }) => metadata.name === revision);
       const pod = podAt(set, ordinal, defined(found, 'the plan refers to existing revisions'));
       await attempt(createClaims(set, ordinal, claims, signal).then(() => void batch.push(pod)));
     }
-    created = await owned.create(set, batch, signal);
+    await Promise.all(batch.map(createPod));
+    if (isRejected) break;
   }
-  const lacksPods = created !== undefined || errors.length > errorsBefore;
+  const lacksPods = errors.length > errorsBefore;
   // A scale-down waits until the pod's claims have the owners that the retention policy requires. A rolling update also waits
   // while pods cannot be created, since the replacement would probably fail too.
   const mayDelete = (pod: Pod) => (isReplica(pod) ? podIsTerminal(pod) || (restored.has(pod) && !lacksPods) : restored.has(pod));
   const deleted = await owned.delete(set, plan.delete.filter(mayDelete), signal);
-  return errors[0] ?? created ?? deleted;
+  return errors[0] ?? deleted;
+}
+
+/**
+ * Groups new pods into slow-start batches that span 1, 2, 4, … ordinals. Existing pods count
+ * towards a batch, so that a retry does not begin and end with the same rejected pod.
+ */
+function batchesOf(set: StatefulSet, planned: SetPlan['create']): readonly SetPlan['create'][] {
+  const { start } = ordinalsOf(set);
+  const batchOf = (ordinal: number) => Math.floor(Math.log2(ordinal - start + 1));
+  const batches = new Set(planned.map(({ ordinal }) => batchOf(ordinal)));
+  return [...batches].map((batch) => planned.filter(({ ordinal }) => batchOf(ordinal) === batch));
 }
 
 /** Repairs a pod's identity labels, and its claims' owners according to the retention policy. */
