@@ -66,37 +66,37 @@ export class Substitution {
     if (type.kind === 'param' && type.name === name) return true;
     const bound = this.#bound.get(name);
     if (bound === undefined) {
-      if (this.#mentions(type, name)) return false;
+      if (this.#containsParameter(type, name)) return false;
       this.#bound.set(name, type);
       return true;
     }
     if (typeText(type) === typeText(bound)) return true;
     if (!this.#assignable(type, bound)) return false;
     const general = mostGeneral(type, bound);
-    if (!this.#mentions(general, name)) this.#bound.set(name, general);
+    if (!this.#containsParameter(general, name)) this.#bound.set(name, general);
     return true;
   }
 
-  #mentions(type: CelType, name: string): boolean {
-    if (type.kind !== 'param') return parametersOf(type).some((inner) => this.#mentions(inner, name));
+  #containsParameter(type: CelType, name: string): boolean {
+    if (type.kind !== 'param') return parametersOf(type).some((inner) => this.#containsParameter(inner, name));
     const bound = this.#bound.get(type.name);
-    return type.name === name || (bound !== undefined && this.#mentions(bound, name));
+    return type.name === name || (bound !== undefined && this.#containsParameter(bound, name));
   }
 }
 
 function mostGeneral(a: CelType, b: CelType): CelType {
-  return coversAll(a, b) ? a : b;
+  return isAtLeastAsGeneral(a, b) ? a : b;
 }
 
 /** Whether `a` is equal to or more general than `b`. */
-function coversAll(a: CelType, b: CelType): boolean {
+function isAtLeastAsGeneral(a: CelType, b: CelType): boolean {
   if (isAny(a)) return true;
   if (isAny(b) || a.kind !== b.kind) return false;
   const own = parametersOf(a);
   const other = parametersOf(b);
   if (own.length === 0 || a.kind === 'type') return a.kind === 'type' || typeText(a) === typeText(b);
   if ('name' in a && 'name' in b && a.name !== b.name) return false;
-  return own.length === other.length && own.every((type, i) => coversAll(type, other[i] ?? celTypes.error));
+  return own.length === other.length && own.every((type, i) => isAtLeastAsGeneral(type, other[i] ?? celTypes.error));
 }
 
 function isAny(type: CelType): boolean {

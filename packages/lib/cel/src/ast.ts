@@ -40,7 +40,7 @@ export interface Select extends Located {
   readonly kind: 'select';
   readonly operand: Expression;
   readonly field: string;
-  /** `test`: `has(a.b)`; `optional`: `a.?b`. */
+  /** `value` is `a.b`, `test` is the presence test `has(a.b)`, and `optional` is `a.?b`. */
   readonly mode: 'value' | 'test' | 'optional';
 }
 

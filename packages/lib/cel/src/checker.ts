@@ -123,14 +123,14 @@ class Checker {
       case 'map':
         return type.value;
       case 'object':
-        return type.field(field)?.type ?? this.#rules.complain(offset, `undefined field '${field}'`);
+        return type.field(field)?.type ?? this.#rules.reportError(offset, `undefined field '${field}'`);
       case 'param':
         this.#rules.types.assign([type], [celTypes.dyn]);
         return celTypes.dyn;
       default:
         return isDyn(type)
           ? celTypes.dyn
-          : this.#rules.complain(offset, `type '${typeText(type)}' does not support field selection`);
+          : this.#rules.reportError(offset, `type '${typeText(type)}' does not support field selection`);
     }
   }
 
@@ -242,7 +242,7 @@ class Checker {
     if (type.kind === 'param') this.#rules.types.assign([type], [celTypes.dyn]);
     else if (!isDyn(type)) {
       const text = `expression of type '${typeText(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`;
-      this.#rules.complain(expression.offset, text);
+      this.#rules.reportError(expression.offset, text);
     }
     return { element: celTypes.dyn, key: celTypes.dyn, value: celTypes.dyn };
   }

@@ -108,7 +108,7 @@ export function keyText(key: Value): string {
  * map list an element of `b` replaces the element of `a` with the same keys.
  */
 export function concatenate(a: CelList, b: CelList): CelList {
-  const type = a.type as ListType; // lists have list types
+  const type = a.type as ListType; // A CelList always has a ListType.
   const { identity } = type;
   if (identity === undefined) return new ValueList([...a, ...b]);
   const result = [...a];

@@ -1,7 +1,7 @@
 import type { Comprehension, Expression } from './ast.js';
 import { ValueList, ValueMap } from './collections.js';
 import { callCost, listCost, mapCost, selectCost } from './cost.js';
-import { bind, type Frame, type Step, truth } from './frame.js';
+import { bind, evaluateBool, type Frame, type Step } from './frame.js';
 import { pairwiseCost, sortByKeys } from './libraries/list-extensions.js';
 import { CelError, type CelList, isList, isMap, noSuchOverload, type Value } from './values.js';
 
@@ -19,7 +19,7 @@ interface Element {
   readonly value: Value;
 }
 
-/** @param plan plans a subexpression */
+/** @param plan compiles a subexpression into a closure */
 export function planComprehension(expression: Comprehension, plan: (part: Expression) => Step): Step {
   const range = plan(expression.range);
   const condition = expression.condition === undefined ? undefined : plan(expression.condition);
@@ -73,14 +73,14 @@ const macros: Readonly<Record<Comprehension['macro'], (loop: Loop) => Value>> = 
 };
 
 /**
- * Evaluates `all` or `exists`. Short-circuits at the first decisive element, and throws another
- * element's error only if no element is decisive.
+ * Evaluates `all` or `exists`. An element's error is thrown only if no element short-circuits.
+ * @param decisive the predicate result that short-circuits: false for `all`, true for `exists`
  */
 function quantified({ frame, container, bound, condition }: Loop, decisive: boolean, cost: number): boolean {
   let error: CelError | undefined;
   for (const element of elementsOf(container)) {
     frame.meter.charge(cost);
-    const answer = truth(condition, bound(element));
+    const answer = evaluateBool(condition, bound(element));
     if (answer === decisive) return decisive;
     if (answer instanceof CelError) error ??= answer;
   }
@@ -105,9 +105,9 @@ function isTrue(condition: Step, frame: Frame): boolean {
 
 function* matching({ frame, container, bound, condition }: Loop): Iterable<Element> {
   for (const element of elementsOf(container)) {
-    const counts = isTrue(condition, bound(element));
-    frame.meter.charge(counts ? appendCost + selectCost : selectCost);
-    if (counts) yield element;
+    const matches = isTrue(condition, bound(element));
+    frame.meter.charge(matches ? appendCost + selectCost : selectCost);
+    if (matches) yield element;
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Expression } from './ast.js';
 import { CostMeter } from './cost.js';
-import { partsOf } from './depth.js';
+import { childrenOf } from './depth.js';
 import { plan } from './interpreter.js';
 import { regexOf } from './libraries/regex.js';
 import type { Value } from './values.js';
@@ -37,7 +37,7 @@ export function constantValue(expression: Expression): Value {
  * @throws CelError
  */
 export function checkConstants(expression: Expression): boolean {
-  const constant = partsOf(expression).map(checkConstants);
+  const constant = childrenOf(expression).map(checkConstants);
   switch (expression.kind) {
     case 'literal':
       return true;

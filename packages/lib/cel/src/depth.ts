@@ -7,12 +7,12 @@ export function deeperThan(expression: Expression, max: number): boolean {
   let level: readonly Expression[] = [expression];
   for (let depth = 0; level.length > 0; depth++) {
     if (depth === max) return true;
-    level = level.flatMap(partsOf);
+    level = level.flatMap(childrenOf);
   }
   return false;
 }
 
-export function partsOf(expression: Expression): readonly Expression[] {
+export function childrenOf(expression: Expression): readonly Expression[] {
   switch (expression.kind) {
     case 'literal':
     case 'identifier':

@@ -67,7 +67,7 @@ function equalOptionals(a: CelOptional, b: CelOptional): boolean {
 
 function equalLists(a: CelList, b: CelList): boolean {
   if (a.size !== b.size) return false;
-  const { identity } = a.type as ListType; // lists have list types
+  const { identity } = a.type as ListType; // A CelList always has a ListType.
   if (identity !== undefined) {
     const unmatched = new ListBuckets<Value>(identity);
     for (const item of b) unmatched.of(item).push(item);

@@ -14,12 +14,12 @@ export function formatIssues({ offset, target, args }: Call, { typeOf }: Checked
     formatClauses(target.value, items.length, (clause, index) => {
       used++;
       const item = items[index];
-      const odd = item === undefined ? undefined : misfit(clause, item, typeOf);
-      if (odd !== undefined) throw new MisfitError(odd.offset, clauseProblem(clause, runtimeName(typeOf(odd))));
+      const invalid = item === undefined ? undefined : findUnformattable(clause, item, typeOf);
+      if (invalid !== undefined) throw new ArgumentTypeError(invalid.offset, clauseProblem(clause, runtimeName(typeOf(invalid))));
       return '';
     });
   } catch (error) {
-    if (error instanceof MisfitError) return [{ offset: error.offset, message: error.message }];
+    if (error instanceof ArgumentTypeError) return [{ offset: error.offset, message: error.message }];
     if (error instanceof FormatError) return [{ offset, message: error.message }];
     throw error;
   }
@@ -27,7 +27,7 @@ export function formatIssues({ offset, target, args }: Call, { typeOf }: Checked
   return [{ offset, message: `too many arguments supplied to string.format (expected ${used}, got ${items.length})` }];
 }
 
-class MisfitError extends Error {
+class ArgumentTypeError extends Error {
   readonly offset: number;
 
   constructor(offset: number, message: string) {
@@ -36,7 +36,7 @@ class MisfitError extends Error {
   }
 }
 
-const fitting: Readonly<Record<Clause['verb'], ReadonlySet<string>>> = {
+const typesByVerb: Readonly<Record<Clause['verb'], ReadonlySet<string>>> = {
   s: new Set([
     ...['list', 'map', 'int', 'uint', 'double', 'bool', 'string', 'google.protobuf.Timestamp'],
     ...['bytes', 'google.protobuf.Duration', 'type', 'null_type'],
@@ -51,9 +51,9 @@ const fitting: Readonly<Record<Clause['verb'], ReadonlySet<string>>> = {
 };
 
 /** Returns the argument, or its nested element, that the clause cannot format. */
-function misfit(clause: Clause, item: Expression, typeOf: (part: Expression) => CelType): Expression | undefined {
+function findUnformattable(clause: Clause, item: Expression, typeOf: (part: Expression) => CelType): Expression | undefined {
   const type = typeOf(item);
-  if (!isDyn(type) && !fitting[clause.verb].has(runtimeName(type))) return item;
+  if (!isDyn(type) && !typesByVerb[clause.verb].has(runtimeName(type))) return item;
   if (clause.verb !== 's') return undefined;
   const parts =
     item.kind === 'list'
@@ -62,8 +62,8 @@ function misfit(clause: Clause, item: Expression, typeOf: (part: Expression) => 
         ? item.entries.flatMap(({ key, value }) => [key, value])
         : [];
   for (const part of parts) {
-    const odd = misfit(clause, part, typeOf);
-    if (odd !== undefined) return odd;
+    const invalid = findUnformattable(clause, part, typeOf);
+    if (invalid !== undefined) return invalid;
   }
   return undefined;
 }

@@ -31,7 +31,7 @@ export function bind(frame: Frame, name: string, value: Value): Frame {
  * Evaluates a step as a boolean. Returns a `CelError` instead of throwing it, but lets a
  * `CelCostError` propagate.
  */
-export function truth(step: Step, frame: Frame): boolean | CelError {
+export function evaluateBool(step: Step, frame: Frame): boolean | CelError {
   try {
     const value = step(frame);
     return typeof value === 'boolean' ? value : noSuchOverload();

@@ -2,9 +2,9 @@ import type { Call, Expression, ListLiteral, Literal, MapLiteral, OptionalBindin
 import { ValueList, ValueMap } from './collections.js';
 import { planComprehension } from './comprehensions.js';
 import { callCost, listCost, mapCost, selectCost } from './cost.js';
-import { bind, type Step, truth } from './frame.js';
+import { bind, evaluateBool, type Step } from './frame.js';
 import { JsonObject } from './json-values.js';
-import { selected } from './libraries/logic.js';
+import { selectField } from './libraries/logic.js';
 import { planObject } from './object-literals.js';
 import { accepts, type Overload } from './overload.js';
 import { runtimeName } from './types.js';
@@ -60,7 +60,7 @@ function planSelect({ operand, field, mode }: Select): Step {
     if (mode !== 'test') frame.meter.charge(selectCost);
     const optional = value instanceof CelOptional;
     const container = optional ? value.value : value;
-    const member = container === undefined ? undefined : selected(container, field);
+    const member = container === undefined ? undefined : selectField(container, field);
     const isAbsent = member === undefined || (member === null && container instanceof JsonObject);
     if (mode === 'test') return !isAbsent;
     if (optional || mode === 'optional') return isAbsent ? CelOptional.none : new CelOptional(member);
@@ -82,7 +82,7 @@ function planCall(expression: Call): Step {
   const candidates = expression.overloads ?? [];
   return (frame) => {
     const values = args.map((arg) => arg(frame));
-    const { run, cost } = chosen(name, candidates, values);
+    const { run, cost } = selectOverload(name, candidates, values);
     const result = run(values);
     frame.meter.charge(cost?.(values, result) ?? callCost);
     return result;
@@ -92,7 +92,7 @@ function planCall(expression: Call): Step {
 /** Functions for which cel-go's "no such overload" error omits the name and argument types. */
 const operator = /^([_!@-].*|size|type|dyn|matches)$/;
 
-function chosen(name: string, candidates: readonly Overload[], values: readonly Value[]): Overload {
+function selectOverload(name: string, candidates: readonly Overload[], values: readonly Value[]): Overload {
   const found = candidates.find((candidate) => accepts(candidate, values));
   if (found !== undefined) return found;
   if (operator.test(name)) throw noSuchOverload();
@@ -100,14 +100,14 @@ function chosen(name: string, candidates: readonly Overload[], values: readonly 
 }
 
 /**
- * Plans `&&` or `||`. An error on one side is ignored if the other side is decisive.
+ * Plans `&&` or `||`. An error on one side is ignored if the other side determines the result.
  * @param decisive `false` for `&&`, and `true` for `||`
  */
 function planLogic(first: Step, second: Step, decisive: boolean): Step {
   return (frame) => {
-    const left = truth(first, frame);
+    const left = evaluateBool(first, frame);
     if (left === decisive) return decisive;
-    const right = truth(second, frame);
+    const right = evaluateBool(second, frame);
     if (right === decisive) return decisive;
     if (left instanceof CelError) throw left;
     if (right instanceof CelError) throw right;

@@ -1,7 +1,7 @@
 import type { Call, Expression, ListLiteral, MapLiteral } from './ast.js';
 import type { CheckedExpression } from './checker.js';
 import { constantValue } from './constants.js';
-import { partsOf } from './depth.js';
+import { childrenOf } from './depth.js';
 import { formatIssues } from './format-issues.js';
 import { regexOf } from './libraries/regex.js';
 import type { Issue } from './source.js';
@@ -19,9 +19,9 @@ export function literalIssues(checked: CheckedExpression): readonly Issue[] {
 
 /** @param mixed whether this is inside the arguments of `format`, where mixed types are allowed */
 function issuesIn(expression: Expression, checked: CheckedExpression, mixed: boolean): Issue[] {
-  const below = mixed || (expression.kind === 'call' && expression.name === 'format');
+  const mixedInChildren = mixed || (expression.kind === 'call' && expression.name === 'format');
   const own = issuesOf(expression, checked, mixed);
-  return [...own, ...partsOf(expression).flatMap((part) => issuesIn(part, checked, below))];
+  return [...own, ...childrenOf(expression).flatMap((part) => issuesIn(part, checked, mixedInChildren))];
 }
 
 function issuesOf(expression: Expression, checked: CheckedExpression, mixed: boolean): readonly Issue[] {
@@ -42,8 +42,8 @@ function listIssues({ items }: ListLiteral, checked: CheckedExpression): Issue[]
   const [first, ...rest] = items;
   if (first === undefined) return [];
   const wanted = typeOf(first);
-  const odd = rest.find((item) => !sameType(typeOf(item), wanted));
-  return odd === undefined ? [] : [mismatch(odd.value, wanted, typeOf(odd))];
+  const mismatched = rest.find((item) => !sameType(typeOf(item), wanted));
+  return mismatched === undefined ? [] : [mismatch(mismatched.value, wanted, typeOf(mismatched))];
 }
 
 function mapIssues({ entries }: MapLiteral, checked: CheckedExpression): Issue[] {

@@ -68,7 +68,7 @@ export function expandMemberMacro(
   return { kind: 'comprehension', offset, macro: shape.macro, range: operand, first, second, condition, result };
 }
 
-function variableName(expression: Expression, complaint: string): string {
+function variableName(expression: Expression, errorMessage: string): string {
   if (expression.kind === 'identifier' && !expression.name.startsWith('.')) return expression.name;
-  throw new CelSyntaxError(expression.offset, complaint);
+  throw new CelSyntaxError(expression.offset, errorMessage);
 }

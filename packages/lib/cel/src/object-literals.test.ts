@@ -32,12 +32,12 @@ describe('object literals convert to JSON', () => {
 });
 
 test('object literals support field selection, has() and ==', () => {
-  const truths = [
+  const trueExpressions = [
     'Object{a: 1}.a == 1 && has(Object{a: 1}.a) && !has(Object{}.a)',
     'Object{a: [1]} == Object{a: [1]} && Object{a: 1} != Object{a: 2} && dyn(Object.a{}) != dyn(Object.b{})',
     'JSONPatch{op: "add"}.op == "add" && !has(JSONPatch{op: "add"}.value)',
   ];
-  for (const source of truths) assert.equal(evaluate(source), true, source);
+  for (const source of trueExpressions) assert.equal(evaluate(source), true, source);
 });
 
 describe('invalid object literals are rejected', () => {
@@ -61,14 +61,14 @@ test('only mutations have object literals and jsonpatch.escapeKey', () => {
   assert.throws(() => compile('jsonpatch.escapeKey("a")', variables), /undeclared reference to 'jsonpatch'/);
 });
 
-test('a nested literal must be named after its path, through lists and maps', () => {
+test('the type name of a nested object literal must match its field path, ignoring lists and maps', () => {
   assert.deepEqual(typeNameMismatches(evaluate('Object{a: [Object.a{b: {"k": Object.a.b{}}}]}')), []);
   assert.deepEqual(typeNameMismatches(evaluate('Object{a: [Object.b{}]}')), [
     'unexpected type name "Object.b", expected "Object.a", which matches field name path from root Object type',
   ]);
 });
 
-test('a cheap expression cannot produce unbounded work', () => {
+test('size and cost limits stop short expressions that build huge lists', () => {
   const doubled = `[[1]]${'.map(x, [x, x])'.repeat(40)}`;
   assert.throws(() => toJson(evaluate(doubled)), /the value is larger than/);
   for (const source of [`${doubled}.flatten(50)`, 'lists.range(1000000000000)', 'lists.range(100000).distinct()']) {

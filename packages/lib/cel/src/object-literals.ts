@@ -3,9 +3,19 @@ import { ValueMap } from './collections.js';
 import { structCost } from './cost.js';
 import type { Step } from './frame.js';
 import { type CelType, typeText } from './types.js';
-import { CelError, type CelObject, CelOptional, fits, isList, isMap, isObject, type Value, valueTypeText } from './values.js';
+import {
+  CelError,
+  type CelObject,
+  CelOptional,
+  isList,
+  isMap,
+  isObject,
+  matchesType,
+  type Value,
+  valueTypeText,
+} from './values.js';
 
-/** @param plan plans a subexpression */
+/** @param plan compiles a subexpression into a closure */
 export function planObject({ type, typeName, fields }: ObjectLiteral, plan: (part: Expression) => Step): Step {
   if (type === undefined) throw new TypeError(`the literal of ${typeName} has not been type-checked`);
   const steps = fields.map(({ name, value, optional }) => ({ name, step: plan(value), optional }));
@@ -15,7 +25,7 @@ export function planObject({ type, typeName, fields }: ObjectLiteral, plan: (par
       const value = optional ? unwrapped(name, step(frame)) : step(frame);
       if (value === undefined) continue;
       const declared = type.field(name)?.type;
-      if (declared !== undefined && !fits(value, declared)) {
+      if (declared !== undefined && !matchesType(value, declared)) {
         throw new CelError(`unexpected type ${valueTypeText(value)} for ${typeName} '${name}' field`);
       }
       members.set(name, value);

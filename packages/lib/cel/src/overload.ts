@@ -1,5 +1,5 @@
 import { type CelType, parseTypeText, splitTypes } from './types.js';
-import { fits, type Value } from './values.js';
+import { matchesType, type Value } from './values.js';
 
 /** One overload of a function, for one list of parameter types. */
 export interface Overload {
@@ -41,7 +41,7 @@ export function qualifiedOverload(namespace: string, signature: string, run: Imp
 }
 
 export function accepts({ parameters }: Overload, args: readonly Value[]): boolean {
-  return parameters.length === args.length && parameters.every((type, i) => fits(args[i] ?? null, type));
+  return parameters.length === args.length && parameters.every((type, i) => matchesType(args[i] ?? null, type));
 }
 
 /** All functions that expressions may call, by name. */

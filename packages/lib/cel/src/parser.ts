@@ -5,7 +5,7 @@ import { type Token, tokenize } from './lexer.js';
 import { bytesLiteral, numberLiteral, stringLiteral } from './literals.js';
 import { expandGlobalMacro, expandMemberMacro } from './macros.js';
 import { qualifiedName } from './scope.js';
-import { nowhere } from './source.js';
+import { noOffset } from './source.js';
 import { CelSyntaxError } from './syntax-error.js';
 
 /**
@@ -17,7 +17,7 @@ const recursionMax = 250;
 const startOfExpression =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 
-/** Unlike the reserved words, these cannot name a field either. */
+/** Keywords can name neither a variable nor a field. Reserved words can name a field. */
 const keywords: ReadonlySet<string> = new Set(['in', 'true', 'false', 'null']);
 
 const reserved: ReadonlySet<string> = new Set(
@@ -41,7 +41,7 @@ export function parse(source: string): Expression {
   return new Parser(tokenize(source)).parse();
 }
 
-/** Recursive descent, one token of look-ahead. */
+/** A recursive descent parser with one token of lookahead. */
 class Parser {
   readonly #tokens: readonly Token[];
   #position = 0;
@@ -57,7 +57,7 @@ class Parser {
     if (type === 'end') {
       // Chains such as `a+a+a` and `a.b.c` are parsed iteratively but form deep trees, and later
       // passes recurse.
-      if (deeperThan(expression, recursionMax)) throw new CelSyntaxError(nowhere, 'max recursion depth exceeded');
+      if (deeperThan(expression, recursionMax)) throw new CelSyntaxError(noOffset, 'max recursion depth exceeded');
       return expression;
     }
     throw new CelSyntaxError(offset, `Syntax error: mismatched input '${text}' expecting <EOF>`);
@@ -93,7 +93,7 @@ class Parser {
 
   #expression(): Expression {
     if (++this.#depth > recursionMax) {
-      throw new CelSyntaxError(nowhere, `expression recursion limit exceeded: ${recursionMax}`);
+      throw new CelSyntaxError(noOffset, `expression recursion limit exceeded: ${recursionMax}`);
     }
     const condition = this.#or();
     const question = this.#accept('?');

@@ -250,7 +250,7 @@ test('a lazy object computes a field once, and only when it is read', () => {
   assert.deepEqual(read, ['a']);
 });
 
-test('evaluations share a budget', () => {
+test('a shared cost budget is exhausted when the total cost of its evaluations exceeds it', () => {
   assert.ok(matchConditionsCostBudget < runtimeCostBudget);
   const budget = new CostBudget(7);
   const program = compile('self.tags.a', variables);

@@ -67,7 +67,7 @@ test('rules read fields with the types of the structural schema', () => {
   }
 });
 
-test('fields that have no type in the schema do not compile', () => {
+test('a rule does not compile if it reads a field that has no type in the schema', () => {
   const inSpec = ['opaque.any', 'untyped', 'untypeds', 'template.spec'].map((field) => `self.spec.${field}`);
   for (const field of [...inSpec, 'self.metadata.labels', 'self.status']) {
     assert.throws(() => compile(field, new Map([['self', self]])), /undefined field/, field);
@@ -81,7 +81,7 @@ test('built-in API models can be used as types, including recursive ones', () =>
   compile('p.properties["x"].properties["y"].type == ""', new Map([['p', modelType('JSONSchemaProps')]]));
 });
 
-test('names are escaped as Kubernetes escapes them', () => {
+test('property names are escaped as Kubernetes escapes them', () => {
   const cases: readonly (readonly [string, string | undefined])[] = [
     ['plain', 'plain'],
     ['namespace', '__namespace__'],
@@ -108,7 +108,7 @@ test('a reserved word names a field without escaping', () => {
   assert.equal(evaluateOn('has(self.namespace) && self.namespace == "a"', { namespace: 'a' }), true);
 });
 
-test('a null field counts as absent', () => {
+test('has() and optional selection treat a null field as absent', () => {
   assert.equal(evaluateOn('!has(self.limit) && self.?limit.orValue(3) == 3', { limit: null }), true);
   assert.equal(evaluateOn('dyn(self.limit) == null', { limit: null }), true);
 });

@@ -1,8 +1,8 @@
-export const nowhere = -1;
+export const noOffset = -1;
 
 /** A compile error at one position in an expression. */
 export interface Issue {
-  /** The position in UTF-16 code units, or `nowhere` for the whole expression. */
+  /** The position in UTF-16 code units, or `noOffset` for the whole expression. */
   readonly offset: number;
   readonly message: string;
 }
@@ -31,7 +31,7 @@ const shownIssuesMax = 100;
  * ```
  */
 function issueText(source: string, { offset, message }: Issue): string {
-  if (offset === nowhere) return `ERROR: <input>:-1:0: ${message}`;
+  if (offset === noOffset) return `ERROR: <input>:-1:0: ${message}`;
   const start = offset === 0 ? 0 : source.lastIndexOf('\n', offset - 1) + 1;
   const end = source.indexOf('\n', offset);
   const line = source.slice(0, start).split('\n').length;

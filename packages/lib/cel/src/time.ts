@@ -27,13 +27,13 @@ function isCalendarDay(text: string): boolean {
   return !Number.isNaN(date.getTime()) && date.toISOString().startsWith(text.slice(0, 10));
 }
 
-/** @throws CelError beyond the years 1 to 9999 */
+/** @throws CelError if the timestamp is outside the years 1 to 9999 */
 export function checkedTimestamp(nanos: bigint): CelTimestamp {
   if (nanos < earliest || nanos > latest) throw new CelError('timestamp overflow');
   return new CelTimestamp(nanos);
 }
 
-/** @throws CelError beyond 292 years */
+/** @throws CelError if the duration overflows int64 nanoseconds (about 292 years) */
 export function checkedDuration(nanos: bigint): CelDuration {
   if (nanos > durationMax || nanos < -durationMax - 1n) throw new CelError('duration overflow');
   return new CelDuration(nanos);
@@ -88,11 +88,11 @@ export function inZone({ nanos }: CelTimestamp, zone: string): Date {
   const colon = zone.indexOf(':');
   if (colon < 0) return new Date(ms + offsetMs(ms, zone));
   // The cast is safe: `map` preserves the array's length.
-  const [hours, minutes] = [zone.slice(0, colon), zone.slice(colon + 1)].map(wholeNumber) as [number, number];
+  const [hours, minutes] = [zone.slice(0, colon), zone.slice(colon + 1)].map(parseInteger) as [number, number];
   return new Date(ms + (hours * 60 + (zone.startsWith('-') ? -minutes : minutes)) * 60_000);
 }
 
-function wholeNumber(text: string): number {
+function parseInteger(text: string): number {
   if (!/^[+-]?\d+$/.test(text)) throw new CelError(`strconv.Atoi: parsing ${goQuoted(text)}: invalid syntax`);
   return Number(text);
 }

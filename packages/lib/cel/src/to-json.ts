@@ -18,8 +18,8 @@ import {
 } from './values.js';
 
 /**
- * The limits of a request body. Values share structure, so a cheap expression can build one whose
- * JSON form is exponentially large.
+ * The JSON output has the same limits as a request body. Values share structure, so a cheap
+ * expression can build a value whose JSON form is exponentially large.
  */
 const charactersMax = 3 * 1024 * 1024;
 const depthMax = 512;
@@ -55,7 +55,7 @@ export function toJson(root: Value): unknown {
     if (value instanceof CelOptional && value.value !== undefined) return convert(value.value, depth + 1);
     if (!isObject(value)) return scalar(value);
     if (value.fields !== undefined) return record(value.fields, depth);
-    // An object that views JSON has that JSON as its identity.
+    // For an object that wraps JSON data, `identity` holds that data.
     if (value.identity !== value && isRecord(value.identity)) return convert(adapt(value.identity, celTypes.dyn), depth);
     throw noJsonForm(value);
   }

@@ -21,13 +21,13 @@ export class TypeRules {
     this.environment = environment;
   }
 
-  complain(offset: number, message: string): CelType {
+  reportError(offset: number, message: string): CelType {
     this.issues.push({ offset, message });
     return celTypes.error;
   }
 
   undeclared(offset: number, name: string): CelType {
-    return this.complain(offset, `undeclared reference to '${name}' (in container '')`);
+    return this.reportError(offset, `undeclared reference to '${name}' (in container '')`);
   }
 
   resultType(name: string, args: readonly CelType[], offset: number): CelType {
@@ -39,11 +39,11 @@ export class TypeRules {
    * @param offsets the operands' offsets
    */
   logic(args: readonly CelType[], offsets: readonly number[]): CelType {
-    const odd = args.flatMap((type, i) =>
+    const mismatches = args.flatMap((type, i) =>
       this.types.assign([type], [celTypes.bool]) ? [] : [{ type, offset: offsets[i] ?? 0 }],
     );
-    for (const { type, offset } of odd) this.mismatch(offset, celTypes.bool, type);
-    return odd.length === 0 ? celTypes.bool : celTypes.error;
+    for (const { type, offset } of mismatches) this.mismatch(offset, celTypes.bool, type);
+    return mismatches.length === 0 ? celTypes.bool : celTypes.error;
   }
 
   resolve(name: string, args: readonly CelType[], member: boolean, offset: number): Resolved {
@@ -64,16 +64,16 @@ export class TypeRules {
   noOverload(name: string, args: readonly CelType[], member: boolean, offset: number): CelType {
     const texts = args.map((type) => typeText(this.types.resolve(type, celTypes.dyn)));
     const signature = member ? `${texts[0]}.(${texts.slice(1).join(', ')})` : `(${texts.join(', ')})`;
-    return this.complain(offset, `found no matching overload for '${name}' applied to '${signature}'`);
+    return this.reportError(offset, `found no matching overload for '${name}' applied to '${signature}'`);
   }
 
   /** Checks the value that an object literal gives to a field. */
   initializer(type: ObjectType, name: string, given: CelType, offset: number): void {
     const declared = type.field(name)?.type;
-    if (declared === undefined) this.complain(offset, `undefined field '${name}'`);
+    if (declared === undefined) this.reportError(offset, `undefined field '${name}'`);
     else if (!this.types.assign([given], [declared])) {
       const provided = typeText(this.types.resolve(given, celTypes.dyn));
-      this.complain(offset, `expected type of field '${name}' is '${typeText(declared)}' but provided type is '${provided}'`);
+      this.reportError(offset, `expected type of field '${name}' is '${typeText(declared)}' but provided type is '${provided}'`);
     }
   }
 
@@ -93,7 +93,7 @@ export class TypeRules {
 
   mismatch(offset: number, expected: CelType, actual: CelType): CelType {
     const [wanted, given] = [expected, actual].map((type) => typeText(this.types.resolve(type, celTypes.dyn)));
-    return this.complain(offset, `expected type '${wanted}' but found '${given}'`);
+    return this.reportError(offset, `expected type '${wanted}' but found '${given}'`);
   }
 }
 

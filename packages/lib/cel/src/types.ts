@@ -102,7 +102,7 @@ export function objectType(name: string, fields: Readonly<Record<string, CelType
   return { kind: 'object', name, field: (field) => known.get(field) };
 }
 
-/** As in cel-go's messages: `list(string)`, `map(string, int)`, `optional_type(int)`. */
+/** Formats a type as cel-go's messages do, such as `list(string)` or `map(string, int)`. */
 export function typeText(type: CelType): string {
   switch (type.kind) {
     case 'primitive':

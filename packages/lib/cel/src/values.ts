@@ -22,7 +22,7 @@ export type Value =
   | CelTypeValue
   | CelOpaque;
 
-/** A runtime error. A logical operator ignores it if its other operand is decisive. */
+/** A runtime error. `&&` and `||` ignore it if the other operand determines the result. */
 export class CelError extends Error {
   override readonly name = 'CelError';
 }
@@ -78,7 +78,7 @@ export interface CelObject {
   get(field: string): Value | undefined;
   /** The underlying data that `==` compares. */
   readonly identity: unknown;
-  /** The fields that are set, if an object literal created it. */
+  /** The initialized fields. Defined only for an object created by an object literal. */
   readonly fields?: CelMap;
 }
 
@@ -152,7 +152,7 @@ const anyType: CelType = { kind: 'type', of: dyn };
 const anyOptional: CelType = { kind: 'opaque', name: 'optional_type', parameters: [dyn] };
 
 /** Whether the value matches an overload's parameter type. */
-export function fits(value: Value, type: CelType): boolean {
+export function matchesType(value: Value, type: CelType): boolean {
   if (type.kind === 'param' || (type.kind === 'primitive' && type.name === 'dyn')) return true;
   const actual = valueType(value);
   if (actual.kind !== type.kind) return false;
@@ -170,7 +170,7 @@ export function sizeOf(value: Value): number {
   return isList(value) || isMap(value) ? value.size : 1;
 }
 
-/** For messages: the name of a value's type. */
+/** Returns the name of a value's type, for error messages. */
 export function valueTypeText(value: Value): string {
   const type = valueType(value);
   return type.kind === 'list' || type.kind === 'map' || type.kind === 'type' ? type.kind : typeText(type);

@@ -6,7 +6,7 @@ import { type CelType, celTypes } from '../types.js';
 import { estimateCall } from './functions.js';
 import { estimatePairs } from './list-extensions.js';
 import type { DeclaredSize, Operand, Path } from './operand.js';
-import { exactly, hull, type Size, times, unknownSize, upTo } from './size.js';
+import { exactly, type Size, sizeUnion, times, unknownSize, upTo } from './size.js';
 
 /**
  * Estimates an expression's worst-case cost from the declared sizes of its variables. The result
@@ -32,7 +32,7 @@ interface Local {
 /** The costs of the loop that a macro expands to: before it, per iteration, and after it. */
 interface Loop {
   readonly before: number;
-  readonly turn: number;
+  readonly perIteration: number;
   readonly after: number;
   /** The size of the result. If undefined, it is the size of the range. */
   readonly size?: Size;
@@ -40,7 +40,7 @@ interface Loop {
 }
 
 /** The cost of reading the loop's accumulator. */
-const resultCost = selectCost;
+const accumulatorCost = selectCost;
 
 class Estimation {
   readonly #checked: CheckedExpression;
@@ -92,8 +92,8 @@ class Estimation {
     const [first, second, third] = args;
     const costs = args.map((arg) => this.cost(arg));
     if (name === '_?_:_' && second !== undefined && third !== undefined) {
-      this.#sizes.set(expression, hull(this.#sizeOrUnknown(second), this.#sizeOrUnknown(third)));
-      this.#setEntries(expression, common(this.#entrySizes(second), this.#entrySizes(third)));
+      this.#sizes.set(expression, sizeUnion(this.#sizeOrUnknown(second), this.#sizeOrUnknown(third)));
+      this.#setEntries(expression, entrySizesUnion(this.#entrySizes(second), this.#entrySizes(third)));
       const [condition = 0, ...branches] = costs;
       return condition + Math.max(...branches);
     }
@@ -122,14 +122,14 @@ class Estimation {
     for (const overload of overloads) {
       const estimate = estimateCall({ overload, ...operands });
       cost = Math.max(cost, estimate.cost);
-      if (estimate.size !== undefined) size = size === undefined ? estimate.size : hull(size, estimate.size);
+      if (estimate.size !== undefined) size = size === undefined ? estimate.size : sizeUnion(size, estimate.size);
       const container = overload.parameters[0]?.kind;
       if (name === '_[_]' && first !== undefined && (container === 'list' || container === 'map')) {
         size = this.#entrySizes(first)?.value;
         this.#paths.set(expression, [...this.#path(first), container === 'list' ? '@items' : '@values']);
       }
       if (name === '_+_' && container === 'list' && first !== undefined && second !== undefined) {
-        this.#setEntries(expression, common(this.#entrySizes(first), this.#entrySizes(second)));
+        this.#setEntries(expression, entrySizesUnion(this.#entrySizes(first), this.#entrySizes(second)));
       }
       size ??= this.#size(expression);
     }
@@ -157,43 +157,76 @@ class Estimation {
   }
 
   #sizeOfAny(parts: readonly Expression[]): Size {
-    return parts.length === 0 ? exactly(0) : parts.map((part) => this.#sizeOrUnknown(part)).reduce(hull);
+    return parts.length === 0 ? exactly(0) : parts.map((part) => this.#sizeOrUnknown(part)).reduce(sizeUnion);
   }
 
   #comprehension(expression: Comprehension): number {
     const range = this.cost(expression.range);
     const locals = this.#elements(expression);
     const loop = this.#within(locals, () => this.#loop(expression, locals));
-    const turns = this.#sizeOrUnknown(expression.range);
-    this.#sizes.set(expression, loop.size ?? turns);
+    const iterations = this.#sizeOrUnknown(expression.range);
+    this.#sizes.set(expression, loop.size ?? iterations);
     this.#setEntries(expression, loop.entries);
-    return range + loop.before + times(turns.max, loop.turn) + loop.after;
+    return range + loop.before + times(iterations.max, loop.perIteration) + loop.after;
   }
 
   /** Returns the costs of the loop that cel-go expands the macro to. */
   #loop({ macro, range, first, condition, result }: Comprehension, locals: ReadonlyMap<string, Local>): Loop {
-    const asked = condition === undefined ? 0 : this.cost(condition);
-    const made = result === undefined ? selectCost : this.cost(result);
+    const conditionCost = condition === undefined ? 0 : this.cost(condition);
+    const transformCost = result === undefined ? selectCost : this.cost(result);
     switch (macro) {
       case 'all':
-        return { before: 0, turn: 2 * resultCost + callCost + asked, after: resultCost, size: exactly(1) };
+        return {
+          before: 0,
+          perIteration: 2 * accumulatorCost + callCost + conditionCost,
+          after: accumulatorCost,
+          size: exactly(1),
+        };
       case 'exists':
-        return { before: 0, turn: 2 * resultCost + 2 * callCost + asked, after: resultCost, size: exactly(1) };
+        return {
+          before: 0,
+          perIteration: 2 * accumulatorCost + 2 * callCost + conditionCost,
+          after: accumulatorCost,
+          size: exactly(1),
+        };
       case 'existsOne':
-        return { before: 0, turn: asked + resultCost + callCost, after: resultCost + callCost, size: exactly(1) };
+        return {
+          before: 0,
+          perIteration: conditionCost + accumulatorCost + callCost,
+          after: accumulatorCost + callCost,
+          size: exactly(1),
+        };
       case 'sortBy': {
         const { cost, size } = estimatePairs(this.#sizeOrUnknown(range), result && this.#checked.typeOf(result));
         const before = 2 * (listCost + selectCost);
-        return { before, turn: resultCost + callCost + listCost + made, after: resultCost + cost, size };
+        return {
+          before,
+          perIteration: accumulatorCost + callCost + listCost + transformCost,
+          after: accumulatorCost + cost,
+          size,
+        };
       }
       case 'transformMap':
-        return { before: mapCost, turn: asked + resultCost + callCost + selectCost + made, after: resultCost };
+        return {
+          before: mapCost,
+          perIteration: conditionCost + accumulatorCost + callCost + selectCost + transformCost,
+          after: accumulatorCost,
+        };
       case 'transformMapEntry':
-        return { before: mapCost, turn: asked + resultCost + callCost + made, after: resultCost };
+        return {
+          before: mapCost,
+          perIteration: conditionCost + accumulatorCost + callCost + transformCost,
+          after: accumulatorCost,
+        };
       default: {
         const element = result === undefined ? (locals.get(first)?.size ?? unknownSize) : this.#sizeOrUnknown(result);
         const entries = { container: 'list', key: exactly(1), value: upTo(element.max) } as const;
-        return { before: listCost, turn: asked + resultCost + callCost + listCost + made, after: resultCost, entries };
+        return {
+          before: listCost,
+          perIteration: conditionCost + accumulatorCost + callCost + listCost + transformCost,
+          after: accumulatorCost,
+          entries,
+        };
       }
     }
   }
@@ -228,10 +261,10 @@ class Estimation {
   }
 
   #within<T>(locals: ReadonlyMap<string, Local>, run: () => T): T {
-    const hidden = [...locals.keys()].map((name) => [name, this.#locals.get(name)] as const);
+    const shadowed = [...locals.keys()].map((name) => [name, this.#locals.get(name)] as const);
     for (const [name, local] of locals) this.#locals.set(name, local);
     const result = run();
-    for (const [name, local] of hidden) {
+    for (const [name, local] of shadowed) {
       if (local === undefined) this.#locals.delete(name);
       else this.#locals.set(name, local);
     }
@@ -253,7 +286,7 @@ class Estimation {
   }
 
   #size(expression: Expression): Size | undefined {
-    const known = this.#sizes.get(expression) ?? writtenSize(expression);
+    const known = this.#sizes.get(expression) ?? literalSize(expression);
     if (known !== undefined) return known;
     const local = expression.kind === 'identifier' ? this.#locals.get(expression.name) : undefined;
     if (local !== undefined) return local.size;
@@ -274,13 +307,13 @@ class Estimation {
   }
 }
 
-function common(a: EntrySizes | undefined, b: EntrySizes | undefined): EntrySizes | undefined {
+function entrySizesUnion(a: EntrySizes | undefined, b: EntrySizes | undefined): EntrySizes | undefined {
   if (a === undefined || b === undefined) return undefined;
-  return { container: a.container, key: hull(a.key, b.key), value: hull(a.value, b.value) };
+  return { container: a.container, key: sizeUnion(a.key, b.key), value: sizeUnion(a.value, b.value) };
 }
 
 /** Returns the size of a literal, including list and map literals. */
-function writtenSize(expression: Expression): Size | undefined {
+function literalSize(expression: Expression): Size | undefined {
   if (expression.kind === 'list') return exactly(expression.items.length);
   if (expression.kind === 'map') return exactly(expression.entries.length);
   if (expression.kind !== 'literal') return undefined;

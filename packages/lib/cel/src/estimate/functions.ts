@@ -4,7 +4,7 @@ import type { Overload } from '../overload.js';
 import { type CelType, typeText } from '../types.js';
 import { estimatePairs, estimateRange, estimateSlice, estimateTraversal } from './list-extensions.js';
 import { type DeclaredSize, integerOf, type Operand, sizeOf } from './operand.js';
-import { exactly, type Size, scaled, times, together, unknownSize, upTo } from './size.js';
+import { exactly, type Size, scaled, sizeSum, times, unknownSize, upTo } from './size.js';
 
 /** The static information about a call to one overload. */
 export interface EstimatedCall {
@@ -57,16 +57,16 @@ const estimators: Readonly<Record<string, Estimator>> = {
   '@in': ({ overload, args: [, container] }) =>
     overload.parameters[1]?.kind === 'list' && container ? { cost: sizeOf(container).max } : undefined,
 
-  url: rewritten,
-  'jsonpatch.escapeKey': rewritten,
-  lowerAscii: rewritten,
-  upperAscii: rewritten,
-  substring: rewritten,
-  trim: rewritten,
+  url: stringTransform,
+  'jsonpatch.escapeKey': stringTransform,
+  lowerAscii: stringTransform,
+  upperAscii: stringTransform,
+  substring: stringTransform,
+  trim: stringTransform,
   replace,
   split,
   join,
-  format: ({ overload, target }) => (isText(overload.parameters[0]) ? read(target) : undefined),
+  format: ({ overload, target }) => (isText(overload.parameters[0]) ? traversal(target) : undefined),
   'strings.quote': converted(({ min, max }) => ({ min: min + 2, max: 2 * max + 2 })),
   bytes: ({ overload, ...call }) =>
     isText(overload.parameters[0]) ? converted(({ min, max }) => ({ min, max: 4 * max }))({ overload, ...call }) : undefined,
@@ -74,29 +74,29 @@ const estimators: Readonly<Record<string, Estimator>> = {
     isBytes(overload.parameters[0])
       ? converted(({ min, max }) => ({ min: Math.floor(min / 4), max }))({ overload, ...call })
       : undefined,
-  startsWith: parsed(1),
-  endsWith: parsed(1),
+  startsWith: argumentTraversal(1),
+  endsWith: argumentTraversal(1),
   contains: ({ target, args: [part] }) =>
     target && part && { cost: times(traversed(sizeOf(target).max), traversed(sizeOf(part).max)) },
   matches: ({ target, args: [pattern] }) => target && pattern && { cost: matching(target, pattern) },
-  find: found,
-  findAll: found,
+  find: regexSearch,
+  findAll: regexSearch,
 
-  isIP: parsed(1),
-  cidr: parsed(1),
-  isCIDR: parsed(1),
-  ip: (call) => (call.overload.member ? undefined : parsed(1)(call)),
-  'ip.isCanonical': parsed(2),
-  containsIP: (call) => ({ cost: comparedAddresses(call) }),
-  containsCIDR: (call) => ({ cost: comparedAddresses(call) + traversed(addressBytes) + 1 }),
-  quantity: parsed(1),
-  isQuantity: parsed(1),
-  semver: parsed(1),
-  isSemver: parsed(1),
+  isIP: argumentTraversal(1),
+  cidr: argumentTraversal(1),
+  isCIDR: argumentTraversal(1),
+  ip: (call) => (call.overload.member ? undefined : argumentTraversal(1)(call)),
+  'ip.isCanonical': argumentTraversal(2),
+  containsIP: (call) => ({ cost: addressComparisonCost(call) }),
+  containsCIDR: (call) => ({ cost: addressComparisonCost(call) + traversed(addressBytes) + 1 }),
+  quantity: argumentTraversal(1),
+  isQuantity: argumentTraversal(1),
+  semver: argumentTraversal(1),
+  isSemver: argumentTraversal(1),
   validate: ({ args: [text] }) => text && { cost: scaled(traversed(sizeOf(text).max), formatPatternLength * matchFactor) },
 
-  '_+_': added,
-  '_==_': (call) => sameOpaques(call) ?? compared(call),
+  '_+_': concatenation,
+  '_==_': (call) => opaqueEquality(call) ?? compared(call),
   '_!=_': compared,
   '_<_': ordered,
   '_<=_': ordered,
@@ -114,12 +114,12 @@ function traversed(length: number): number {
   return scaled(length, traversalFactor);
 }
 
-function read(text: Operand | undefined, often = 1): Estimate | undefined {
-  return text && { cost: scaled(sizeOf(text).max, often * traversalFactor) };
+function traversal(text: Operand | undefined, passes = 1): Estimate | undefined {
+  return text && { cost: scaled(sizeOf(text).max, passes * traversalFactor) };
 }
 
-function parsed(often: number): Estimator {
-  return ({ args: [text] }) => read(text, often);
+function argumentTraversal(passes: number): Estimator {
+  return ({ args: [text] }) => traversal(text, passes);
 }
 
 function converted(size: (from: Size) => Size): Estimator {
@@ -127,7 +127,7 @@ function converted(size: (from: Size) => Size): Estimator {
 }
 
 /** Estimates a function whose result is no longer than its receiver or only argument. */
-function rewritten({ target, args: [text] }: EstimatedCall): Estimate | undefined {
+function stringTransform({ target, args: [text] }: EstimatedCall): Estimate | undefined {
   const given = target ?? text;
   return given && { cost: traversed(sizeOf(given).max), size: sizeOf(given) };
 }
@@ -136,14 +136,14 @@ function selector({ args }: EstimatedCall): Estimate | undefined {
   const [text] = args;
   if (text === undefined || args.length !== 1) return undefined;
   const { max } = sizeOf(text);
-  // The shortest requirement has two characters: a key and a comma.
+  // The shortest selector requirement has two characters: a key and a comma.
   return { cost: listCost + traversed(max) + times(scaled(max, 0.5), listCost + structCost) };
 }
 
 function perElement({ target, declared }: EstimatedCall): Estimate | undefined {
   if (target === undefined) return undefined;
   const element = elementType(target.type);
-  if (element === undefined) return read(target);
+  if (element === undefined) return traversal(target);
   const each = isText(element) || isBytes(element) ? 1 + traversed(elementSize(target, declared).max) : 1;
   return { cost: times(sizeOf(target).max, each) };
 }
@@ -165,7 +165,7 @@ function matching(text: Operand, pattern: Operand): number {
   return times(traversed(sizeOf(text).max + 1), scaled(sizeOf(pattern).max, matchFactor));
 }
 
-function found({ target, args: [pattern] }: EstimatedCall): Estimate | undefined {
+function regexSearch({ target, args: [pattern] }: EstimatedCall): Estimate | undefined {
   return target && pattern && { cost: matching(target, pattern), size: upTo(sizeOf(target).max) };
 }
 
@@ -190,30 +190,30 @@ function replace({ target, args: [old, replacement] }: EstimatedCall): Estimate 
   const text = sizeOf(target);
   const from = sizeOf(old);
   const to = sizeOf(replacement);
-  const max = replaced(text.max, from.min, to.max, to.max <= from.min);
-  const min = replaced(text.min, from.max, to.min, from.max <= to.min);
+  const max = lengthAfterReplace(text.max, from.min, to.max, to.max <= from.min);
+  const min = lengthAfterReplace(text.min, from.max, to.min, from.max <= to.min);
   return { cost: scaled(text.max, 2 * traversalFactor), size: { min, max } };
 }
 
 /**
  * Returns the length after a replacement. An empty search string matches between all characters and
  * at both ends.
- * @param kept whether the bound is reached by replacing nothing
+ * @param kept whether the original length is already the minimum or maximum being computed
  */
-function replaced(length: number, from: number, to: number, kept: boolean): number {
+function lengthAfterReplace(length: number, from: number, to: number, kept: boolean): number {
   if (from === 0) return times(length + 1, to) + length;
   return kept ? length : times(Math.ceil(length / from), to);
 }
 
-function comparedAddresses({ overload, args: [other] }: EstimatedCall): number {
+function addressComparisonCost({ overload, args: [other] }: EstimatedCall): number {
   const bytes = traversed(2 * addressBytes);
   return isText(overload.parameters[1]) && other ? bytes + traversed(sizeOf(other).max) : bytes;
 }
 
-function added({ overload, args: [a, b] }: EstimatedCall): Estimate | undefined {
+function concatenation({ overload, args: [a, b] }: EstimatedCall): Estimate | undefined {
   const [type] = overload.parameters;
   if (a === undefined || b === undefined || type === undefined) return undefined;
-  const size = together(sizeOf(a), sizeOf(b));
+  const size = sizeSum(sizeOf(a), sizeOf(b));
   if (type.kind === 'list') return { cost: callCost, size };
   return isText(type) || isBytes(type) ? { cost: traversed(size.max), size } : undefined;
 }
@@ -229,7 +229,7 @@ function compared({ args: [a, b] }: EstimatedCall): Estimate | undefined {
 }
 
 /** Estimates `==` on two values of the same library type, which mostly has a constant cost. */
-function sameOpaques({ args: [a, b] }: EstimatedCall): Estimate | undefined {
+function opaqueEquality({ args: [a, b] }: EstimatedCall): Estimate | undefined {
   if (a === undefined || b === undefined || typeText(a.type) !== typeText(b.type)) return undefined;
   const type = Object.values(libraryTypes).find((known) => typeText(known) === typeText(a.type));
   if (type === undefined) return undefined;

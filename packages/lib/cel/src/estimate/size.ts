@@ -17,12 +17,12 @@ export function upTo(max: number): Size {
   return { min: 0, max };
 }
 
-export function together(a: Size, b: Size): Size {
+export function sizeSum(a: Size, b: Size): Size {
   return { min: a.min + b.min, max: a.max + b.max };
 }
 
 /** Returns the smallest range that contains both. */
-export function hull(a: Size, b: Size): Size {
+export function sizeUnion(a: Size, b: Size): Size {
   return { min: Math.min(a.min, b.min), max: Math.max(a.max, b.max) };
 }
 

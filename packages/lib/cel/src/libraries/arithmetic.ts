@@ -22,7 +22,7 @@ export function checkedUint(value: bigint): CelUint {
 
 const bothTraversed: CostFunction = ([a = null, b = null]) => traversalCost(sizeOf(a) + sizeOf(b));
 
-/** `+ - * / %` and the minus sign. */
+/** The binary arithmetic operators and unary negation. */
 export const arithmetic: readonly Overload[] = [
   overload('_+_(int, int): int', (a: bigint, b: bigint) => checkedInt(a + b)),
   overload('_+_(uint, uint): uint', (a: CelUint, b: CelUint) => checkedUint(a.value + b.value)),

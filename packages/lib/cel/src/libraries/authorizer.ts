@@ -6,10 +6,10 @@ import { libraryTypes } from './opaque-types.js';
 
 /** An authorization check requested by an expression, for a resource or a non-resource path. */
 export type AccessQuestion =
-  | ResourceQuestion
+  | ResourceAttributes
   | { readonly path: string; readonly verb: string; readonly serviceAccount: ServiceAccountName | undefined };
 
-interface ResourceQuestion {
+interface ResourceAttributes {
   readonly group: string;
   readonly resource: string;
   readonly subresource: string;
@@ -27,24 +27,24 @@ interface ServiceAccountName {
   readonly name: string;
 }
 
-interface AccessAnswer {
+interface AccessDecision {
   readonly allowed: boolean;
   readonly reason: string;
   readonly error?: string | undefined;
 }
 
 /** Runs an authorization check during an evaluation. */
-export type AccessCheck = (question: AccessQuestion) => AccessAnswer;
+export type AccessCheck = (question: AccessQuestion) => AccessDecision;
 
 /** The base class for values that are equal only to themselves. */
-abstract class Unequal extends CelOpaque {
+abstract class IdentityValue extends CelOpaque {
   equals(other: CelOpaque): boolean {
     return other === this;
   }
 }
 
 /** The variable `authorizer`. */
-export class CelAuthorizer extends Unequal {
+export class CelAuthorizer extends IdentityValue {
   readonly type = libraryTypes.authorizer;
   readonly check: AccessCheck;
   readonly serviceAccount: ServiceAccountName | undefined;
@@ -56,7 +56,7 @@ export class CelAuthorizer extends Unequal {
   }
 }
 
-class CelPathCheck extends Unequal {
+class CelPathCheck extends IdentityValue {
   readonly type = libraryTypes.pathCheck;
   readonly authorizer: CelAuthorizer;
   readonly path: string;
@@ -68,7 +68,7 @@ class CelPathCheck extends Unequal {
   }
 }
 
-class CelGroupCheck extends Unequal {
+class CelGroupCheck extends IdentityValue {
   readonly type = libraryTypes.groupCheck;
   readonly authorizer: CelAuthorizer;
   readonly group: string;
@@ -80,10 +80,10 @@ class CelGroupCheck extends Unequal {
   }
 }
 
-type Target = Omit<ResourceQuestion, 'verb' | 'serviceAccount'>;
+type Target = Omit<ResourceAttributes, 'verb' | 'serviceAccount'>;
 
 /** The type of `authorizer.requestResource` and of the result of `group(…).resource(…)`. */
-export class CelResourceCheck extends Unequal {
+export class CelResourceCheck extends IdentityValue {
   readonly type = libraryTypes.resourceCheck;
   readonly authorizer: CelAuthorizer;
   readonly target: Target;
@@ -99,17 +99,17 @@ export class CelResourceCheck extends Unequal {
   }
 }
 
-class CelDecision extends Unequal {
+class CelDecision extends IdentityValue {
   readonly type = libraryTypes.decision;
-  readonly answer: AccessAnswer;
+  readonly answer: AccessDecision;
 
-  constructor(answer: AccessAnswer) {
+  constructor(answer: AccessDecision) {
     super();
     this.answer = answer;
   }
 }
 
-/** Kubernetes' cost of an authorization check, which allows two per evaluation. */
+/** Kubernetes' cost of an authorization check. Two checks fit in the per-call cost limit. */
 const checkCost: CostFunction = () => 350_000;
 const selectorCost: CostFunction = ([, selector = null]) => {
   const length = sizeOf(selector);
@@ -119,7 +119,7 @@ const selectorCost: CostFunction = ([, selector = null]) => {
 
 const prefix = 'kubernetes.authorization';
 const resourceCheck = `${prefix}.ResourceCheck`;
-const nothing = { subresource: '', namespace: '', name: '', fieldSelector: '', labelSelector: '' };
+const emptyAttributes = { subresource: '', namespace: '', name: '', fieldSelector: '', labelSelector: '' };
 
 export const authorizers: readonly Overload[] = [
   overload(`${prefix}.Authorizer.path(string): ${prefix}.PathCheck`, (authorizer: CelAuthorizer, path: string) => {
@@ -130,12 +130,12 @@ export const authorizers: readonly Overload[] = [
     `${prefix}.Authorizer.group(string): ${prefix}.GroupCheck`,
     (authorizer: CelAuthorizer, group: string) => new CelGroupCheck(authorizer, group),
   ),
-  overload(`${prefix}.Authorizer.serviceAccount(string, string): ${prefix}.Authorizer`, actAs),
+  overload(`${prefix}.Authorizer.serviceAccount(string, string): ${prefix}.Authorizer`, forServiceAccount),
   overload(
     `${prefix}.GroupCheck.resource(string): ${resourceCheck}`,
     ({ authorizer, group }: CelGroupCheck, resource: string) => {
       if (resource.trim() === '') throw new CelError('resource must not be empty');
-      return new CelResourceCheck(authorizer, { group, resource, ...nothing });
+      return new CelResourceCheck(authorizer, { group, resource, ...emptyAttributes });
     },
   ),
   ...(['subresource', 'namespace', 'name'] as const).map((part) =>
@@ -170,7 +170,7 @@ export const authorizers: readonly Overload[] = [
   overload(`${prefix}.Decision.error(): string`, ({ answer }: CelDecision) => answer.error ?? ''),
 ];
 
-function actAs(authorizer: CelAuthorizer, namespace: string, name: string): CelAuthorizer {
+function forServiceAccount(authorizer: CelAuthorizer, namespace: string, name: string): CelAuthorizer {
   if (dns1123SubdomainProblems(name).length > 0) throw new CelError('Invalid service account name');
   if (dns1123LabelProblems(namespace).length > 0) throw new CelError('Invalid service account namespace');
   return new CelAuthorizer(authorizer.check, { namespace, name });

@@ -24,14 +24,14 @@ export const conversions: readonly Overload[] = [
   overload('bool(string): bool', parseBool),
   overload('int(int): int', (a: bigint) => a),
   overload('int(uint): int', (a: CelUint) => checkedInt(a.value)),
-  overload('int(double): int', (a: number) => checkedInt(wholeOf(a))),
-  overload('int(string): int', (text: string) => checkedInt(parseWhole(text, /^[+-]?\d+$/, 'int'))),
+  overload('int(double): int', (a: number) => checkedInt(truncate(a))),
+  overload('int(string): int', (text: string) => checkedInt(parseInteger(text, /^[+-]?\d+$/, 'int'))),
   overload('int(timestamp): int', (a: CelTimestamp) => floorDivide(a.nanos, 1_000_000_000n)),
   overload('int(duration): int', (a: CelDuration) => a.nanos),
   overload('uint(uint): uint', (a: CelUint) => a),
   overload('uint(int): uint', (a: bigint) => checkedUint(a)),
-  overload('uint(double): uint', (a: number) => checkedUint(wholeOf(a))),
-  overload('uint(string): uint', (text: string) => checkedUint(parseWhole(text, /^\d+$/, 'uint'))),
+  overload('uint(double): uint', (a: number) => checkedUint(truncate(a))),
+  overload('uint(string): uint', (text: string) => checkedUint(parseInteger(text, /^\d+$/, 'uint'))),
   overload('double(double): double', (a: number) => a),
   overload('double(int): double', (a: bigint) => Number(a)),
   overload('double(uint): double', (a: CelUint) => Number(a.value)),
@@ -72,7 +72,7 @@ function parseBool(text: string): boolean {
   throw new CelError("type conversion error from 'string' to 'bool'");
 }
 
-function parseWhole(text: string, pattern: RegExp, type: string): bigint {
+function parseInteger(text: string, pattern: RegExp, type: string): bigint {
   if (!pattern.test(text)) throw new CelError(`type conversion error from 'string' to '${type}'`);
   return BigInt(text.replace(/^\+/, ''));
 }
@@ -85,7 +85,7 @@ function parseDouble(text: string): number {
   return value;
 }
 
-function wholeOf(value: number): bigint {
+function truncate(value: number): bigint {
   if (!Number.isFinite(value)) throw new CelError('integer overflow');
   return BigInt(Math.trunc(value));
 }

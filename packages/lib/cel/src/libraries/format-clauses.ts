@@ -44,19 +44,19 @@ function clauseOf(precision: string | undefined, character: string): Clause {
   return { verb, digits: digits === undefined ? undefined : Number(digits) };
 }
 
-const integers = 'only integers, byte buffers, and strings can be formatted as hex';
-const uses: Readonly<Record<Clause['verb'], string>> = {
+const hexTypeError = 'only integers, byte buffers, and strings can be formatted as hex';
+const typeErrors: Readonly<Record<Clause['verb'], string>> = {
   s: 'string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps',
   d: 'decimal clause can only be used on integers',
   f: 'fixed-point clause can only be used on doubles',
   e: 'scientific clause can only be used on doubles',
   b: 'only integers and bools can be formatted as binary',
-  x: integers,
-  X: integers,
+  x: hexTypeError,
+  X: hexTypeError,
   o: 'octal clause can only be used on integers',
 };
 
 /** Returns the error message for a value that the clause cannot format. */
 export function clauseProblem({ verb }: Clause, typeName: string): string {
-  return `error during formatting: ${uses[verb]}, was given ${typeName}`;
+  return `error during formatting: ${typeErrors[verb]}, was given ${typeName}`;
 }

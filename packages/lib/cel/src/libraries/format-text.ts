@@ -17,7 +17,7 @@ import {
 import { doubleText, utf8Text } from './conversions.js';
 import { type Clause, clauseProblem, formatClauses } from './format-clauses.js';
 
-const digitsByDefault = 6;
+const defaultPrecision = 6;
 
 /**
  * Implements `'%s has %.2f'.format([…])`.
@@ -26,30 +26,30 @@ const digitsByDefault = 6;
 export function formatText(format: string, args: CelList): string {
   return formatClauses(format, args.size, (clause, index) => {
     const value = args.at(index) ?? null;
-    const text = shown(clause, value);
+    const text = formatArgument(clause, value);
     if (text === undefined) throw new CelError(clauseProblem(clause, runtimeName(valueType(value))));
     return text;
   });
 }
 
 /** @returns undefined if the clause cannot format the value */
-function shown({ verb, digits = digitsByDefault }: Clause, value: Value): string | undefined {
-  const whole = typeof value === 'bigint' ? value : value instanceof CelUint ? value.value : undefined;
+function formatArgument({ verb, digits = defaultPrecision }: Clause, value: Value): string | undefined {
+  const integer = typeof value === 'bigint' ? value : value instanceof CelUint ? value.value : undefined;
   switch (verb) {
     case 's':
       return plainText(value);
     case 'd':
-      return whole?.toString();
+      return integer?.toString();
     case 'o':
-      return whole?.toString(8);
+      return integer?.toString(8);
     case 'b':
-      return typeof value === 'boolean' ? String(Number(value)) : whole?.toString(2);
+      return typeof value === 'boolean' ? String(Number(value)) : integer?.toString(2);
     case 'x':
-      return hexText(value) ?? whole?.toString(16);
+      return hexText(value) ?? integer?.toString(16);
     case 'X':
-      return (hexText(value) ?? whole?.toString(16))?.toUpperCase();
+      return (hexText(value) ?? integer?.toString(16))?.toUpperCase();
     case 'f':
-      return fractionText(value, (number) => grouped(number.toFixed(Math.min(digits, 100))));
+      return fractionText(value, (number) => withThousandsSeparators(number.toFixed(Math.min(digits, 100))));
     case 'e':
       return fractionText(value, (number) => scientificText(number, digits));
   }
@@ -70,15 +70,15 @@ function fractionText(value: Value, text: (number: number) => string): string | 
   return specialNumbers.get(typeof value === 'number' ? String(value) : value);
 }
 
-function grouped(number: string): string {
-  return number.replace(/\d+/, (whole) => whole.replace(/\d(?=(\d{3})+$)/g, '$&,'));
+function withThousandsSeparators(number: string): string {
+  return number.replace(/\d+/, (integer) => integer.replace(/\d(?=(\d{3})+$)/g, '$&,'));
 }
 
 function scientificText(number: number, digits: number): string {
   const [mantissa = '', exponent = ''] = number.toExponential(Math.min(digits, 100)).split('e');
   const [, sign = '', power = ''] = /^([+-])(\d+)$/.exec(exponent) ?? [];
-  const raised = [...power.padStart(2, '0')].map((digit) => '⁰¹²³⁴⁵⁶⁷⁸⁹'.charAt(Number(digit))).join('');
-  return `${mantissa}×10${sign === '-' ? '⁻' : ''}${raised}`;
+  const superscript = [...power.padStart(2, '0')].map((digit) => '⁰¹²³⁴⁵⁶⁷⁸⁹'.charAt(Number(digit))).join('');
+  return `${mantissa}×10${sign === '-' ? '⁻' : ''}${superscript}`;
 }
 
 /** Formats a value for `%s`. Returns undefined for unsupported types, such as library types. */
@@ -113,7 +113,7 @@ function bytesText(bytes: Uint8Array): string {
 function literalText(value: Value): string {
   if (typeof value === 'string') return goQuoted(value);
   if (value instanceof Uint8Array) return `b${goQuoted(bytesText(value))}`;
-  if (typeof value === 'number') return Number.isFinite(value) ? value.toFixed(digitsByDefault) : `"${doubleText(value)}"`;
+  if (typeof value === 'number') return Number.isFinite(value) ? value.toFixed(defaultPrecision) : `"${doubleText(value)}"`;
   if (value instanceof CelTimestamp) return `timestamp("${timestampText(value)}")`;
   if (value instanceof CelDuration) return `duration("${durationText(value)}")`;
   const text = plainText(value);

@@ -9,7 +9,7 @@ function evaluate(source: string): Value {
   return compile(source, new Map()).evaluate(() => undefined);
 }
 
-const truths: Readonly<Record<string, readonly string[]>> = {
+const trueExpressions: Readonly<Record<string, readonly string[]>> = {
   strings: [
     '"tacocat".charAt(3) == "o" && "tacocat".charAt(7) == ""',
     '"hello".indexOf("l") == 2 && "hello".indexOf("l", 3) == 3 && "hello".indexOf("z") == -1 && "hello".lastIndexOf("l") == 3 && "hello".lastIndexOf("l", 2) == 2',
@@ -87,8 +87,8 @@ const truths: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-for (const [library, expressions] of Object.entries(truths)) {
-  describe(`true expressions of the library "${library}"`, () => {
+for (const [library, expressions] of Object.entries(trueExpressions)) {
+  describe(`library expressions evaluate to true: ${library}`, () => {
     for (const source of expressions) test(source, () => assert.equal(evaluate(source), true));
   });
 }
@@ -123,24 +123,32 @@ test('regex matching does not backtrack exponentially', () => {
 });
 
 test('the authorizer receives the attributes that the expression specifies', () => {
-  const asked: AccessQuestion[] = [];
+  const checks: AccessQuestion[] = [];
   const authorizer = new CelAuthorizer((question) => {
-    asked.push(question);
+    checks.push(question);
     return { allowed: question.verb === 'get', reason: 'because' };
   });
   const ask = (source: string) => compile(source, new Map([['authorizer', libraryTypes.authorizer]])).evaluate(() => authorizer);
-  const nothing = { subresource: '', namespace: '', name: '', fieldSelector: '', labelSelector: '' };
+  const emptyAttributes = { subresource: '', namespace: '', name: '', fieldSelector: '', labelSelector: '' };
   assert.equal(ask('authorizer.group("apps").resource("deployments").namespace("x").name("web").check("get").allowed()'), true);
   assert.equal(ask('authorizer.path("/healthz").check("put").reason()'), 'because');
   assert.equal(
     ask('authorizer.serviceAccount("default", "robot").group("").resource("pods").labelSelector("a=b").check("list").errored()'),
     false,
   );
-  assert.deepEqual(asked, [
-    { ...nothing, group: 'apps', resource: 'deployments', namespace: 'x', name: 'web', verb: 'get', serviceAccount: undefined },
+  assert.deepEqual(checks, [
+    {
+      ...emptyAttributes,
+      group: 'apps',
+      resource: 'deployments',
+      namespace: 'x',
+      name: 'web',
+      verb: 'get',
+      serviceAccount: undefined,
+    },
     { path: '/healthz', verb: 'put', serviceAccount: undefined },
     {
-      ...nothing,
+      ...emptyAttributes,
       group: '',
       resource: 'pods',
       labelSelector: 'a=b',
@@ -148,13 +156,13 @@ test('the authorizer receives the attributes that the expression specifies', () 
       serviceAccount: { namespace: 'default', name: 'robot' },
     },
   ]);
-  const target = { ...nothing, group: '', resource: 'pods', name: 'web' };
+  const target = { ...emptyAttributes, group: '', resource: 'pods', name: 'web' };
   const own = compile('check.check("get").allowed()', new Map([['check', libraryTypes.resourceCheck]]));
   assert.equal(
     own.evaluate(() => new CelResourceCheck(authorizer, target)),
     true,
   );
-  assert.deepEqual(asked.at(-1), { ...target, verb: 'get', serviceAccount: undefined });
+  assert.deepEqual(checks.at(-1), { ...target, verb: 'get', serviceAccount: undefined });
   assert.throws(() => ask('authorizer.path(" ").check("get").allowed()'), new CelError('path must not be empty'));
   assert.throws(
     () => ask('authorizer.group("").resource("").check("get").allowed()'),

@@ -36,12 +36,12 @@ export function pairwiseCost(list: CelList): number {
 }
 
 /** A call is charged after it returns, so one that is certain to exceed the limit must not start. */
-function requireAffordable(cost: number): void {
+function checkCostLimit(cost: number): void {
   if (cost > perCallCostMax) throw new CelCostError();
 }
 
 function range(end: bigint): CelList {
-  requireAffordable(Number(end));
+  checkCostLimit(Number(end));
   return new ValueList(Array.from({ length: Number(end) }, (_, index) => BigInt(index)));
 }
 
@@ -60,7 +60,7 @@ function flatten(list: CelList, depth: bigint): CelList {
   let visited = 0;
   const collect = (from: CelList, levels: number) => {
     visited += from.size;
-    requireAffordable(visited);
+    checkCostLimit(visited);
     for (const item of from) {
       if (levels > 0 && isList(item)) collect(item, levels - 1);
       else items.push(item);
@@ -71,7 +71,7 @@ function flatten(list: CelList, depth: bigint): CelList {
 }
 
 function distinct(list: CelList): CelList {
-  requireAffordable(pairwiseCost(list));
+  checkCostLimit(pairwiseCost(list));
   const items: Value[] = [];
   for (const item of list) if (!items.some((known) => equalValues(known, item))) items.push(item);
   return new ValueList(items);
@@ -79,7 +79,7 @@ function distinct(list: CelList): CelList {
 
 /** Sorts `list` by the element of `keys` at the same index. The sort is stable. */
 export function sortByKeys(list: CelList, keys: CelList): CelList {
-  requireAffordable(pairwiseCost(keys));
+  checkCostLimit(pairwiseCost(keys));
   const pairs = [...keys].map((key, index) => ({ key, item: list.at(index) ?? null }));
   const first = pairs[0]?.key;
   if (first === undefined) return list;

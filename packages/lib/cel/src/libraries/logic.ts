@@ -52,6 +52,6 @@ function lookup(container: Value, index: Value): Value | undefined {
 }
 
 /** Returns `operand.field`, or undefined if there is no such field. */
-export function selected(operand: Value, field: string): Value | undefined {
+export function selectField(operand: Value, field: string): Value | undefined {
   return isMap(operand) || isObject(operand) ? memberOf(operand, field) : undefined;
 }

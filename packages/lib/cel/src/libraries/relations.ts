@@ -9,7 +9,7 @@ const numberTypes = ['int', 'uint', 'double'] as const;
 const shorterTraversed: CostFunction = ([a = null, b = null]) =>
   a instanceof CelOpaque ? 1 : Math.max(1, traversalCost(Math.min(sizeOf(a), sizeOf(b))));
 
-/** `== != < <= > >= in`. */
+/** The equality, ordering and `in` operators. */
 export const relations: readonly Overload[] = [
   overload('_==_(A, A): bool', equalValues, shorterTraversed),
   overload('_!=_(A, A): bool', (a: Value, b: Value) => !equalValues(a, b), shorterTraversed),

@@ -2,23 +2,23 @@ import { equalValues } from '../equality.js';
 import { type CostFunction, type Overload, qualifiedOverload } from '../overload.js';
 import { type CelList, sizeOf, type Value } from '../values.js';
 
-const crossed: CostFunction = ([a = null, b = null]) => sizeOf(a) * sizeOf(b);
-const crossedTwice: CostFunction = ([a = null, b = null]) => 2 * sizeOf(a) * sizeOf(b);
+const pairwiseCost: CostFunction = ([a = null, b = null]) => sizeOf(a) * sizeOf(b);
+const doublePairwiseCost: CostFunction = ([a = null, b = null]) => 2 * sizeOf(a) * sizeOf(b);
 
 /** Set operations on lists. */
 export const sets: readonly Overload[] = [
-  qualifiedOverload('sets', 'contains(list(A), list(A)): bool', contains, crossed),
+  qualifiedOverload('sets', 'contains(list(A), list(A)): bool', contains, pairwiseCost),
   qualifiedOverload(
     'sets',
     'equivalent(list(A), list(A)): bool',
     (a: CelList, b: CelList) => contains(a, b) && contains(b, a),
-    crossedTwice,
+    doublePairwiseCost,
   ),
   qualifiedOverload(
     'sets',
     'intersects(list(A), list(A)): bool',
     (a: CelList, b: CelList) => [...b].some((item) => has(a, item)),
-    crossed,
+    pairwiseCost,
   ),
 ];
 

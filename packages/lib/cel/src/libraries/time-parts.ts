@@ -25,7 +25,7 @@ const durationParts: Readonly<Record<string, (nanos: bigint) => bigint>> = {
   getMilliseconds: (nanos) => nanos / 1_000_000n,
 };
 
-/** `getHours()`, `getFullYear('Europe/Berlin')`, … */
+/** The timestamp and duration accessors, such as `getHours()` and `getFullYear('Europe/Berlin')`. */
 export const timeParts: readonly Overload[] = [
   ...Object.entries(parts).flatMap(([name, part]) => [
     overload(`timestamp.${name}(): int`, (time: CelTimestamp) => BigInt(part(inZone(time, '')))),
