@@ -52,7 +52,7 @@ export function containerStatusOf(
     lastState:
       lastEnded?.state === 'CONTAINER_EXITED' ? { terminated: terminated(facts, lastEnded) } : lastStateOf(before, latest),
     ready: started && facts.isReady(latest.id),
-    restartCount: latest?.attempt ?? before?.restartCount ?? 0,
+    restartCount: restartCountOf(before, latest),
     // After an image update, the status shows the old image until the container is replaced.
     image: latest === undefined || latest.specHash === specHashOf(container) ? (container.image ?? '') : latest.image,
     imageID: latest?.imageRef ?? '',
@@ -64,6 +64,15 @@ export function containerStatusOf(
     ...(latest !== undefined && resources(facts, container, latest)),
     ...userOf(latest),
   };
+}
+
+/**
+ * A restart counts once the new container has started. Clients take the `lastState` of a waiting
+ * container for the run that `restartCount` refers to.
+ */
+function restartCountOf(before: ApiContainerStatus | undefined, latest: Attempt | undefined): number {
+  const reported = before?.restartCount ?? 0;
+  return latest?.state === 'CONTAINER_CREATED' ? Math.max(reported, latest.attempt - 1) : (latest?.attempt ?? reported);
 }
 
 /** An image can name IDs for which the API would reject the whole status. */

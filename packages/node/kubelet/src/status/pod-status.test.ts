@@ -85,3 +85,11 @@ test("reports the container's user, unless the API would reject its IDs", () => 
   assert.deepEqual(reported(8), { linux: { uid: 0, gid: 8, supplementalGroups: [8, 9] } });
   assert.equal(reported(2 ** 31), undefined);
 });
+
+test('counts a restart only once the new container has started', () => {
+  const count = (attempt: number, state: ContainerStatus['state']) => {
+    const container = { id: '1', name: 'main', attempt, state, createdAtMs: 0 } as ContainerStatus;
+    return statusOf({}, undefined, undefined, [container]).containerStatuses?.[0]?.restartCount;
+  };
+  assert.deepEqual([count(0, 'CONTAINER_CREATED'), count(3, 'CONTAINER_CREATED'), count(3, 'CONTAINER_RUNNING')], [0, 2, 3]);
+});
