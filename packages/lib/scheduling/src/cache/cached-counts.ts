@@ -20,24 +20,30 @@ interface Kept<Counts> {
   /** With `position`, the point in the change log up to which the counts are current. */
   log: ChangeLog | undefined;
   position: number;
+  /** The nodes that were counted in a hypothetical state. */
+  replaced: readonly string[];
 }
 
 /**
- * Caches cluster-wide counts between similar pods, so that only changed nodes are recounted. A
- * hypothetical snapshot is always counted in full.
+ * Caches cluster-wide counts between similar pods, so that only changed nodes are recounted. This
+ * includes hypothetical snapshots, of which one preemption evaluates thousands.
  */
 export class CachedCounts<Counts> {
   readonly #kept = new Map<string, Kept<Counts>>();
 
-  /** @param key must encode every input of the census other than nodes and their pods */
-  of(key: string, snapshot: Snapshot, begin: () => Census<Counts>): Counts {
-    const { changes } = snapshot;
+  /** @param inputs must encode every input of the census other than nodes and their pods */
+  of(inputs: string, snapshot: Snapshot, begin: () => Census<Counts>): Counts {
+    const changes = snapshot.changes ?? snapshot.basis?.changes;
+    const replaced = snapshot.basis?.replaced ?? [];
+    // Counts are updated in place, and a snapshot's stay in use while one derived from it is tried.
+    const key = `${replaced.length} ${inputs}`;
     if (changes === undefined) return countAll(begin(), snapshot).census.counts;
     let kept = this.#kept.get(key);
     this.#kept.delete(key);
     const changed = kept?.log === changes ? changes.since(kept.position) : undefined;
     if (kept === undefined || changed === undefined) kept = countAll(begin(), snapshot);
-    else for (const name of changed) recount(kept, name, snapshot.get(name));
+    else for (const name of new Set([...changed, ...kept.replaced, ...replaced])) recount(kept, name, snapshot.get(name));
+    kept.replaced = replaced;
     kept.log = changes;
     kept.position = changes.position;
     this.#kept.set(key, kept); // mark as most recently used
@@ -48,7 +54,7 @@ export class CachedCounts<Counts> {
 }
 
 function countAll<Counts>(census: Census<Counts>, { nodes }: Snapshot): Kept<Counts> {
-  const kept: Kept<Counts> = { census, shares: new Map(), log: undefined, position: 0 };
+  const kept: Kept<Counts> = { census, shares: new Map(), log: undefined, position: 0, replaced: [] };
   for (const node of nodes) recount(kept, node.name, node);
   return kept;
 }

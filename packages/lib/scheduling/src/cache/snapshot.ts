@@ -10,6 +10,8 @@ export interface Snapshot {
   imageNodes(name: string): number;
   /** undefined for a hypothetical snapshot. */
   readonly changes: ChangeLog | undefined;
+  /** For a hypothetical snapshot: the real one's change log, and the nodes that differ from it. */
+  readonly basis?: { readonly changes: ChangeLog | undefined; readonly replaced: readonly string[] };
 }
 
 /** A hypothetical snapshot with one node replaced. */
@@ -19,5 +21,9 @@ export function withNode(snapshot: Snapshot, changed: NodeInfo): Snapshot {
     get: (name) => (name === changed.name ? changed : snapshot.get(name)),
     imageNodes: (name) => snapshot.imageNodes(name),
     changes: undefined,
+    basis: {
+      changes: snapshot.changes ?? snapshot.basis?.changes,
+      replaced: [...(snapshot.basis?.replaced ?? []), changed.name],
+    },
   };
 }

@@ -1,4 +1,6 @@
 import { claimNamesOf } from '@flotilla/api';
+import { CachedCounts } from '../../cache/cached-counts.js';
+import { TopologyCounts } from '../../cache/topology-counts.js';
 import { stateKey } from '../../framework/cycle-state.js';
 import type { Plugin } from '../../framework/plugin.js';
 import type { Storage } from '../../storage/storage.js';
@@ -10,10 +12,11 @@ const inUseKey = stateKey<boolean>('VolumeRestrictions');
 
 /** Allows one pod in the whole cluster per `ReadWriteOncePod` claim. */
 export function volumeRestrictions(storage: Pick<Storage, 'claim'>): Plugin {
+  const cached = new CachedCounts<TopologyCounts>();
   return {
     name: 'VolumeRestrictions',
     wakes: (event) => event.type === 'podDeleted' || event.type === 'storageChanged',
-    preFilter(state, { pod, uid }, { nodes }) {
+    preFilter(state, { pod, uid }, snapshot) {
       const { namespace = '' } = pod.metadata;
       const alone = claimNamesOf(pod).filter((name) =>
         storage.claim(namespace, name)?.spec.accessModes?.includes('ReadWriteOncePod'),
@@ -21,8 +24,17 @@ export function volumeRestrictions(storage: Pick<Storage, 'claim'>): Plugin {
       if (alone.length === 0) return 'skip';
       const uses = (other: typeof pod) =>
         (other.metadata.namespace ?? '') === namespace && claimNamesOf(other).some((name) => alone.includes(name));
-      const isTaken = nodes.some((node) => [...node.pods()].some((other) => other.uid !== uid && uses(other.pod)));
-      state.write(inUseKey, isTaken);
+      const users = cached.of(JSON.stringify([uid, namespace, alone]), snapshot, () => {
+        const counts = new TopologyCounts();
+        return {
+          counts,
+          sharesOf(node) {
+            const isUsed = [...node.pods()].some((other) => other.uid !== uid && uses(other.pod));
+            return isUsed ? [{ to: counts, topologyKey: 'node', domain: node.name, amount: 1 }] : [];
+          },
+        };
+      });
+      state.write(inUseKey, !users.isEmpty);
       return undefined;
     },
     filter: (state) => (state.read(inUseKey) === true ? inUse : undefined),
