@@ -253,3 +253,9 @@ test('SchedulingGates: a gated pod is not queued', () => {
   const gated = makePod('p', { spec: { schedulingGates: [{ name: 'example.com/quota' }] } });
   assert.equal(schedulingGates.preEnqueue?.(gated), 'waiting for scheduling gates: [example.com/quota]');
 });
+
+test('ImageLocality counts image volumes', () => {
+  const pod = makePod('p', { spec: { volumes: [{ name: 'data', image: { reference: 'data:1' } }] } });
+  const warm = makeNode('warm', { status: { images: [{ names: ['data:1'], sizeBytes: 2 ** 32 }] } });
+  assert.deepEqual(runScore(imageLocality, pod, [[warm], [makeNode('cold')]]), { warm: 100, cold: 0 });
+});

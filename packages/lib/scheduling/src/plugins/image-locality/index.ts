@@ -10,13 +10,12 @@ const bytesPerContainerMax = 1_000 * mebibyte;
 /** Prefers nodes that have the pod's images already; an image that few nodes have counts less, so that pods do not pile up there. */
 export const imageLocality: Plugin = {
   name: 'ImageLocality',
-  preScore: (_state, { pod }, _nodes, snapshot) =>
-    containersOf(pod).some(({ image }) => snapshot.imageNodes(normalizedName(image ?? '')) > 0),
+  preScore: (_state, { pod }, _nodes, snapshot) => imagesOf(pod).some((image) => snapshot.imageNodes(normalizedName(image)) > 0),
   score(_state, { pod }, { node }, snapshot) {
     const containers = containersOf(pod);
     let bytes = 0;
-    for (const { image } of containers) {
-      const name = normalizedName(image ?? '');
+    for (const image of imagesOf(pod)) {
+      const name = normalizedName(image);
       const present = node?.status?.images?.find(({ names }) => names?.includes(name) === true);
       if (present === undefined) continue;
       bytes += Math.floor(Number(present.sizeBytes ?? 0) * (snapshot.imageNodes(name) / Math.max(1, snapshot.nodes.length)));
@@ -26,6 +25,12 @@ export const imageLocality: Plugin = {
     return Math.floor((nodeScoreMax * (within - bytesMin)) / (bytesMax - bytesMin));
   },
 };
+
+/** The images of the pod's containers and image volumes. */
+function imagesOf(pod: Pod): readonly string[] {
+  const mounted = (pod.spec.volumes ?? []).flatMap(({ image }) => image?.reference ?? []);
+  return [...containersOf(pod).map(({ image }) => image ?? ''), ...mounted];
+}
 
 function containersOf({ spec }: Pod): readonly Container[] {
   return [...(spec.initContainers ?? []), ...spec.containers];

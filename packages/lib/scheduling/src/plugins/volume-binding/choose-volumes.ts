@@ -69,6 +69,7 @@ function sizeOf({ spec }: PersistentVolumeClaim) {
 function canBeMade({ provisioner, allowedTopologies = [] }: StorageClass, { metadata: { labels = {} } }: Node): boolean {
   if (provisioner === noProvisioner) return false;
   const suits = ({ matchLabelExpressions = [] }: (typeof allowedTopologies)[number]) =>
+    matchLabelExpressions.length > 0 &&
     matchLabelExpressions.every(({ key, values }) => values.some((value) => value === labels[key]));
   return allowedTopologies.length === 0 || allowedTopologies.some(suits);
 }

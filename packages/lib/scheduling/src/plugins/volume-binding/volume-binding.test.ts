@@ -165,3 +165,12 @@ test('an allowed topology with an empty value does not match a node without the 
     b: 'ok',
   });
 });
+
+test("a volume's empty zone label excludes no node", () => {
+  const storage = storageOf();
+  storage.setVolume('disk', {}, { 'topology.kubernetes.io/zone': '' });
+  storage.setClaim('disk', wants('now'));
+  storage.bind('disk', 'disk');
+  const node = makeNode('a', { labels: { 'topology.kubernetes.io/zone': 'east' } });
+  assert.deepEqual(runFilter(volumeZone(storage), user('p', 'disk'), [[node]]), { a: 'ok' });
+});

@@ -24,7 +24,11 @@ export function volumeZone(storage: Pick<Storage, 'claim' | 'volume'>): Plugin {
       const limits = claimNamesOf(pod).flatMap((name) => {
         const { volumeName = '' } = storage.claim(pod.metadata.namespace ?? '', name)?.spec ?? {};
         const labels = storage.volume(volumeName)?.metadata.labels ?? {};
-        return topologies.flatMap((key) => (labels[key] === undefined ? [] : [{ key, zones: labels[key].split('__') }]));
+        return topologies.flatMap((key) => {
+          const zones = (labels[key] ?? '').split('__');
+          // A missing, empty or malformed label restricts nothing.
+          return zones.includes('') ? [] : [{ key, zones }];
+        });
       });
       if (limits.length === 0) return 'skip';
       state.write(limitsKey, limits);
