@@ -15,13 +15,22 @@ export interface EvictDeps {
   readonly retry: (uid: string) => void;
   /** Resolves to true if the victim was not bound yet and has been requeued, so that it need not be deleted. */
   readonly cancelBinding: (uid: string) => Promise<boolean>;
+  /** Keeps a preemptor out of the active queue until its evictions have ended. */
+  readonly hold?: (uid: string, evictions: Promise<unknown>) => void;
 }
 
 /** Deletes the victims of a preemption, each with its own grace period. */
-export function apiEvict({ pods, events, clock, log, signal, retry, cancelBinding }: EvictDeps): Evict {
+export function apiEvict({ pods, events, clock, log, signal, retry, cancelBinding, hold }: EvictDeps): Evict {
+  /** @returns false if the victim remains on the node */
   const evict = async (victim: Persisted<Pod>, preemptor: Persisted<Pod>, nodeName: string) => {
     const { name, namespace = '', uid } = victim.metadata;
-    if (await cancelBinding(uid)) return;
+    const note = `Preempted by pod ${preemptor.metadata.uid} on node ${nodeName}`;
+    const recordEvent = () =>
+      events.tell(victim, { type: 'Normal', reason: 'Preempted', action: 'Preempting', note, related: preemptor });
+    if (await cancelBinding(uid)) {
+      recordEvent();
+      return true;
+    }
     const message = `${preemptor.spec.schedulerName}: preempting to accommodate a higher priority pod`;
     const condition = disruptionTarget(victim, 'PreemptionByScheduler', message, clock.wallMs());
     try {
@@ -29,15 +38,24 @@ export function apiEvict({ pods, events, clock, log, signal, retry, cancelBindin
       const patch = { metadata: { uid }, status: { conditions: [condition] } };
       await pods.patchStatus(name, patch, { namespace, type: 'strategic', signal });
       await pods.delete(name, { namespace, preconditions: { uid }, signal });
-      const note = `Preempted by pod ${preemptor.metadata.uid} on node ${nodeName}`;
-      events.tell(victim, { type: 'Normal', reason: 'Preempted', action: 'Preempting', note, related: preemptor });
+      recordEvent();
+      return true;
     } catch (error) {
-      if (signal.aborted || hasReason(error, 'NotFound')) return;
+      if (signal.aborted) return false;
+      if (hasReason(error, 'NotFound')) return true;
       log.warn({ err: error, victim: `${namespace}/${name}`, preemptor: preemptor.metadata.name }, 'preemption failed');
       retry(preemptor.metadata.uid);
+      return false;
+    }
+  };
+  const evictAll = async (victims: readonly Persisted<Pod>[], preemptor: Persisted<Pod>, nodeName: string) => {
+    for (const victim of victims) {
+      // The preemptor needs all of them gone, so after one failure the others would end for nothing.
+      if (!(await evict(victim, preemptor, nodeName))) return;
     }
   };
   return (victims, preemptor, nodeName) => {
-    for (const victim of victims) void evict(victim, preemptor, nodeName);
+    const evictions = evictAll(victims, preemptor, nodeName);
+    hold?.(preemptor.metadata.uid, evictions);
   };
 }

@@ -10,7 +10,7 @@ import { eventually } from '@flotilla/testing';
 import { apiEvict } from './evict.js';
 import type { SchedulerMetrics } from './metrics.js';
 import type { PodEvents } from './pod-events.js';
-import { apiReporter } from './reporter.js';
+import { apiReporter, statusPatch } from './reporter.js';
 import { SimulatedCluster } from './testing/simulated-cluster.js';
 
 function setUp(t: TestContext, nodes: readonly string[], defaultSelector?: DefaultSelector): SimulatedCluster {
@@ -54,6 +54,8 @@ test('a pod is requeued when its chosen volume turns out to be deleted', async (
   await cluster.settle();
   assert.equal(cluster.scheduler.queue.sizes.backoff, 1);
   assert.equal(cluster.failures[0]?.reason, 'SchedulerError');
+  assert.deepEqual(cluster.nominatedAtFailure, ['a'], 'the reporter sees a nomination to clear');
+  assert.equal(cluster.failures[0]?.nominated, '');
 });
 
 test('the wait for a volume ends when the node is deleted', async (t) => {
@@ -179,8 +181,11 @@ test('a victim that still waits for its volume is requeued instead of deleted', 
   cluster.create(victim);
   await eventually('provisioning is requested', () => cluster.storage.asked.length === 1);
   const deps = recordingDeps();
+  const reasons: string[] = [];
+  deps.events.tell = (_pod, { reason }) => void reasons.push(reason);
   evictIn(cluster, deps)([victim], nominee('a'), 'a');
   await setImmediate();
+  assert.deepEqual(reasons, ['Preempted']);
   assert.deepEqual(deps.patches, []);
   assert.equal(cluster.scheduler.cache.assumedCount, 0);
   assert.equal(cluster.scheduler.queue.sizes.backoff, 1);
@@ -233,4 +238,56 @@ test('a status patch is retried after a transient error, for an unchanged pod on
   await eventually('the patch is sent again', () => deps.patches.length === 1);
   const { uid, resourceVersion } = pod.metadata;
   assert.deepEqual(deps.patches[0]?.metadata, { uid, resourceVersion });
+});
+
+test('a preemptor is not retried until the requests that delete its victims have ended', async (t) => {
+  const cluster = setUp(t, ['a']);
+  const { queue } = cluster.scheduler;
+  const victim = running('victim', 'a');
+  const urgent = makePod('urgent', { cpu: '4', spec: { priority: 9 } });
+  cluster.create(victim, urgent);
+  await cluster.settle();
+  let respond = () => {};
+  const response = new Promise<void>((resolve) => {
+    respond = resolve;
+  });
+  const evict = apiEvict({
+    ...recordingDeps(),
+    pods: { patchStatus: () => response, delete: () => response } as unknown as ResourceClient<Pod>,
+    retry: () => assert.fail('no request fails'),
+    cancelBinding: async () => false,
+    hold: (uid, evictions) => void queue.holdUntil(uid, evictions),
+  });
+  evict([victim], urgent, 'a');
+  cluster.create(running('cheaper', 'b', -1));
+  cluster.scheduler.nodeAppeared(makeNode('b'));
+  cluster.clock.advance(1_000);
+  await cluster.settle();
+  assert.deepEqual(cluster.evicted, ['victim']);
+  cluster.delete('victim');
+  respond();
+  await eventually('the preemptor is bound', () => cluster.nodeOf('urgent') === 'a');
+});
+
+test('an unchanged PodScheduled condition is written again for a new generation', () => {
+  const condition = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: 'no room' };
+  const status = { conditions: [{ ...condition, observedGeneration: 1 }] };
+  const patchAt = (generation: number) => statusPatch(makePod('p', { meta: { generation }, status }), condition, '', 0);
+  assert.equal(patchAt(1), undefined);
+  assert.deepEqual(patchAt(2), { status: { conditions: [{ ...condition, observedGeneration: 2 }] } });
+});
+
+test('an empty allowedTopologies term matches no node', async (t) => {
+  const cluster = setUp(t, ['a']);
+  cluster.storage.setClass('nowhere', { volumeBindingMode: 'WaitForFirstConsumer', allowedTopologies: [{}] });
+  cluster.storage.setClaim('data', wants('nowhere'));
+  cluster.create(user('p', 'data'));
+  await eventually('the pod is rejected', () => cluster.failures[0]?.reason === 'Unschedulable');
+});
+
+test('the remaining victims are spared when one cannot be deleted', async (t) => {
+  const deps = recordingDeps();
+  evictIn(setUp(t, ['a']), deps)([running('first', 'a'), running('second', 'a')], nominee('a'), 'a');
+  await setImmediate();
+  assert.equal(deps.patches.length, 1);
 });

@@ -13,7 +13,7 @@ export interface Reporter {
   failed(pod: Persisted<Pod>, reason: 'Unschedulable' | 'SchedulerError', message: string, nominatedNodeName?: string): void;
   /** Tells autoscalers which node was chosen for a pod whose binding has to wait. Never rejects. */
   nominated(pod: Persisted<Pod>, nodeName: string): Promise<void>;
-  /** A pod of higher priority was nominated to this pod's nominated node. */
+  /** A pod of higher priority was nominated to this pod's nominated node, or its binding failed. */
   nominationCleared(pod: Persisted<Pod>): void;
   /** Records the result and duration of a scheduling attempt. */
   attempted(result: 'scheduled' | 'unschedulable' | 'error', seconds: number): void;
@@ -93,7 +93,8 @@ export function statusPatch(
   const old = podCondition(pod, condition.type);
   const { type, status, reason, message } = old ?? {};
   const sameNode = nominatedNodeName === undefined || nominatedNodeName === (pod.status?.nominatedNodeName ?? '');
-  if (sameNode && equalJson({ type, status, reason, message }, condition)) return undefined;
+  const sameGeneration = old?.observedGeneration === pod.metadata.generation;
+  if (sameNode && sameGeneration && equalJson({ type, status, reason, message }, condition)) return undefined;
   const lastTransitionTime = old?.status === condition.status ? old?.lastTransitionTime : timestamp(nowMs);
   const { generation } = pod.metadata;
   return {

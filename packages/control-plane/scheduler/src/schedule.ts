@@ -33,6 +33,7 @@ export async function schedule(
   const events = new PodEvents({ events: client.resource(resourceTypes.eventsV1), host: hostName, clock, random, log });
   const storage = apiStorage(client, factory, () => scheduler.moved({ type: 'storageChanged' }));
   const retry = (uid: string) => scheduler.queue.retry(uid);
+  const hold = (uid: string, evictions: Promise<unknown>): void => void scheduler.queue.holdUntil(uid, evictions);
   const cancelBinding = (uid: string): Promise<boolean> => scheduler.cancelBinding(uid);
   const scheduler: Scheduler = new Scheduler({
     profiles: profilesOf(config, {
@@ -41,7 +42,7 @@ export async function schedule(
       defaultSelector: defaultSelector(informers),
       storage,
       budgets: () => informers.budgets.list(),
-      evict: apiEvict({ pods: client.resource(resourceTypes.pods), events, clock, log, signal, retry, cancelBinding }),
+      evict: apiEvict({ pods: client.resource(resourceTypes.pods), events, clock, log, signal, retry, cancelBinding, hold }),
     }),
     reporter: apiReporter({ pods: client.resource(resourceTypes.pods), events, metrics, clock, log, signal }),
     clock,

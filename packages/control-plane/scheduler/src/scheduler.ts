@@ -310,7 +310,12 @@ export class Scheduler {
     }
     this.#deps.log.warn({ pod: info.key, node: nodeName, detail: message }, 'binding failed');
     this.queue.requeueAfterError(item);
-    if (!hasReason(error, 'Conflict')) this.#deps.reporter.failed(info.pod, 'SchedulerError', message, '');
+    // The informer may not show this attempt's nomination yet. Left set, it would select the same node again.
+    const { pod } = item.info;
+    const wasNominated = state.read(waitsForOthers) === true;
+    const current = wasNominated ? { ...pod, status: { ...pod.status, nominatedNodeName: nodeName } } : pod;
+    if (!hasReason(error, 'Conflict')) this.#deps.reporter.failed(current, 'SchedulerError', message, '');
+    else if (wasNominated) this.#deps.reporter.nominationCleared(current);
     // The assumed resources are free again, which may make other pods schedulable.
     this.moved({ type: 'podDeleted', pod: info.pod });
   }

@@ -24,6 +24,8 @@ export class SchedulingQueue {
   readonly #backoff: Heap<QueuedPod>;
   readonly #unschedulable = new Map<string, QueuedPod>();
   readonly #taken = new Map<string, QueuedPod>();
+  /** Preemptors whose victims are still being deleted. */
+  readonly #held = new Set<string>();
   /** Resumes a `take` that found no active pod. */
   #wake: (() => void) | undefined;
   #cancelBackoff: Cancel | undefined;
@@ -149,6 +151,14 @@ export class SchedulingQueue {
     this.#retry(item);
   }
 
+  /** Postpones a preemptor's next attempt, so that it does not choose a second set of victims. */
+  async holdUntil(uid: string, evictions: Promise<unknown>): Promise<void> {
+    this.#held.add(uid);
+    await Promise.allSettled([evictions]);
+    this.#held.delete(uid);
+    if (this.#unschedulable.get(uid)?.gate !== undefined) this.retry(uid);
+  }
+
   close(): void {
     this.#closed = true;
     this.#cancelBackoff?.();
@@ -179,7 +189,7 @@ export class SchedulingQueue {
   }
 
   #enqueue(item: QueuedPod): void {
-    item.gate = this.#deps.gate(item.info.pod);
+    item.gate = this.#held.has(item.info.uid) ? 'waiting for its victims to be deleted' : this.#deps.gate(item.info.pod);
     if (item.gate !== undefined) {
       this.#unschedulable.set(item.info.uid, item);
       return;

@@ -30,6 +30,8 @@ export class SimulatedCluster {
   readonly nominations: string[] = [];
   /** Pods whose nomination was cleared for a pod of higher priority. */
   readonly displaced: string[] = [];
+  /** The nomination that each pod had when its failure was reported. */
+  readonly nominatedAtFailure: (string | undefined)[] = [];
   /** Names of pods, once for every binding that was written. */
   readonly bindings: string[] = [];
   /**
@@ -63,7 +65,10 @@ export class SimulatedCluster {
         attempted: () => {},
         searched: () => {},
         placed: () => {},
-        failed: (pod, reason, message, nominated) => this.failures.push({ pod: pod.metadata.name, reason, message, nominated }),
+        failed: (pod, reason, message, nominated) => {
+          this.nominatedAtFailure.push(pod.status?.nominatedNodeName);
+          this.failures.push({ pod: pod.metadata.name, reason, message, nominated });
+        },
       },
       clock: this.clock,
       random: seededRandom(seed),
