@@ -110,6 +110,20 @@ test('deletes finished Jobs once ttlSecondsAfterFinished expires', async () => {
   await stop();
 });
 
+test('ttlSecondsAfterFinished keeps a Job whose finish time is unknown', async (t) => {
+  const { cluster, stop } = await startControllers([ttlAfterFinishedController]);
+  t.after(stop);
+  const { storage } = cluster;
+  const create = (name: string) =>
+    storage.create(kinds.jobs, namespace, { metadata: { name }, spec: { template, ttlSecondsAfterFinished: 60 } });
+  const isDeleted = (name: string) => storage.get(kinds.jobs, namespace, name).metadata.deletionTimestamp !== undefined;
+  const conditions = ['FailureTarget', 'Failed'].map((type) => ({ type, status: 'True' }));
+  storage.update(kinds.jobs, namespace, 'undated', { ...create('undated'), status: { conditions, startTime: hourAgo } }, true);
+  finish(storage, create('expired'));
+  await eventually('the expired Job is deleted', () => isDeleted('expired'));
+  assert.equal(isDeleted('undated'), false);
+});
+
 test('a finished Job that cannot be deleted does not stop the schedule', async (t) => {
   const { cluster, client, jobs, reasons, stop } = await run({ suspend: true }, [], ['tick-1']);
   t.after(stop);

@@ -31,8 +31,10 @@ export const jobController: Controller = {
     const finalizers = new TrackingFinalizers(podInformer);
     const pods = new OwnedPods(ownership, context, recorder);
     const orphans = orphanedPodsController(context, pods.owners, podInformer, finalizers);
-    const deps: JobDeps = { pods, finalizers, memories: new Map(), recorder, clock, random };
-    const jobs = newController(name, { workers, retry })
+    const controller = newController(name, { workers, retry });
+    const requeueAfter = (key: string, delayMs: number) => controller.queue.addAfter(key, delayMs);
+    const deps: JobDeps = { pods, finalizers, memories: new Map(), recorder, clock, random, requeueAfter };
+    const jobs = controller
       .for(pods.owners)
       .owns(pods.informer, ownership.selectorOf)
       .complete((key, signal) => reconcile(key, deps, signal));

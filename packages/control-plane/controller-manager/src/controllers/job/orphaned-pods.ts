@@ -3,6 +3,7 @@ import { type Informer, keyOf, ownerUidIndex } from '@flotilla/client';
 import { controllerOf, done, matching, only, ownerKeyOf, type Runnable } from '@flotilla/controller-kit';
 import type { ControllerContext } from '../../controller.js';
 import { endOfJob } from '../../shared/job-end.js';
+import { unlessGone } from '../../shared/not-found.js';
 import type { TrackingFinalizers } from './finalizers.js';
 import { isManagedExternally, isTracked } from './job-pods.js';
 
@@ -22,9 +23,18 @@ export function orphanedPodsController(
   };
   const orphansOf = (job: Persisted<Job>) => pods.byIndex(ownerUidIndex, job.metadata.uid).filter(isOrphaned).map(keyOf);
 
+  /** An external controller's pod can reach the cache before its Job does. */
+  const hasUncachedJob = async (pod: Persisted<Pod>, signal: AbortSignal) => {
+    const { namespace, deletionTimestamp } = pod.metadata;
+    const owner = controllerOf(pod);
+    if (owner === undefined || deletionTimestamp !== undefined || ownerKeyOf(pod, jobs) !== undefined) return false;
+    const live = await unlessGone(jobs.resource.get(owner.name, { namespace, signal }));
+    return live?.metadata.uid === owner.uid;
+  };
+
   const reconcile = async (key: string, signal: AbortSignal) => {
     const pod = pods.get(key);
-    if (pod === undefined || !isOrphaned(pod)) return done;
+    if (pod === undefined || !isOrphaned(pod) || (await hasUncachedJob(pod, signal))) return done;
     const { error } = await finalizers.release([pod], signal);
     if (error !== undefined) throw error;
     return done;

@@ -18,6 +18,8 @@ interface Memory {
   /** The Job's UID. A Job that is recreated under the same name starts without backoff. */
   readonly uid: string;
   readonly failures: Failures;
+  /** The UIDs of the pods in `failures` that a retry may see as newly failed again. */
+  readonly failedUids: ReadonlySet<string>;
   /** The resourceVersion of the last status write. An older Job has stale pod counts. */
   readonly version: string;
 }
@@ -29,6 +31,8 @@ export interface JobDeps {
   readonly recorder: EventRecorder;
   readonly clock: Clock;
   readonly random: Random;
+  /** Requeues the Job after the delay, even if this reconcile fails. */
+  requeueAfter(key: string, delayMs: number): void;
 }
 
 /** The result of creating and deleting pods in one reconcile. */
@@ -57,12 +61,14 @@ export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal)
   const released = finalizers.pending();
   const claimed = await pods.claim(job, signal);
   const view = viewJob(job, claimed, (uid) => released.has(uid));
-  const failures = withNewFailures(memory?.failures, view);
+  const newlyFailed = view.newlyFailed.filter(({ metadata }) => memory?.failedUids.has(metadata.uid) !== true);
+  const failures = withNewFailures(memory?.failures, { ...view, newlyFailed });
   const deadlineMs = msUntilDeadline(job, clock.wallMs()) ?? 0; // after the deadline, pod events requeue the Job
+  if (deadlineMs > 0) deps.requeueAfter(key, deadlineMs);
   const step = await act(view, failures, caughtUp, deps, signal);
   const error = (await track(key, view, step, failures, deps, signal)) ?? step.error;
   if (error !== undefined) throw error;
-  const waits = [caughtUp ? undefined : lookAgainMs, step.waitMs, deadlineMs > 0 ? deadlineMs : undefined];
+  const waits = [caughtUp ? undefined : lookAgainMs, step.waitMs];
   const soonest = Math.min(...waits.filter((wait) => wait !== undefined));
   return soonest === Infinity ? done : { requeueAfterMs: soonest };
 }
@@ -75,16 +81,14 @@ async function act(
   signal: AbortSignal,
 ): Promise<Step> {
   const { job, active, succeeded, predecessors } = view;
+  // An outcome cannot be recorded from a stale cache, and deleting pods first could change it.
+  if (!caughtUp) return { removed: [], managed: false };
   const verdict = judgeJob(view, clock.wallMs());
-  // Pods that are deleted before the success is recorded would count as failures.
-  if (verdict?.type === 'SuccessCriteriaMet' && !caughtUp) return { removed: [], managed: false };
   if (verdict !== undefined) {
     // Deleted pods keep their finalizers until they are counted.
-    const error = await pods.delete(job, active, signal);
-    const over = error === undefined && caughtUp;
-    return { verdict: over ? verdict : undefined, removed: error === undefined ? active : [], managed: false, error };
+    const { removed, error } = await deletePods(pods, job, active, signal);
+    return { verdict: error === undefined ? verdict : undefined, removed, managed: false, error };
   }
-  if (!caughtUp) return { removed: [], managed: false };
   const { completions = 1 } = job.spec; // if unset, one success is enough
   const ifIdle = succeeded >= completions ? completed : undefined;
   if (job.metadata.deletionTimestamp !== undefined) {
@@ -93,11 +97,11 @@ async function act(
 
   const plan = planJob(view, failures, clock.wallMs());
   const { released, error } = await finalizers.release(plan.delete.filter(isTracked), signal);
-  const removed = plan.delete.filter((pod) => !isTracked(pod) || released.has(pod.metadata.uid));
-  const deleted = await pods.delete(job, removed, signal);
+  const untracked = plan.delete.filter((pod) => !isTracked(pod) || released.has(pod.metadata.uid));
+  const { removed, error: deleteError } = await deletePods(pods, job, untracked, signal);
   const made = plan.create.map((index) => newJobPod(job, index, predecessors.get(index ?? -1), random));
   const created = await pods.create(job, made, signal);
-  const failed = error ?? deleted ?? created;
+  const failed = error ?? deleteError ?? created;
   const idle = made.length === 0 && removed.length === active.length && failed === undefined;
   return {
     verdict: idle ? ifIdle : undefined,
@@ -105,6 +109,20 @@ async function act(
     managed: true,
     waitMs: plan.waitMs,
     error: failed,
+  };
+}
+
+/** @returns the pods whose deletion succeeded, and the first error */
+async function deletePods(
+  pods: OwnedPods<Job>,
+  job: Persisted<Job>,
+  chosen: readonly Persisted<Pod>[],
+  signal: AbortSignal,
+): Promise<Pick<Step, 'removed' | 'error'>> {
+  const errors = await Promise.all(chosen.map((pod) => pods.delete(job, [pod], signal)));
+  return {
+    removed: chosen.filter((_pod, index) => errors[index] === undefined),
+    error: errors.find((error) => error !== undefined),
   };
 }
 
@@ -122,9 +140,10 @@ async function track(
 ): Promise<unknown> {
   const { job, tracked } = view;
   const nowMs = clock.wallMs();
+  const failedUids = new Set(view.newlyFailed.map(({ metadata }) => metadata.uid));
   const write = async (old: Persisted<Job>, status: NonNullable<Job['status']>) => {
     const written = await writeStatus(pods.owners.resource, old, status, signal);
-    memories.set(key, { uid: job.metadata.uid, failures, version: written.metadata.resourceVersion });
+    memories.set(key, { uid: job.metadata.uid, failures, failedUids, version: written.metadata.resourceVersion });
     return written;
   };
   const counted = countPods(view, verdict, removed, nowMs);

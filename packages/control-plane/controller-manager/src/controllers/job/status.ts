@@ -134,7 +134,8 @@ function withCondition(
   nowMs: number,
 ): readonly JobCondition[] {
   const old = conditions.find(({ type }) => type === next.type);
-  if (old?.status === next.status && old.reason === next.reason && old.message === next.message) return conditions;
+  if (old?.status === next.status && (old.reason ?? '') === next.reason && (old.message ?? '') === next.message)
+    return conditions;
   const now = timestamp(nowMs);
   const condition = { ...next, lastProbeTime: now, lastTransitionTime: now };
   return old === undefined ? [...conditions, condition] : conditions.map((one) => (one === old ? condition : one));

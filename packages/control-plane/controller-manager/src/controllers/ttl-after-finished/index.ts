@@ -8,15 +8,15 @@ import { unlessGone } from '../../shared/not-found.js';
 const name = 'ttl-after-finished-controller';
 
 /**
- * The time until a finished Job's TTL expires. Undefined if the Job is unfinished, has no TTL or is
- * being deleted.
+ * The time until a finished Job's TTL expires. Undefined if the Job is unfinished, has no finish
+ * time or TTL, or is being deleted.
  */
 function msLeft(job: Job, nowMs: number): number | undefined {
   const { metadata, spec } = job;
-  const end = endOfJob(job);
-  if (spec.ttlSecondsAfterFinished === undefined || end === undefined || metadata.deletionTimestamp !== undefined)
+  const endMs = Date.parse(endOfJob(job)?.lastTransitionTime ?? '');
+  if (spec.ttlSecondsAfterFinished === undefined || Number.isNaN(endMs) || metadata.deletionTimestamp !== undefined)
     return undefined;
-  return Math.max(0, Date.parse(end.lastTransitionTime ?? '') + spec.ttlSecondsAfterFinished * 1_000 - nowMs);
+  return Math.max(0, endMs + spec.ttlSecondsAfterFinished * 1_000 - nowMs);
 }
 
 /** Deletes finished Jobs, with their pods, when their `ttlSecondsAfterFinished` expires. */
