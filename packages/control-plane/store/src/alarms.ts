@@ -9,7 +9,7 @@ import { formatId } from './node/ids.js';
 export class Alarms {
   readonly #member: Member<MvccStore>;
   readonly #log: Logger;
-  readonly #underWay = new Map<string, Promise<void>>();
+  readonly #inFlight = new Map<string, Promise<void>>();
 
   constructor(member: Member<MvccStore>, log: Logger) {
     this.#member = member;
@@ -26,9 +26,9 @@ export class Alarms {
   raise(type: AlarmType, memberId: bigint = this.#member.id, advice = ''): Promise<void> {
     if (this.isUp(type, memberId)) return Promise.resolve();
     const name = `${type} ${memberId}`;
-    const underWay = this.#underWay.get(name) ?? this.#propose(type, memberId, advice).finally(() => this.#underWay.delete(name));
-    this.#underWay.set(name, underWay);
-    return underWay;
+    const inFlight = this.#inFlight.get(name) ?? this.#propose(type, memberId, advice).finally(() => this.#inFlight.delete(name));
+    this.#inFlight.set(name, inFlight);
+    return inFlight;
   }
 
   isUp(type: AlarmType, memberId: bigint = this.#member.id): boolean {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { canBeSpared } from './disk-quorum.js';
 
-test('a member can be spared only if the other voters with free space form a majority', async () => {
+test('canBeSpared is true only if the other voters with free disk space form a quorum', async () => {
   // Columns: whether each other voter has free space (undefined: unreachable), the number of
   // learners, and the expected result.
   for (const [others, learners, expected] of [

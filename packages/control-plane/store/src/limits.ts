@@ -117,9 +117,9 @@ export const databaseBytesPeriodMs = 10_000;
  * Free space is checked early once WAL writes since the last check reach this fraction of it. Every
  * WAL byte is written again to LevelDB's log, to a table and, on compaction, to a merged table.
  */
-export const spaceLookPart = 1 / 8;
+export const spaceCheckFraction = 1 / 8;
 /** Minimum WAL bytes written between two early checks. */
-export const spaceLookBytesMin = 1_048_576;
+export const spaceCheckBytesMin = 1_048_576;
 /**
  * Bounds of the free space at which NOSPACE is raised. It must fit the alarm, the log entries of
  * the commands that free space, and the tables written by the resulting compaction.

@@ -34,7 +34,10 @@ export const daemon = defineDaemon<StoreFlags>({
   },
 });
 
-/** As in etcd, the flags apply to every listener and to connections to peers, so they become the defaults of the process. */
+/**
+ * Makes the TLS flags the process defaults, so that they apply to every listener and peer
+ * connection, as in etcd.
+ */
 function restrictTls({ tlsMinVersion = 'TLS1.2', cipherSuites = [] }: StoreFlags): void {
   if (!['', 'TLS1.2', 'TLS1.3'].includes(tlsMinVersion))
     throw new ConfigError(`--tls-min-version: want TLS1.2 or TLS1.3, not "${tlsMinVersion}"`);

@@ -6,7 +6,7 @@ import test from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { until } from '@flotilla/testing';
 import { Alarms } from './alarms.js';
-import { databaseBytesPeriodMs, spaceLookBytesMin } from './limits.js';
+import { databaseBytesPeriodMs, spaceCheckBytesMin } from './limits.js';
 import { LoneMember } from './server/lone-member.js';
 import { SpaceWatch } from './space-watch.js';
 
@@ -149,7 +149,7 @@ test('checks early after enough WAL writes', async (t) => {
   free = freeBytesMin - 1;
   await wrote(13_000_000);
   assert.deepEqual(member.store.alarms(), [{ memberId: member.id, type: 'no-space' }]);
-  await wrote(spaceLookBytesMin - 1);
+  await wrote(spaceCheckBytesMin - 1);
   assert.equal(looks, 3, 'and with nothing left to take, not at every write');
   watch.stop();
 });

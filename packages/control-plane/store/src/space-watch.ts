@@ -3,7 +3,7 @@ import { rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cancel, Clock, Logger } from '@flotilla/base';
 import type { Alarms } from './alarms.js';
-import { alarmRetryMs, databaseBytesPeriodMs, freeAgainFactor, spaceLookBytesMin, spaceLookPart } from './limits.js';
+import { alarmRetryMs, databaseBytesPeriodMs, freeAgainFactor, spaceCheckBytesMin, spaceCheckFraction } from './limits.js';
 
 export interface SpaceWatchOptions {
   readonly dataDir: string;
@@ -35,9 +35,9 @@ export class SpaceWatch {
   readonly #options: SpaceWatchOptions;
   #cancel: Cancel = () => {};
   #stopped = false;
-  #looking = false;
+  #checking = false;
   /** The next check is due when `logBytesWritten` reaches this. */
-  #lookAtBytes = Number.POSITIVE_INFINITY;
+  #checkAtBytes = Number.POSITIVE_INFINITY;
   /** Path of the marker file, which exists while the alarm is caused by the disk. */
   readonly #mark: string;
   #raised: boolean;
@@ -55,7 +55,7 @@ export class SpaceWatch {
     this.#mark = join(options.dataDir, 'disk-alarm');
     this.#raised = existsSync(this.#mark);
     this.#low = this.#raised;
-    this.#look();
+    this.#checkSpace();
   }
 
   get hasRoom(): boolean {
@@ -64,7 +64,7 @@ export class SpaceWatch {
 
   /** Call after each WAL write. */
   written(): void {
-    if (!this.#looking && this.#options.logBytesWritten() >= this.#lookAtBytes) this.#look();
+    if (!this.#checking && this.#options.logBytesWritten() >= this.#checkAtBytes) this.#checkSpace();
   }
 
   /** Call when a write failed because the disk is full. Never rejects. */
@@ -100,25 +100,25 @@ export class SpaceWatch {
     this.#cancel();
   }
 
-  #look(): void {
+  #checkSpace(): void {
     const { clock, log } = this.#options;
     if (this.#stopped) return;
     this.#cancel();
-    this.#looking = true;
+    this.#checking = true;
     this.#measure()
       .catch((error: unknown) => log.warn({ err: error }, 'failed to measure the database size'))
       .finally(() => {
-        this.#looking = false;
+        this.#checking = false;
         const nextMs = this.#ending ? alarmRetryMs : databaseBytesPeriodMs;
-        if (!this.#stopped) this.#cancel = clock.after(nextMs, () => this.#look());
+        if (!this.#stopped) this.#cancel = clock.after(nextMs, () => this.#checkSpace());
       });
   }
 
   async #measure(): Promise<void> {
-    const { dataDir, freeBytesMin, alarms, measureDatabase, logBytesWritten, log, freeBytes = askKernel } = this.#options;
+    const { dataDir, freeBytesMin, alarms, measureDatabase, logBytesWritten, log, freeBytes = statfsFreeBytes } = this.#options;
     const written = logBytesWritten();
     const free = await freeBytes(dataDir);
-    this.#lookAtBytes = written + Math.max((free - freeBytesMin) * spaceLookPart, spaceLookBytesMin);
+    this.#checkAtBytes = written + Math.max((free - freeBytesMin) * spaceCheckFraction, spaceCheckBytesMin);
     this.#low = free < freeBytesMin * (this.#low ? freeAgainFactor : 1);
     const isNeeded = this.#low && !(await this.#stepAside());
     if (!this.#low) this.#aside = false;
@@ -136,7 +136,7 @@ export class SpaceWatch {
   }
 }
 
-async function askKernel(dir: string): Promise<number> {
+async function statfsFreeBytes(dir: string): Promise<number> {
   const { bavail, bsize } = await statfs(dir);
   return bavail * bsize;
 }

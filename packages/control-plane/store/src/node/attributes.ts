@@ -23,7 +23,7 @@ export class AttributePublisher {
   readonly #storage: MemberStorage;
   readonly #propose: (payload: Uint8Array) => Promise<unknown>;
   readonly #log: Logger;
-  #underWay = false;
+  #inFlight = false;
 
   constructor(
     member: { readonly id: bigint } & Attributes,
@@ -42,13 +42,13 @@ export class AttributePublisher {
   publish(): void {
     const { name, clientUrls } = this.#own;
     const known = this.#storage.membership.get(this.#id);
-    if (this.#underWay || (known?.name === name && known.clientUrls.join() === clientUrls.join())) return;
-    this.#underWay = true;
+    if (this.#inFlight || (known?.name === name && known.clientUrls.join() === clientUrls.join())) return;
+    this.#inFlight = true;
     const published: Published = { id: formatId(this.#id), name, clientUrls };
     this.#propose(Buffer.from(JSON.stringify(published)))
       .catch((error: unknown) => this.#log.debug({ err: error }, 'failed to publish member attributes; will retry'))
       .finally(() => {
-        this.#underWay = false;
+        this.#inFlight = false;
       });
   }
 

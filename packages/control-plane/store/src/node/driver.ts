@@ -141,7 +141,7 @@ export class Driver<S extends StateMachine<unknown>> {
     if (this.#closed) return;
     try {
       this.#drain();
-      this.#keepHouse();
+      this.#startHousekeeping();
     } catch (error) {
       this.#fail(error);
     }
@@ -253,11 +253,11 @@ export class Driver<S extends StateMachine<unknown>> {
   }
 
   /** Starts any due flush, log compaction or snapshot send in the background. */
-  #keepHouse(): void {
+  #startHousekeeping(): void {
     const { storage, clock } = this.#options;
     if (this.#housekeeping !== undefined || this.#closed) return;
-    if (this.#isHouseworkDue()) {
-      this.#housekeeping = this.#houseKeeping().then(
+    if (this.#isHousekeepingDue()) {
+      this.#housekeeping = this.#runHousekeeping().then(
         () => {
           this.#housekeeping = undefined;
           this.#run();
@@ -276,7 +276,7 @@ export class Driver<S extends StateMachine<unknown>> {
     }
   }
 
-  #isHouseworkDue(): boolean {
+  #isHousekeepingDue(): boolean {
     const { storage, raft } = this.#options;
     return this.#isFlushDue || this.#compactionIndex() !== undefined || (storage.fenced && !raft.fenced);
   }
@@ -286,7 +286,7 @@ export class Driver<S extends StateMachine<unknown>> {
     return this.#flushDue || this.#snapshotRequests.length > 0 || state.unflushedBytes > flushBytes;
   }
 
-  async #houseKeeping(): Promise<void> {
+  async #runHousekeeping(): Promise<void> {
     const { storage, disk, raft, log } = this.#options;
     const flush = this.#isFlushDue;
     const compactTo = this.#compactionIndex();

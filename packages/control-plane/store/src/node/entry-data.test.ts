@@ -11,8 +11,8 @@ test('entries of any size round-trip without overwriting each other', () => {
   const entries = [0, 1, 1_000, 8_191, 8_192, 65_536, 200_000, 3, 8_000, 8_000].map(entry);
   const encoded = entries.map(encodeEntryData);
   for (const [i, data] of encoded.entries()) {
-    const { payload, ...facts } = decodeEntryData(data);
-    assert.deepEqual({ ...facts, payload: new Uint8Array(payload) }, entries[i]);
+    const { payload, ...metadata } = decodeEntryData(data);
+    assert.deepEqual({ ...metadata, payload: new Uint8Array(payload) }, entries[i]);
   }
 });
 

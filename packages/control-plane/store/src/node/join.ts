@@ -23,7 +23,7 @@ export interface Joining {
  * have been added first (`etcdctl member add`).
  * @throws ConfigError if no member responds, or this member is not in the list
  */
-export async function askToJoin(request: JoinRequest, tls: ReloadingTls | undefined): Promise<Joining> {
+export async function fetchJoinInfo(request: JoinRequest, tls: ReloadingTls | undefined): Promise<Joining> {
   const failures: string[] = [];
   for (const url of request.askUrls) {
     const cluster = await askMembers(url, tls).catch((error: unknown) => {

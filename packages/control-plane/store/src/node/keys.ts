@@ -7,14 +7,14 @@
  * 0x02 generation u32 key the applied state; installing a snapshot moves to the next generation
  * ```
  */
-const factPrefix = 0x00;
+const metadataPrefix = 0x00;
 const markPrefix = 0x01;
 const statePrefix = 0x02;
 
-export type FactName = 'identity' | 'applied' | 'membership' | 'vote' | 'fence';
+export type MetadataName = 'identity' | 'applied' | 'membership' | 'vote' | 'fence';
 
-export function factKey(name: FactName): Uint8Array {
-  return Buffer.concat([Buffer.of(factPrefix), Buffer.from(name)]);
+export function metadataKey(name: MetadataName): Uint8Array {
+  return Buffer.concat([Buffer.of(metadataPrefix), Buffer.from(name)]);
 }
 
 export function markKey(number: number): Uint8Array {

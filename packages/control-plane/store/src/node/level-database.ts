@@ -114,7 +114,7 @@ class LevelDatabase implements Database {
   }
 
   async write(changes: readonly Change[]): Promise<void> {
-    await this.#mend();
+    await this.#reopenAfterFailure();
     // A chained batch takes two thirds of the time of an array of operations.
     const batch = this.#level.batch();
     for (const change of changes) {
@@ -133,7 +133,7 @@ class LevelDatabase implements Database {
    * Reopens the database after a failed write. Records that LevelDB appends to its log after a
    * failure may be unreadable later, so it must start a new log file.
    */
-  async #mend(): Promise<void> {
+  async #reopenAfterFailure(): Promise<void> {
     if (!this.#broken) return;
     this.#reopening ??= this.#reopen().finally(() => {
       this.#reopening = undefined;
@@ -171,7 +171,7 @@ class LevelDatabase implements Database {
   }
 
   async compact(): Promise<void> {
-    await this.#mend();
+    await this.#reopenAfterFailure();
     await (this.#level as ClassicLevel).compactRange(Uint8Array.of(0), Uint8Array.of(0xff));
   }
 

@@ -1,7 +1,10 @@
 import type { Change, Database, DatabaseSnapshot, KeyRange, Page } from './database.js';
 import { markKey } from './keys.js';
 
-/** Four times the size at which LevelDB starts a new log file. */
+/**
+ * A mark is kept until this many more bytes are written: four times the size at which LevelDB
+ * starts a new log file.
+ */
 const bytesMarked = 16_777_216;
 const noBytes = new Uint8Array(0);
 
@@ -95,7 +98,7 @@ export class MarkedDatabase implements Database {
     let bytes = 0;
     for (const change of changes) bytes += change.key.length + (change.type === 'put' ? change.value.length : 0);
     const mark = { number: this.#last + 1, bytes };
-    const old = this.#needless(bytes);
+    const old = this.#obsoleteMarks(bytes);
     const removals = old.map(({ number }): Change => ({ type: 'del', key: markKey(number) }));
     await this.#database.write([...changes, { type: 'put', key: markKey(mark.number), value: noBytes }, ...removals]);
     this.#last = mark.number;
@@ -105,7 +108,7 @@ export class MarkedDatabase implements Database {
   }
 
   /** Returns the oldest marks, which can be deleted once another `bytes` have been written. */
-  #needless(bytes: number): readonly Mark[] {
+  #obsoleteMarks(bytes: number): readonly Mark[] {
     let left = this.#markedBytes + bytes;
     const kept = this.#marks.findIndex((mark) => {
       left -= mark.bytes;

@@ -2,7 +2,7 @@ import type { Fence, NodeId } from '@flotilla/raft';
 import { protect, verify } from './checked-value.js';
 import type { Change, Database } from './database.js';
 import { encodeIdentity, type Identity } from './identity.js';
-import { type FactName, factKey } from './keys.js';
+import { type MetadataName, metadataKey } from './keys.js';
 import { Membership } from './membership.js';
 import type { LogIdentity } from './wal/write-ahead-log.js';
 
@@ -22,7 +22,7 @@ export interface Vote {
 }
 
 /** The member's own metadata in the database. */
-export interface Facts {
+export interface MemberMetadata {
   /**
    * The owner of the data directory, in case the WAL's first record, which also names it, is
    * corrupt. Absent in data directories written by older versions.
@@ -39,7 +39,7 @@ export interface Facts {
  * @returns undefined when the database is new
  * @throws DamagedValueError
  */
-export function readFacts(database: Database): Facts | undefined {
+export function readMetadata(database: Database): MemberMetadata | undefined {
   const applied = read(database, 'applied');
   const membership = read(database, 'membership');
   if (applied === undefined || membership === undefined) return undefined;
@@ -80,7 +80,7 @@ export function voteChange({ term, vote }: Vote): Change {
 }
 
 export function fenceChange(fence: Fence | undefined): Change {
-  const key = factKey('fence');
+  const key = metadataKey('fence');
   if (fence === undefined) return { type: 'del', key };
   const value = Buffer.allocUnsafe(16);
   value.writeDoubleBE(fence.term, 0);
@@ -88,13 +88,13 @@ export function fenceChange(fence: Fence | undefined): Change {
   return put('fence', value);
 }
 
-function put(name: FactName, value: Uint8Array): Change {
-  const key = factKey(name);
+function put(name: MetadataName, value: Uint8Array): Change {
+  const key = metadataKey(name);
   return { type: 'put', key, value: protect(key, value) };
 }
 
-function read(database: Database, name: FactName): Buffer | undefined {
-  const key = factKey(name);
+function read(database: Database, name: MetadataName): Buffer | undefined {
+  const key = metadataKey(name);
   const stored = database.getSync(key);
   if (stored === undefined) return undefined;
   const value = verify(key, stored);

@@ -127,7 +127,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
       clock,
       log,
       open: (to) => this.transport.openSnapshotStream(to),
-      onSent: (to, succeeded) => this.#tell(() => raft.reportSnapshot(to, succeeded)),
+      onSent: (to, succeeded) => this.#runAndWake(() => raft.reportSnapshot(to, succeeded)),
       onReceived: (from, staged) => this.#receivedSnapshot(from, staged),
       busy: () => this.driver.staged !== undefined,
     });
@@ -287,9 +287,9 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
 
   #receive(message: Message): void {
     const isChange = message.type === 'propose' && message.entryType === 'conf-change';
-    if (isChange && !this.changes.passesOn(decodeConfChange(message.data))) return;
+    if (isChange && !this.changes.acceptsForwarded(decodeConfChange(message.data))) return;
     try {
-      this.#tell(() => this.#raft.step(message));
+      this.#runAndWake(() => this.#raft.step(message));
     } catch (error) {
       this.#options.onFatal(error instanceof LostEntriesError ? new ConfigError(lostEntries(error)) : error);
     }
@@ -300,8 +300,8 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     return {
       onMessage: (message: Message) => this.#receive(message),
       onUnreachable: (id: bigint) => raft.reportUnreachable(id),
-      onUp: (id: bigint) => this.#tell(() => this.#peerUp(id)),
-      onDown: (id: bigint) => this.#tell(() => raft.reportLeaderLost(id)),
+      onUp: (id: bigint) => this.#runAndWake(() => this.#peerUp(id)),
+      onDown: (id: bigint) => this.#runAndWake(() => raft.reportLeaderLost(id)),
       onRemoved: () => this.#removed(),
       onSnapshotStream: (from: bigint, stream: SnapshotStream) => this.#snapshots.receive(from, stream),
     };
@@ -331,7 +331,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     if (reachable.length > voters.length / 2) this.#raft.campaignSoon();
   }
 
-  #tell(fn: () => void): void {
+  #runAndWake(fn: () => void): void {
     fn();
     this.driver.wake();
   }
@@ -359,7 +359,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
   #receivedSnapshot(from: bigint, staged: StagedSnapshot): void {
     this.driver.staged = staged;
     const { term } = this.#raft;
-    this.#tell(() => this.#raft.step({ type: 'snapshot', from, to: this.id, term, snapshot: staged.meta }));
+    this.#runAndWake(() => this.#raft.step({ type: 'snapshot', from, to: this.id, term, snapshot: staged.meta }));
     // Raft may ignore the snapshot if the log has caught up in the meantime.
     if (this.#raft.pendingSnapshot !== staged.meta) this.driver.staged = undefined;
   }

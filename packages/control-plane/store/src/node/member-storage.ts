@@ -2,7 +2,14 @@ import type { Fence, Write } from '@flotilla/raft';
 import type { Change, Database } from './database.js';
 import type { Identity } from './identity.js';
 import { stateEnd, stateKey, stateStart } from './keys.js';
-import { type Applied, appliedChange, type Facts, fenceChange, membershipChange, voteChange } from './member-metadata.js';
+import {
+  type Applied,
+  appliedChange,
+  fenceChange,
+  type MemberMetadata,
+  membershipChange,
+  voteChange,
+} from './member-metadata.js';
 import type { Membership } from './membership.js';
 import type { StagedSnapshot } from './snapshot-transfer.js';
 import { StateStorage } from './state-storage.js';
@@ -24,7 +31,7 @@ export class MemberStorage {
   readonly state: StateStorage;
   readonly wal: WriteAheadLog;
   /** The metadata as of when the storage was opened. */
-  readonly facts: Facts;
+  readonly metadata: MemberMetadata;
   membership: Membership;
   /** Members or their attributes changed since the last flush. */
   membershipChanged = false;
@@ -34,17 +41,17 @@ export class MemberStorage {
   #flushing: Promise<void> | undefined;
   #fence: Fence | undefined;
 
-  /** @param facts the metadata read from the database */
-  constructor(identity: Identity, database: Database, log: WriteAheadLog, facts: Facts) {
+  /** @param metadata the metadata read from the database */
+  constructor(identity: Identity, database: Database, log: WriteAheadLog, metadata: MemberMetadata) {
     this.identity = identity;
     this.database = database;
     this.wal = log;
-    this.facts = facts;
-    this.membership = facts.membership;
-    this.applied = facts.applied;
-    this.state = new StateStorage(database, facts.generation);
-    this.#flushed = { ...facts.applied, generation: facts.generation, membership: facts.membership.encode() };
-    this.#fence = facts.fence;
+    this.metadata = metadata;
+    this.membership = metadata.membership;
+    this.applied = metadata.applied;
+    this.state = new StateStorage(database, metadata.generation);
+    this.#flushed = { ...metadata.applied, generation: metadata.generation, membership: metadata.membership.encode() };
+    this.#fence = metadata.fence;
   }
 
   get logStart(): LogStart {

@@ -107,13 +107,13 @@ export class MembershipChanges {
 
   /**
    * Whether the leader reports that the learner is not in sync. Without a response the promotion is
-   * proposed anyway, since the leader checks again in `passesOn`.
+   * proposed anyway, since the leader checks again in `acceptsForwarded`.
    */
   async #leaderRefuses({ members }: ClusterView, learner: bigint): Promise<boolean> {
     const { id, leader: leaderId } = this.#raft.status();
     const leader = members.find((member) => member.id === leaderId);
     if (leader === undefined || leader.id === id) return false;
-    // Without an answer, the learner is not known to lag.
+    // If the leader does not respond, assume that the learner is in sync.
     const asked = this.#ask(leader, `${inSyncPath}?id=${formatId(learner)}`).catch(() => ({}));
     return ((await asked) as InSyncAnswer).inSync === false; // the leader's `answerInSync` returns this type
   }
@@ -122,7 +122,7 @@ export class MembershipChanges {
    * Whether the leader accepts a forwarded conf change. It drops the promotion of a lagging
    * learner, whose progress only the leader knows. The dropped proposal then times out.
    */
-  passesOn(change: ConfChange): boolean {
+  acceptsForwarded(change: ConfChange): boolean {
     const { learners } = this.#raft.status().conf;
     return !change.steps.some(({ type, node }) => type === 'add-voter' && learners.includes(node) && this.#lagsBehind(node));
   }

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { eventually } from '@flotilla/testing';
 import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
 
-const facts = readFileSync(new URL('../../testdata/etcd-metrics.txt', import.meta.url), 'utf8')
+const etcdMetrics = readFileSync(new URL('../../testdata/etcd-metrics.txt', import.meta.url), 'utf8')
   .split('\n')
   .filter((line) => line !== '' && !line.startsWith('#'))
   .map((line) => line.split(' ') as [name: string, type: string]);
@@ -16,8 +16,8 @@ test('exports the etcd metrics of etcd-metrics.txt, except those marked as absen
   const leader = await findLeader(members);
   await leader.put('a', 'b');
   const text = await scrape(leader);
-  assert.ok(facts.length > 100, String(facts.length));
-  for (const [name, type] of facts) {
+  assert.ok(etcdMetrics.length > 100, String(etcdMetrics.length));
+  for (const [name, type] of etcdMetrics) {
     if (type === '-') assert.doesNotMatch(text, new RegExp(`^# TYPE ${name} `, 'm'), name);
     else assert.match(text, new RegExp(`^# TYPE ${name} ${type}$`, 'm'), name);
   }

@@ -51,7 +51,7 @@ export function registerNodeMetrics<S extends StateMachine<unknown>>(metrics: Me
   for (const prefix of ['etcd_mvcc', 'etcd_debugging_mvcc']) {
     gauge(`${prefix}_db_total_size_in_bytes`, 'Total size of the underlying database in bytes.', () => status().dbSizeBytes);
   }
-  registerTroubles(member, gauge, counter);
+  registerFailureMetrics(member, gauge, counter);
   registerDisk(registers, member);
   registerPeers(registers, member);
   registerRaft(registers, member);
@@ -59,7 +59,11 @@ export function registerNodeMetrics<S extends StateMachine<unknown>>(metrics: Me
 
 type Register = (name: string, help: string, read: () => number) => void;
 
-function registerTroubles<S extends StateMachine<unknown>>(member: MemberNode<S>, gauge: Register, counter: Register): void {
+function registerFailureMetrics<S extends StateMachine<unknown>>(
+  member: MemberNode<S>,
+  gauge: Register,
+  counter: Register,
+): void {
   const { counts, reads, driver } = member;
   counter('etcd_server_slow_apply_total', 'The total number of slow apply requests.', () => member.entries.slowApplies);
   counter(

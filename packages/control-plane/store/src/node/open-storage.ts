@@ -11,16 +11,16 @@ import { MarkedDatabase } from './marked-database.js';
 import {
   type Applied,
   appliedChange,
-  type Facts,
   fenceChange,
   identityChange,
+  type MemberMetadata,
   membershipChange,
-  readFacts,
+  readMetadata,
   voteChange,
 } from './member-metadata.js';
 import { dropOtherGenerations, MemberStorage } from './member-storage.js';
 import { Membership } from './membership.js';
-import { aloneFrom, type Healed, heal, withoutState } from './repair.js';
+import { asSingleMember, heal, type RecoveredState, withoutState } from './repair.js';
 import { stateChange } from './state-storage.js';
 import { type OpenedLog, segmentName, WriteAheadLog } from './wal/write-ahead-log.js';
 
@@ -53,30 +53,31 @@ export async function openStorage(
   const { dataDir, files, log } = parts;
   const database = await MarkedDatabase.open(parts.database);
   const marked = { ...parts, database };
-  const facts = database.intact ? intactFacts(marked) : 'damaged';
-  const promised = facts !== 'damaged' && facts !== undefined && !isNew(facts);
-  const opened = await WriteAheadLog.open(files, promised ? facts.identity : undefined);
+  const metadata = database.intact ? intactMetadata(marked) : 'damaged';
+  const promised = metadata !== 'damaged' && metadata !== undefined && !isNew(metadata);
+  const opened = await WriteAheadLog.open(files, promised ? metadata.identity : undefined);
   if (!database.intact) log.error({ dataDir }, 'the database is damaged: it has lost writes');
   if (opened === undefined) {
-    if (facts !== 'damaged' && !promised) {
+    if (metadata !== 'damaged' && !promised) {
       return created(marked, typeof bootstrap === 'function' ? await bootstrap() : bootstrap);
     }
     throw new ConfigError(`data directory ${dataDir} has a database but no write-ahead log: ${remedy}`);
   }
   const identity = decodeIdentity(opened.log.identity);
   if (typeof bootstrap !== 'function') checkIdentity(identity, dataDir, bootstrap);
-  tell(opened, log);
-  const healed = facts === 'damaged' || facts === undefined ? undefined : heal(opened.image, facts, opened.damages.length > 0);
+  logWalDamage(opened, log);
+  const healed =
+    metadata === 'damaged' || metadata === undefined ? undefined : heal(opened.image, metadata, opened.damages.length > 0);
   if (healed !== undefined) {
-    return restart(marked, opened.log, identity, forceNewCluster ? aloneFrom(identity.memberId, healed) : healed);
+    return restart(marked, opened.log, identity, forceNewCluster ? asSingleMember(identity.memberId, healed) : healed);
   }
-  const known = facts === 'damaged' ? undefined : facts;
+  const known = metadata === 'damaged' ? undefined : metadata;
   const contacts = known?.membership.list() ?? (typeof bootstrap === 'function' ? [] : bootstrap.initialMembers);
-  const membership = new Membership(contacts, nobody);
+  const membership = new Membership(contacts, emptyConf);
   return restart(marked, opened.log, identity, withoutState(membership, opened.image.contents(firstApplied), known));
 }
 
-function tell({ cutBytes, damages }: OpenedLog, log: Logger): void {
+function logWalDamage({ cutBytes, damages }: OpenedLog, log: Logger): void {
   if (cutBytes > 0) log.info({ bytes: cutBytes }, 'truncated a torn write at the end of the write-ahead log');
   for (const { segment, offset, what, lost } of damages) {
     log.error({ file: segmentName(segment), offset, what, lost }, 'the write-ahead log is damaged');
@@ -89,15 +90,20 @@ function tell({ cutBytes, damages }: OpenedLog, log: Logger): void {
  */
 export function forgetState(parts: StorageParts, { storage, restored }: OpenedStorage): Promise<OpenedStorage> {
   const { database, identity, membership, wal } = storage;
-  const facts = { ...storage.facts, generation: storage.state.generation };
+  const metadata = { ...storage.metadata, generation: storage.state.generation };
   const { entries, hardState, logStart } = restored;
   const last = entries.at(-1) ?? logStart;
   const contents = { start: logStart, hardState, entries, fence: restored.fence ?? { index: last.index, term: last.term } };
-  return restart({ ...parts, database }, wal, identity, withoutState(new Membership(membership.list(), nobody), contents, facts));
+  return restart(
+    { ...parts, database },
+    wal,
+    identity,
+    withoutState(new Membership(membership.list(), emptyConf), contents, metadata),
+  );
 }
 
 const remedy = 'restore it from a snapshot, or remove this member from the cluster and add it again with an empty data directory';
-const nobody: ConfState = { voters: [], votersOutgoing: [], learners: [], learnersNext: [] };
+const emptyConf: ConfState = { voters: [], votersOutgoing: [], learners: [], learnersNext: [] };
 /**
  * A new cluster starts as if its membership had been committed in entry 1 and then compacted, so
  * members that join later receive it in a snapshot.
@@ -108,13 +114,13 @@ const firstApplied: Applied = { index: 1, term: 1 };
  * Whether the member has not voted or applied anything yet, as after a crash between creating its
  * database and its WAL.
  */
-function isNew({ applied, vote, fence }: Facts): boolean {
+function isNew({ applied, vote, fence }: MemberMetadata): boolean {
   return applied.index <= firstApplied.index && vote.term <= firstApplied.term && fence === undefined;
 }
 
-function intactFacts({ database, log }: StorageParts): Facts | undefined | 'damaged' {
+function intactMetadata({ database, log }: StorageParts): MemberMetadata | undefined | 'damaged' {
   try {
-    return readFacts(database);
+    return readMetadata(database);
   } catch (error) {
     if (!(error instanceof DamagedValueError)) throw error;
     log.error({ err: error }, 'the database is damaged');
@@ -142,7 +148,7 @@ export async function createStorage(
   pairs: AsyncIterable<readonly [Uint8Array, Uint8Array]> | Iterable<readonly [Uint8Array, Uint8Array]>,
 ): Promise<MemberStorage> {
   const voters = bootstrap.initialMembers.map((member) => member.id).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
-  const membership = new Membership(bootstrap.initialMembers, { ...nobody, voters });
+  const membership = new Membership(bootstrap.initialMembers, { ...emptyConf, voters });
   const vote = { term: applied.term, vote: 0n };
   await database.clear({ from: stateStart, to: stateEnd });
   await fill(database, pairs);
@@ -180,28 +186,33 @@ async function fill(
 }
 
 /** Persists the repairs, if any, and returns the opened storage. */
-async function restart(parts: StorageParts, wal: WriteAheadLog, identity: Identity, healed: Healed): Promise<OpenedStorage> {
+async function restart(
+  parts: StorageParts,
+  wal: WriteAheadLog,
+  identity: Identity,
+  healed: RecoveredState,
+): Promise<OpenedStorage> {
   const { dataDir, database, log } = parts;
-  const { facts, contents, mended } = healed;
-  const { applied, generation, membership, vote, fence } = facts;
-  if (fence !== undefined && isAlone(identity, facts)) {
+  const { metadata, contents, repaired } = healed;
+  const { applied, generation, membership, vote, fence } = metadata;
+  if (fence !== undefined && isAlone(identity, metadata)) {
     throw new ConfigError(
       `data directory ${dataDir} is damaged, and there is no other member to recover the lost data from: ${remedy}`,
     );
   }
-  if (mended) {
+  if (repaired) {
     // Write the fence first: resetting the WAL removes the only other evidence of the lost entries.
     await database.write([
       ...[identityChange(identity), appliedChange(applied, generation), membershipChange(membership)],
       ...[voteChange(vote), fenceChange(fence)],
     ]);
     await wal.reset(contents.start, contents);
-  } else if (facts.identity === undefined) await database.write([identityChange(identity)]);
+  } else if (metadata.identity === undefined) await database.write([identityChange(identity)]);
   await dropOtherGenerations(database, generation);
   if (fence !== undefined)
     log.warn({ fence, from: applied.index }, 'not voting until the lost log entries are recovered from the leader');
   return {
-    storage: new MemberStorage(identity, database, wal, facts),
+    storage: new MemberStorage(identity, database, wal, metadata),
     restored: {
       hardState: contents.hardState,
       logStart: contents.start,
@@ -213,7 +224,7 @@ async function restart(parts: StorageParts, wal: WriteAheadLog, identity: Identi
   };
 }
 
-function isAlone({ memberId }: Identity, { membership }: Facts): boolean {
+function isAlone({ memberId }: Identity, { membership }: MemberMetadata): boolean {
   const known = membership.list(); // empty for a joined member, which recovers from the cluster
   return known.length > 0 && known.every((member) => member.id === memberId);
 }

@@ -30,7 +30,7 @@ export class Peer {
   #cancelRedial: Cancel | undefined;
   #failures = 0;
   #closed = false;
-  #lastComplaint = '';
+  #lastError = '';
   /** Frames queued in this event loop turn, sent as one WebSocket message with one system call. */
   #batch: Buffer[] = [];
   #batchBytes = 0;
@@ -106,7 +106,7 @@ export class Peer {
     this.#socket = socket;
     watchLiveness(socket, this.#options.clock);
     this.#failures = 0;
-    this.#lastComplaint = '';
+    this.#lastError = '';
     this.#options.log.info({ peer: formatId(this.id), url }, 'established connection with remote peer');
     this.#options.onUp();
   }
@@ -123,8 +123,8 @@ export class Peer {
     if (this.#closed) return;
     if (error instanceof RemovedError) this.#options.onRemoved();
     const reason = errorMessage(error) + clockHint(error);
-    if (reason !== this.#lastComplaint) {
-      this.#lastComplaint = reason;
+    if (reason !== this.#lastError) {
+      this.#lastError = reason;
       this.#options.log.warn({ peer: formatId(this.id), url, reason }, 'cannot connect to remote peer');
     }
     this.#redial();

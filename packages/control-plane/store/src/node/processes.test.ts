@@ -32,7 +32,7 @@ async function write(t: TestContext, members: readonly MemberProcess[], stopped:
   return { acknowledged, longestGapMs };
 }
 
-async function assertAllThere(member: MemberProcess, acknowledged: readonly string[]): Promise<void> {
+async function assertNoWriteLost(member: MemberProcess, acknowledged: readonly string[]): Promise<void> {
   for (const key of acknowledged) assert.equal(await member.get(key), key, `${key} was acknowledged and is lost`);
 }
 
@@ -52,7 +52,7 @@ test('kill -9 of the leader: writes resume, nothing acknowledged is lost, the me
   leader.start();
   const [first = ''] = acknowledged;
   await eventually(async () => assert.equal(await leader.get(first), first));
-  await assertAllThere(leader, acknowledged);
+  await assertNoWriteLost(leader, acknowledged);
 });
 
 test('every acknowledged write survives kill -9 of all members', async (t) => {
@@ -65,7 +65,7 @@ test('every acknowledged write survives kill -9 of all members', async (t) => {
   stopped = true;
   const { acknowledged } = await writing;
   for (const member of members) member.start();
-  await assertAllThere(await findLeader(members), acknowledged);
+  await assertNoWriteLost(await findLeader(members), acknowledged);
 });
 
 test('writes and linearizable reads fail with two of three members down, and resume when one returns', async (t) => {

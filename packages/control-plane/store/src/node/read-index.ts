@@ -77,7 +77,7 @@ export class ReadIndexBatcher {
       signal?.addEventListener('abort', onAbort, { once: true });
       this.#waiting++;
       this.#next.add(waiter);
-      if (this.#current === undefined) this.#ask();
+      if (this.#current === undefined) this.#sendRequest();
     });
   }
 
@@ -88,7 +88,7 @@ export class ReadIndexBatcher {
     this.#confirmed.push(this.#current);
     this.#current = undefined;
     this.#release();
-    if (this.#next.size > 0) this.#ask();
+    if (this.#next.size > 0) this.#sendRequest();
   }
 
   applied(index: number): void {
@@ -100,7 +100,7 @@ export class ReadIndexBatcher {
   leaderChanged(known: boolean): void {
     if (known) this.#leaderlessSinceMs = undefined;
     else this.#leaderlessSinceMs ??= this.#clock.monotonicMs();
-    if (known && this.#current !== undefined) this.#ask();
+    if (known && this.#current !== undefined) this.#sendRequest();
   }
 
   close(): void {
@@ -109,7 +109,7 @@ export class ReadIndexBatcher {
   }
 
   /** Sends a new ReadIndex request for all unconfirmed reads. */
-  #ask(): void {
+  #sendRequest(): void {
     const waiters = new Set([...(this.#current?.waiters ?? []), ...this.#next]);
     this.#next = new Set();
     this.#current = { context: ++this.#context, waiters, index: undefined };
@@ -130,7 +130,7 @@ export class ReadIndexBatcher {
     if (this.#current !== undefined && this.#current.waiters.size + this.#next.size === 0) this.#current = undefined;
     if (this.#current !== undefined) {
       this.slow++;
-      this.#ask();
+      this.#sendRequest();
     } else if (this.#waiting > 0) this.#cancelTimer ??= this.#clock.after(this.#limits.retryMs, () => this.#onTimer());
   }
 

@@ -45,8 +45,16 @@ const cases: readonly (readonly [string, () => void, string | undefined])[] = [
   ],
   ['adding a duplicate peer URL', () => checkAdd(view('AB'), ['http://b:2380'], false), 'etcdserver: Peer URLs already exists'],
   ['adding a member without a URL', () => checkAdd(view('A'), [], false), 'etcdserver: given member URLs are invalid'],
-  ['a URL without a port', () => checkAdd(view('A'), ['http://x'], false), 'etcdserver: given member URLs are invalid'],
-  ['a URL with a path', () => checkAdd(view('A'), ['http://x:1/y'], false), 'etcdserver: given member URLs are invalid'],
+  [
+    'adding a member whose URL has no port',
+    () => checkAdd(view('A'), ['http://x'], false),
+    'etcdserver: given member URLs are invalid',
+  ],
+  [
+    'adding a member whose URL has a path',
+    () => checkAdd(view('A'), ['http://x:1/y'], false),
+    'etcdserver: given member URLs are invalid',
+  ],
   ['removing one of three voters', () => checkRemove(view('ABC'), id('c')), ok],
   ['removing a member that is down', () => checkRemove(view('ABc'), id('c')), ok],
   ['removing a healthy member while another is down', () => checkRemove(view('ABc'), id('b')), unhealthy],

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Entry } from '@flotilla/raft';
-import type { Facts } from './member-metadata.js';
+import type { MemberMetadata } from './member-metadata.js';
 import { Membership } from './membership.js';
-import { aloneFrom, heal, withoutState } from './repair.js';
+import { asSingleMember, heal, withoutState } from './repair.js';
 import { LogImage } from './wal/log-image.js';
 import type { Item } from './wal/segment-reader.js';
 
 const members = [1n, 2n, 3n].map((id) => ({ id, name: `n${id}`, peerUrls: [`http://${id}`], clientUrls: [], isLearner: false }));
 const conf = { voters: [1n, 2n, 3n], votersOutgoing: [], learners: [], learnersNext: [] };
 
-function facts(change: Partial<Facts> = {}): Facts {
+function metadata(change: Partial<MemberMetadata> = {}): MemberMetadata {
   const membership = new Membership(members, conf);
   const vote = { term: 0, vote: 0n };
   return { identity: undefined, applied: { index: 1, term: 1 }, generation: 0, membership, vote, fence: undefined, ...change };
@@ -40,92 +40,92 @@ function imageOf(...items: Item[]): LogImage {
 const cases: readonly {
   readonly name: string;
   readonly log: readonly Item[];
-  readonly facts?: Partial<Facts>;
+  readonly metadata?: Partial<MemberMetadata>;
   /**
    * The log start, entries and commit index; undefined if the state must come from another member.
    */
   readonly expected: { start: number; entries: string; commit: number; fence?: { term: number; index: number } } | undefined;
-  readonly mended: boolean;
+  readonly repaired: boolean;
 }[] = [
   {
     name: 'an undamaged log stays as it is',
     log: [begin(1, 1), write(2, entry(2, 2), entry(3, 2))],
     expected: { start: 1, entries: '2/2 3/2', commit: 1 },
-    mended: false,
+    repaired: false,
   },
   {
     name: 'applied entries count as committed, even if the log has a lower commit index',
     log: [begin(1, 1), write(2, entry(2, 2), entry(3, 2))],
-    facts: { applied: { index: 3, term: 2 } },
+    metadata: { applied: { index: 3, term: 2 } },
     expected: { start: 1, entries: '2/2 3/2', commit: 3 },
-    mended: false,
+    repaired: false,
   },
   {
     name: 'lost log entries fence the member up to the last index',
     log: [begin(1, 1), write(2, entry(2, 2)), lost(3, 4, 2), write(2, entry(5, 2))],
     expected: { start: 1, entries: '2/2', commit: 1, fence: { term: 2, index: 5 } },
-    mended: true,
+    repaired: true,
   },
   {
     name: 'losing entries of unknown index fences the member without an index bound',
     log: [begin(1, 1), write(2, entry(2, 2)), lostHeader],
     expected: { start: 1, entries: '', commit: 1, fence: { term: 2, index: Number.POSITIVE_INFINITY } },
-    mended: true,
+    repaired: true,
   },
   {
     name: 'the fence for entries of unknown index uses the latest voted term',
     log: [begin(1, 1), write(2, entry(2, 2)), lostHeader],
-    facts: { vote: { term: 5, vote: 0n } },
+    metadata: { vote: { term: 5, vote: 0n } },
     expected: { start: 1, entries: '', commit: 1, fence: { term: 5, index: Number.POSITIVE_INFINITY } },
-    mended: true,
+    repaired: true,
   },
   {
     name: 'a log without its start record resumes at the applied index',
     log: [lost(0, 0, 0), write(4, entry(7, 4), entry(8, 4), entry(9, 4))],
-    facts: { applied: { index: 7, term: 4 } },
+    metadata: { applied: { index: 7, term: 4 } },
     expected: { start: 7, entries: '8/4 9/4', commit: 7 },
-    mended: true,
+    repaired: true,
   },
   {
     name: 'lost entries that a later term overwrote need no fence',
     log: [begin(1, 1), write(2, entry(2, 2)), lost(3, 4, 2), write(3, entry(3, 3))],
     expected: { start: 1, entries: '2/2 3/3', commit: 1 },
-    mended: true,
+    repaired: true,
   },
   {
     name: 'a log that is behind an installed snapshot restarts at the snapshot',
     log: [begin(1, 1), write(2, entry(2, 2))],
-    facts: { applied: { index: 9, term: 4 } },
+    metadata: { applied: { index: 9, term: 4 } },
     expected: { start: 9, entries: '', commit: 9 },
-    mended: true,
+    repaired: true,
   },
   {
     name: 'a log that conflicts with an installed snapshot is discarded',
     log: [begin(1, 1), write(2, entry(2, 2), entry(3, 2), entry(4, 2))],
-    facts: { applied: { index: 3, term: 3 } },
+    metadata: { applied: { index: 3, term: 3 } },
     expected: { start: 3, entries: '', commit: 3 },
-    mended: true,
+    repaired: true,
   },
   {
     name: 'an existing fence is kept',
     log: [begin(1, 1), write(2, entry(2, 2))],
-    facts: { fence: { term: 2, index: 7 } },
+    metadata: { fence: { term: 2, index: 7 } },
     expected: { start: 1, entries: '2/2', commit: 1, fence: { term: 2, index: 7 } },
-    mended: false,
+    repaired: false,
   },
   {
     name: 'a database older than the start of the log cannot be recovered',
     log: [begin(5, 2), write(2, entry(6, 2))],
     expected: undefined,
-    mended: true,
+    repaired: true,
   },
 ];
 
-for (const { name, log, facts: change, expected, mended } of cases) {
+for (const { name, log, metadata: change, expected, repaired } of cases) {
   test(name, () => {
     const healed = heal(
       imageOf(...log),
-      facts(change),
+      metadata(change),
       log.some(({ kind }) => kind === 'damage'),
     );
     if (healed === undefined || expected === undefined) {
@@ -134,9 +134,9 @@ for (const { name, log, facts: change, expected, mended } of cases) {
     }
     const { start, entries, hardState } = healed.contents;
     const text = entries.map(({ index, term }) => `${index}/${term}`).join(' ');
-    const { fence } = healed.facts;
+    const { fence } = healed.metadata;
     assert.deepEqual({ start: start.index, entries: text, commit: hardState.commit, ...(fence && { fence }) }, expected);
-    assert.equal(healed.mended, mended);
+    assert.equal(healed.repaired, repaired);
   });
 }
 
@@ -156,15 +156,16 @@ test('keeps the later of the votes in the WAL and in the database', () => {
       { term: 5, vote: 3n },
     ],
   ] as const;
-  for (const [stored, expected] of votes) assert.deepEqual(heal(image, facts({ vote: stored }), false)?.facts.vote, expected);
+  for (const [stored, expected] of votes)
+    assert.deepEqual(heal(image, metadata({ vote: stored }), false)?.metadata.vote, expected);
 });
 
 test('a member that lost its state keeps its vote and sets a fence at its last acknowledged entry', () => {
   const contents = imageOf(begin(1, 1), write(2, entry(2, 2), entry(3, 2))).contents({ index: 1, term: 1 });
-  const { facts: kept, contents: log } = withoutState(
+  const { metadata: kept, contents: log } = withoutState(
     new Membership(members, conf),
     contents,
-    facts({ vote: { term: 6, vote: 3n } }),
+    metadata({ vote: { term: 6, vote: 3n } }),
   );
   assert.deepEqual(kept.applied, { index: 0, term: 0 });
   assert.deepEqual(kept.fence, { term: 2, index: 3 });
@@ -174,17 +175,17 @@ test('a member that lost its state keeps its vote and sets a fence at its last a
 
 test('forcing a new cluster keeps every entry and turns conf changes into no-ops', () => {
   const image = imageOf(begin(1, 1), write(2, entry(2, 2), { ...entry(3, 2), type: 'conf-change' }, entry(4, 2)));
-  const healed = heal(image, facts({ fence: { term: 9, index: 9 } }), false);
+  const healed = heal(image, metadata({ fence: { term: 9, index: 9 } }), false);
   assert(healed !== undefined);
-  const alone = aloneFrom(2n, healed);
-  assert.deepEqual(alone.facts.membership.conf.voters, [2n]);
+  const alone = asSingleMember(2n, healed);
+  assert.deepEqual(alone.metadata.membership.conf.voters, [2n]);
   assert.deepEqual(
-    alone.facts.membership.list().map(({ name }) => name),
+    alone.metadata.membership.list().map(({ name }) => name),
     ['n2'],
   );
   assert.deepEqual(
     alone.contents.entries.map(({ index, type }) => `${index} ${type}`),
     ['2 normal', '3 normal', '4 normal'],
   );
-  assert.equal(alone.facts.fence, undefined);
+  assert.equal(alone.metadata.fence, undefined);
 });

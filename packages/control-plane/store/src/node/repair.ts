@@ -1,14 +1,14 @@
 import type { ConfState, Entry, Fence, HardState } from '@flotilla/raft';
-import type { Facts, Vote } from './member-metadata.js';
+import type { MemberMetadata, Vote } from './member-metadata.js';
 import { Membership } from './membership.js';
 import type { LogContents, LogImage } from './wal/log-image.js';
 
 /** The reconciled state that a member restarts from. */
-export interface Healed {
-  readonly facts: Facts;
+export interface RecoveredState {
+  readonly metadata: MemberMetadata;
   readonly contents: LogContents;
   /** True if this differs from what is on disk and must be persisted. */
-  readonly mended: boolean;
+  readonly repaired: boolean;
 }
 
 /**
@@ -16,19 +16,19 @@ export interface Healed {
  * @returns undefined if the log starts after the database's applied index, so that the state can
  *   only come from another member
  */
-export function heal(image: LogImage, facts: Facts, damaged: boolean): Healed | undefined {
-  const contents = image.contents(facts.applied);
-  if (contents.start.index > facts.applied.index) return undefined;
-  const reaches = contents.start.index + contents.entries.length >= facts.applied.index;
-  const known = termAt(contents, facts.applied.index);
+export function heal(image: LogImage, metadata: MemberMetadata, damaged: boolean): RecoveredState | undefined {
+  const contents = image.contents(metadata.applied);
+  if (contents.start.index > metadata.applied.index) return undefined;
+  const reaches = contents.start.index + contents.entries.length >= metadata.applied.index;
+  const known = termAt(contents, metadata.applied.index);
   // A snapshot was installed in the database, but a crash prevented the WAL reset.
-  const replaced = !reaches || (known !== undefined && known !== facts.applied.term);
-  const vote = laterVote(contents.hardState, facts.vote);
-  const fence = higherFence(replaced ? undefined : endless(contents.fence, vote), facts.fence);
-  const [start, entries] = replaced ? [facts.applied, []] : [contents.start, contents.entries];
-  const hardState = bounded({ ...contents.hardState, ...vote }, facts.applied.index, start.index + entries.length);
-  const mended = damaged || replaced || start !== image.start;
-  return { facts: { ...facts, vote, fence }, contents: { start, entries, hardState, fence }, mended };
+  const replaced = !reaches || (known !== undefined && known !== metadata.applied.term);
+  const vote = laterVote(contents.hardState, metadata.vote);
+  const fence = higherFence(replaced ? undefined : withLatestTerm(contents.fence, vote), metadata.fence);
+  const [start, entries] = replaced ? [metadata.applied, []] : [contents.start, contents.entries];
+  const hardState = bounded({ ...contents.hardState, ...vote }, metadata.applied.index, start.index + entries.length);
+  const repaired = damaged || replaced || start !== image.start;
+  return { metadata: { ...metadata, vote, fence }, contents: { start, entries, hardState, fence }, repaired };
 }
 
 /**
@@ -38,23 +38,23 @@ export function heal(image: LogImage, facts: Facts, damaged: boolean): Healed | 
 export function withoutState(
   membership: Membership,
   { hardState, fence, entries, start }: LogContents,
-  facts: Facts | undefined,
-): Healed {
+  metadata: MemberMetadata | undefined,
+): RecoveredState {
   const last = entries.at(-1) ?? start;
-  const vote = laterVote(hardState, facts?.vote ?? { term: 0, vote: 0n });
-  const lost = higherFence(endless(fence, vote) ?? { index: last.index, term: last.term }, facts?.fence);
+  const vote = laterVote(hardState, metadata?.vote ?? { term: 0, vote: 0n });
+  const lost = higherFence(withLatestTerm(fence, vote) ?? { index: last.index, term: last.term }, metadata?.fence);
   const nothing = { index: 0, term: 0 };
   return {
-    facts: {
-      identity: facts?.identity,
+    metadata: {
+      identity: metadata?.identity,
       applied: nothing,
-      generation: (facts?.generation ?? 0) + 1,
+      generation: (metadata?.generation ?? 0) + 1,
       membership,
       vote,
       fence: lost,
     },
     contents: { start: nothing, entries: [], hardState: { ...vote, commit: 0 }, fence: lost },
-    mended: true,
+    repaired: true,
   };
 }
 
@@ -63,10 +63,10 @@ export function withoutState(
  * voter. Entries not known to be committed are kept, because they may have been acknowledged to a
  * client.
  */
-export function aloneFrom(self: bigint, { facts, contents }: Healed): Healed {
+export function asSingleMember(self: bigint, { metadata, contents }: RecoveredState): RecoveredState {
   const conf: ConfState = { voters: [self], votersOutgoing: [], learners: [], learnersNext: [] };
   const membership = new Membership(
-    facts.membership.list().filter((member) => member.id === self),
+    metadata.membership.list().filter((member) => member.id === self),
     conf,
   );
   // Turn the old cluster's conf changes into no-ops.
@@ -74,9 +74,9 @@ export function aloneFrom(self: bigint, { facts, contents }: Healed): Healed {
     (entry): Entry => (entry.type === 'conf-change' ? { ...entry, type: 'normal', data: new Uint8Array(0) } : entry),
   );
   return {
-    facts: { ...facts, membership, fence: undefined },
+    metadata: { ...metadata, membership, fence: undefined },
     contents: { ...contents, entries, fence: undefined },
-    mended: true,
+    repaired: true,
   };
 }
 
@@ -93,7 +93,7 @@ function laterVote(a: Vote, b: Vote): Vote {
  * If it is unknown which entries were lost, raises the fence to the highest term this member has
  * seen.
  */
-function endless(fence: Fence | undefined, { term }: Vote): Fence | undefined {
+function withLatestTerm(fence: Fence | undefined, { term }: Vote): Fence | undefined {
   return fence?.index === Number.POSITIVE_INFINITY ? { ...fence, term: Math.max(fence.term, term) } : fence;
 }
 

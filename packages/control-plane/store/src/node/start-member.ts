@@ -15,7 +15,7 @@ import {
 import type { Backend, ClusterMember, StateMachine } from '../member.js';
 import { type DiskBudget, diskBudget, diskBytesOf } from './disk-budget.js';
 import type { Bootstrap } from './identity.js';
-import { askToJoin } from './join.js';
+import { fetchJoinInfo } from './join.js';
 import { openDatabase } from './level-database.js';
 import { MemberNode } from './member-node.js';
 import { removedEndText } from './membership.js';
@@ -59,7 +59,7 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
   const { bootstrap } = config;
   let contacts: readonly ClusterMember[] = [];
   const askToBegin = async (request: JoinRequest) => {
-    const joining = await askToJoin(request, tls);
+    const joining = await fetchJoinInfo(request, tls);
     contacts = joining.contacts;
     return joining.bootstrap;
   };

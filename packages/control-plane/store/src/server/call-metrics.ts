@@ -84,7 +84,7 @@ export class CallMetrics {
   }
 
   /** Returns the number of in-flight calls of a method. */
-  underWay(name: string): number {
+  inFlight(name: string): number {
     const counts = this.#calls.get(name);
     return counts === undefined ? 0 : counts.started - counts.handled.reduce((sum, handled) => sum + handled, 0);
   }

@@ -29,7 +29,7 @@ import type { StoreStatus } from '@flotilla/store-client';
 import type { Tracer } from '@flotilla/tracing';
 import type { Alarms } from '../alarms.js';
 import type { Member } from '../member.js';
-import { type AuthService, nobody } from './auth/auth-service.js';
+import { type AuthService, anonymousUser } from './auth/auth-service.js';
 import type { Caller } from './caller.js';
 import { etcdVersion, watchProgressMsMin } from './limits.js';
 import type { ServerMetrics } from './server-metrics.js';
@@ -139,7 +139,7 @@ export class ClientService {
   async checkLeaseRead(leases: readonly Lease[], caller: Caller): Promise<void> {
     if (!this.auth.enabled) return;
     const user = await this.auth.user(caller);
-    if (user === nobody) throw authErrors.userEmpty();
+    if (user === anonymousUser) throw authErrors.userEmpty();
     for (const lease of leases) checkLeaseRead(this.store.auth, user, lease);
   }
 
@@ -202,7 +202,7 @@ export class ClientService {
     return this.store.read(request);
   }
 
-  /** Positive and below 2^63, as etcd's are. */
+  /** Generates a lease ID that is positive and below 2^63, as in etcd. */
   #leaseId(): bigint {
     const high = BigInt(randomInt(this.#random, 1, 2 ** 31));
     return (high << 32n) | BigInt(randomInt(this.#random, 0, 2 ** 32));

@@ -109,7 +109,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
   const listeners: Listener[] = [];
   const close = async () => {
     native.close();
-    await grpc?.then((server) => server.close()); // before the listeners destroy its connections
+    await grpc?.then((server) => server.close()); // drain gRPC before the listeners destroy its connections
     await Promise.all(listeners.map((listener) => listener.close()));
     material?.close();
     leaseClock.close();
@@ -131,7 +131,10 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
   return { addresses: listeners.map(({ address }) => address), close };
 }
 
-/** For metrics URLs, which may be exposed more widely than the client URLs. */
+/**
+ * Handlers without the KV protocols, for metrics URLs, which may be exposed more widely than the
+ * client URLs.
+ */
 function operatorPagesOnly(pages: OperatorPages): ProtocolHandlers {
   return {
     request: (request, response) => {

@@ -38,15 +38,15 @@ const http2Preface = 'PRI * HTTP/2';
 export async function listen(
   url: URL,
   tls: TlsMaterial | undefined,
-  faces: ProtocolHandlers,
+  handlers: ProtocolHandlers,
   log: Logger,
   readTimeoutMs = requestReadTimeoutMs,
 ): Promise<Listener> {
   const sockets = new Set<Socket>();
   const timeouts = { keepAliveTimeout: 60_000, requestTimeout: readTimeoutMs, connectionsCheckingInterval: readTimeoutMs / 2 };
-  const http = createHttpServer(timeouts, (request, response) => faces.request(request, response));
-  http.on('upgrade', (request, socket, head) => faces.upgrade(request, socket, head));
-  const server = tls === undefined ? plainServer(http, faces) : secureServer(tls, http, faces, log);
+  const http = createHttpServer(timeouts, (request, response) => handlers.request(request, response));
+  http.on('upgrade', (request, socket, head) => handlers.upgrade(request, socket, head));
+  const server = tls === undefined ? plainServer(http, handlers) : secureServer(tls, http, handlers, log);
   server.on('connection', (socket: Socket) => {
     socket.setNoDelay(true);
     socket.setKeepAlive(true, keepAliveMs); // detects clients whose host went down
@@ -71,7 +71,7 @@ export async function listen(
   };
 }
 
-function plainServer(http: HttpServer, faces: ProtocolHandlers): TcpServer {
+function plainServer(http: HttpServer, handlers: ProtocolHandlers): TcpServer {
   return createTcpServer((socket) => {
     // HTTP/1.1 and HTTP/2 share one cleartext port, so sniff the first bytes.
     const timeout = setTimeout(() => socket.destroy(), sniffTimeoutMs);
@@ -86,7 +86,7 @@ function plainServer(http: HttpServer, faces: ProtocolHandlers): TcpServer {
       socket.pause();
       socket.unshift(seen);
       if (head === http2Preface) {
-        faces.http2(socket); // the handler resumes the socket
+        handlers.http2(socket); // the handler resumes the socket
         return;
       }
       http.emit('connection', socket);
@@ -96,13 +96,13 @@ function plainServer(http: HttpServer, faces: ProtocolHandlers): TcpServer {
   });
 }
 
-function secureServer(tls: TlsMaterial, http: HttpServer, faces: ProtocolHandlers, log: Logger): TlsServer {
+function secureServer(tls: TlsMaterial, http: HttpServer, handlers: ProtocolHandlers, log: Logger): TlsServer {
   const server = createTlsServer({
     ...serverTls(tls),
     ALPNProtocols: ['http/1.1', 'h2'], // clients that offer both, like curl, want the JSON gateway; gRPC offers only h2
   });
   server.on('secureConnection', (socket: TLSSocket) => {
-    if (socket.alpnProtocol === 'h2') faces.http2(socket);
+    if (socket.alpnProtocol === 'h2') handlers.http2(socket);
     else http.emit('connection', socket);
   });
   server.on('tlsClientError', (error, socket) => {

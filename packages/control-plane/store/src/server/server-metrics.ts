@@ -30,7 +30,7 @@ type Read = () => number;
 /** Registers the server's metrics, under etcd's names. */
 export function registerServerMetrics(metrics: Metrics, member: Member<MvccStore>, quotaBytes: number): ServerMetrics {
   const registers = [metrics.registry];
-  registerFacts(registers, member, quotaBytes);
+  registerInfoGauges(registers, member, quotaBytes);
   registerStore(registers, member.store);
   const grpcTraffic = { sentBytes: 0, receivedBytes: 0 };
   const traffic = (direction: 'sent' | 'received', help: string) =>
@@ -42,7 +42,7 @@ export function registerServerMetrics(metrics: Metrics, member: Member<MvccStore
     new Histogram({ name, help, registers, buckets: Array.from({ length: 13 }, (_, i) => first * 2 ** i) });
   const calls = new CallMetrics(metrics);
   gauge(registers, 'etcd_debugging_mvcc_watch_stream_total', 'Total number of watch streams.', () =>
-    calls.underWay('etcdserverpb.Watch/Watch'),
+    calls.inFlight('etcdserverpb.Watch/Watch'),
   );
   return {
     calls,
@@ -90,7 +90,7 @@ type Registers = Metrics['registry'][];
 /**
  * Registers the ID, version, quota and alarm gauges. Info gauges are 1, with the value in a label.
  */
-function registerFacts(registers: Registers, member: Member<MvccStore>, quotaBytes: number): void {
+function registerInfoGauges(registers: Registers, member: Member<MvccStore>, quotaBytes: number): void {
   const fact = (name: string, help: string, label: string, value: string) =>
     new Gauge({ name, help, labelNames: [label], registers }).set({ [label]: value }, 1);
   fact('etcd_server_id', 'Server or member ID in hexadecimal format. 1 for its label.', 'server_id', formatId(member.id));

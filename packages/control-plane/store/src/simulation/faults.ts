@@ -18,7 +18,7 @@ export interface FaultOptions {
 export const clockRates = { min: 0.9, max: 1.1 } as const;
 const wallJumpMs = 3_600_000;
 /** Maximum free space on a nearly full disk, chosen so that some writes fit and others do not. */
-const littleBytes = 5_000;
+const nearlyFullFreeBytes = 5_000;
 const votersMax = 5;
 
 /** A kind of fault, with its relative frequency and its target. */
@@ -47,10 +47,11 @@ const kinds = {
   'slow disk': { weight: 1, to: 'one', harm: slowDiskFor },
   'full disk': { weight: 1, to: 'one', harm: fullDiskFor },
   'flipped bit': { weight: 2, to: 'frail', harm: flipBit },
-  'upset clock': { weight: 2, to: 'one', harm: upsetClocks },
+  'upset clock': { weight: 2, to: 'one', harm: skewClocks },
   'move of the leader': { weight: 1, to: 'leader', harm: moveLeader },
   'membership change': { weight: 1, harm: changeMembers },
-  // Not a fault, but it rewrites the WAL and drops entries that followers might need.
+  // Defragmentation is included because it rewrites the WAL and drops entries that followers might
+  // need.
   defragmentation: { weight: 1, to: 'one', harm: (options, member) => ask(options, member, ({ node }) => node.defragment()) },
 } satisfies Readonly<Record<string, Kind>>;
 
@@ -85,7 +86,7 @@ export function storeFaults(options: FaultOptions, only?: readonly FaultKind[]):
 }
 
 /** Heals all faults except clock drift. */
-export function mend({ network, members }: Cluster): void {
+export function healFaults({ network, members }: Cluster): void {
   network.heal();
   for (const member of members) {
     member.disk.mend();
@@ -148,13 +149,13 @@ function slowDiskFor(options: FaultOptions, { disk }: SimMember): void {
 
 /** Fills the disk completely or nearly, as another program would, and frees it later. */
 function fullDiskFor(options: FaultOptions, { disk }: SimMember): void {
-  disk.freeBytes = options.random.next() < 0.5 ? 0 : randomInt(options.random, 1, littleBytes);
+  disk.freeBytes = options.random.next() < 0.5 ? 0 : randomInt(options.random, 1, nearlyFullFreeBytes);
   later(options, 200, 2_500, () => {
     disk.freeBytes = Number.POSITIVE_INFINITY;
   });
 }
 
-function upsetClocks({ random }: FaultOptions, { host }: SimMember): void {
+function skewClocks({ random }: FaultOptions, { host }: SimMember): void {
   host.jumpWall(randomInt(random, -wallJumpMs, wallJumpMs));
   host.drift(clockRates.min + random.next() * (clockRates.max - clockRates.min));
 }

@@ -55,7 +55,7 @@ export class SimTransport implements Transport {
 
   async listen(): Promise<void> {
     this.#options.ports.set(this.#options.id, this);
-    this.#lookAround();
+    this.#checkPeers();
   }
 
   setMembers(members: readonly ClusterMember[]): void {
@@ -71,7 +71,8 @@ export class SimTransport implements Transport {
   send(message: Message): boolean {
     const link = this.#links.get(message.to);
     const frame = encodeMessage(message);
-    // A forwarded proposal that arrived twice would be two proposals; TCP delivers once.
+    // Never duplicate a forwarded proposal, which would then be appended twice. TCP does not
+    // duplicate messages either.
     const once = message.type === 'propose';
     const sent = link?.life !== undefined && this.#transmit(message.to, { kind: 'message', toLife: link.life, frame }, once);
     if (link !== undefined) {
@@ -156,7 +157,7 @@ export class SimTransport implements Transport {
    * Periodically dials disconnected peers and pings connected ones. A failed ping closes the
    * connection.
    */
-  #lookAround(): void {
+  #checkPeers(): void {
     const { id: self, host, random, network, ports } = this.#options;
     let pingDueMs = host.clock.monotonicMs() + peerPingMs;
     const look = () => {
@@ -177,6 +178,6 @@ export class SimTransport implements Transport {
   #transmit(to: bigint, packet: Omit<Packet, 'from' | 'fromLife'>, once: boolean): boolean {
     const { id: from, network } = this.#options;
     const sent = network.send(from, to, { ...packet, from, fromLife: this.#life }, once);
-    return sent || !network.reaches(from, to); // a packet lost to a partition looks sent
+    return sent || !network.reaches(from, to); // a sender cannot detect that a partition dropped its packet
   }
 }

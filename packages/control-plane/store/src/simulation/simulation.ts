@@ -12,7 +12,7 @@ import {
 } from '@flotilla/sim';
 import { Cluster } from './cluster.js';
 import { request } from './connection.js';
-import { clockRates, type FaultKind, mend, storeFaults } from './faults.js';
+import { clockRates, type FaultKind, healFaults, storeFaults } from './faults.js';
 import { Recorder } from './recorder.js';
 import type { Plant } from './sim-member.js';
 import { WatchClient } from './watch-client.js';
@@ -59,7 +59,7 @@ const watchers = 3;
 export const defaultDurationMs = 6_000;
 /** Time for members to recover, for clients to observe that, and for all leases to expire. */
 const recoveryMs = 1_500;
-const calmMs = 7_000;
+const faultFreeMs = 7_000;
 /** Time allowed from the end of the last fault to the first successful write. */
 const writeWithinMs = 3_000;
 
@@ -113,14 +113,14 @@ async function run({ queue, random, recorder, cluster, durationMs, faults }: Run
   await advance(durationMs);
   nemesis.stop();
   recorder.note('nemesis', 'mends everything');
-  mend(cluster);
+  healFaults(cluster);
   for (const watcher of watching) watcher.settle();
   await advance(writeWithinMs);
   await writeOne({ queue, random, cluster });
   await advance(recoveryMs);
   for (const client of active) client.stop();
   for (const watcher of watching) watcher.stop();
-  await advance(calmMs);
+  await advance(faultFreeMs);
 }
 
 /** Asserts that the cluster accepts a write soon after the last fault. */

@@ -10,8 +10,8 @@ import { bytes } from './workload.js';
 
 const stallMs = 2_000;
 /**
- * Shorter than the stall, which blocks the leader's writes: a renewal requested in time must count,
- * however late it commits.
+ * The TTL is shorter than the disk stall, which blocks the leader's writes. A renewal requested in
+ * time must count, however late it commits.
  */
 const leaseTtlSeconds = 1;
 const keepAliveEveryMs = 300;

@@ -168,7 +168,8 @@ export class WatchClient {
   #cancelled(watch: Watch, compactRevision: number): void {
     const { recorder } = this.#options;
     if (compactRevision <= watch.next) {
-      // A bookmark guarantees that all earlier events were delivered, so they cannot be missing.
+      // If the last response was a bookmark, report that invariant: the bookmark claimed that all
+      // earlier events were delivered.
       const bookmarked = watch.record.sessions.at(-1)?.responses.at(-1)?.events.length === 0;
       const broken = bookmarked ? 'watch bookmarkable' : 'watch';
       recorder.fail(new Error(`${broken}: cancelled at ${watch.next}, though only ${compactRevision} was compacted`));

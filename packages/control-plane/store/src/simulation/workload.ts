@@ -22,7 +22,7 @@ export interface WorkloadOptions {
   readonly members: () => readonly SimMember[];
 }
 
-type Asked = { readonly command: PlainCommand } | { readonly range: RangeRequest } | { readonly read: TxnRequest };
+type ClientRequest = { readonly command: PlainCommand } | { readonly range: RangeRequest } | { readonly read: TxnRequest };
 
 const keyNames = ['a', 'b', 'c', 'd', 'e', 'f'] as const;
 const everyKey = { key: bytes('a'), rangeEnd: bytes('g') };
@@ -66,7 +66,7 @@ export class Client {
     });
   }
 
-  async #ask(member: SimMember, asked: Asked): Promise<void> {
+  async #ask(member: SimMember, asked: ClientRequest): Promise<void> {
     const { queue, random, recorder } = this.#options;
     const calledMs = queue.nowMs;
     const outcome = await request(queue, random, member, async ({ service }): Promise<KvOutcome> => {
@@ -88,7 +88,7 @@ export class Client {
     recorder.operations.push(operation);
   }
 
-  #learn(asked: Asked, outcome: KvOutcome): void {
+  #learn(asked: ClientRequest, outcome: KvOutcome): void {
     if (typeof outcome === 'string') return;
     if ('error' in outcome) {
       if (outcome.error === 'lease-not-found') this.#leases = [];
@@ -105,7 +105,7 @@ export class Client {
     }
   }
 
-  #choose(): Asked {
+  #choose(): ClientRequest {
     const { random } = this.#options;
     const roll = random.next();
     if (roll < 0.22) return { command: { put: this.#put() } };

@@ -47,17 +47,17 @@ async function saveIfDue(member: Member<MvccStore>, schedule: SnapshotSchedule, 
   const { dir, intervalMs, retention } = schedule;
   const options = { clusterId: formatId(member.clusterId), memberName: member.name, intervalMs, retention };
   await mkdir(dir, { recursive: true, mode: 0o700 });
-  const { waitMs } = await tidy(dir, options, clock);
+  const { waitMs } = await pruneSnapshots(dir, options, clock);
   if (waitMs > 0) return waitMs;
   const path = join(dir, snapshotName(options, clock.wallMs()));
   const beganMs = clock.monotonicMs();
   const { contentBytes, blobs } = await encodeSnapshot(member);
   await writeSnapshotFile(path, blobs);
   log.info({ path, bytes: contentBytes, tookMs: Math.round(clock.monotonicMs() - beganMs) }, 'saved scheduled snapshot');
-  return (await tidy(dir, options, clock)).waitMs;
+  return (await pruneSnapshots(dir, options, clock)).waitMs;
 }
 
-async function tidy(dir: string, options: SchedulePlanOptions, clock: Clock): Promise<{ readonly waitMs: number }> {
+async function pruneSnapshots(dir: string, options: SchedulePlanOptions, clock: Clock): Promise<{ readonly waitMs: number }> {
   const plan = planSnapshots(await readdir(dir), options, clock.wallMs());
   for (const name of plan.remove) await rm(join(dir, name), { force: true });
   return plan;

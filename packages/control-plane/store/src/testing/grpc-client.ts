@@ -64,7 +64,7 @@ export class TestStream {
 
   constructor(stream: ClientReadableStream<Message>) {
     this.#stream = stream;
-    this.#stream.on('error', () => {}); // cancelled at the end
+    this.#stream.on('error', () => {}); // tests cancel the stream at their end
     this.#iterator = stream[Symbol.asyncIterator]() as AsyncIterator<Message>;
   }
 

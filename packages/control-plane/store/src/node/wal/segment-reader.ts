@@ -50,7 +50,7 @@ export function readSegment(bytes: Uint8Array, segment: number, isLast: boolean)
       if (header.kind === 'segment') items.push({ kind: 'segment', header: decodeSegmentHeader(body) });
       else items.push({ kind: 'batch', batch: decodeBatch(body, header.firstIndex) });
     } else {
-      if (isLast && next >= data.length && isCutShort(data, at, next)) return { items, end: at };
+      if (isLast && next >= data.length && isTornWrite(data, at, next)) return { items, end: at };
       const lost = header === undefined ? {} : { lost: header };
       items.push({ kind: 'damage', damage: { segment, offset: at, what: header === undefined ? 'header' : 'body', ...lost } });
     }
@@ -67,7 +67,7 @@ function nextHeader(data: Buffer, segment: number, from: number): number {
   return data.length;
 }
 
-function isCutShort(data: Buffer, from: number, expectedEnd: number): boolean {
+function isTornWrite(data: Buffer, from: number, expectedEnd: number): boolean {
   if (expectedEnd > data.length || data.length - from < headerBytes) return true;
   for (let at = from; at < data.length; at = (Math.floor(at / sectorBytes) + 1) * sectorBytes) {
     const sector = data.subarray(at, Math.min(data.length, (Math.floor(at / sectorBytes) + 1) * sectorBytes));

@@ -162,7 +162,7 @@ export class WriteAheadLog {
   /** Starts a new segment and deletes the obsolete ones, which may include the current segment. */
   rotate(): Promise<void> {
     return this.#inTurn(async () => {
-      if (this.#current.lastIndex === 0 && this.#start === this.#writtenStart) return; // nothing to free
+      if (this.#current.lastIndex === 0 && this.#start === this.#writtenStart) return; // no segment would become obsolete
       await this.#nextSegment({ reset: false }, { hardState: this.#hardState, entries: [] });
       await this.#dropHead(this.#writtenStart);
     });

@@ -29,7 +29,7 @@ export interface AuthServiceOptions {
 }
 
 /** The anonymous user: a caller with neither a token nor a client certificate. */
-export const nobody = '';
+export const anonymousUser = '';
 
 /**
  * Authenticates callers and proposes commands on their behalf. Checks nothing while auth is
@@ -57,11 +57,12 @@ export class AuthService {
 
   /**
    * Returns the caller's user name, based on the tokens that this member has applied so far.
-   * @returns `nobody` if the caller has no credentials
+   * @returns `anonymousUser` if the caller has no credentials
    * @throws StoreError `unauthenticated`
    */
   userNow({ token, commonName }: Caller): string {
-    if (token === undefined) return commonName === undefined || !this.#certificatesNameUsers ? nobody : userName(commonName);
+    if (token === undefined)
+      return commonName === undefined || !this.#certificatesNameUsers ? anonymousUser : userName(commonName);
     const user = this.#tokens.userOf(token);
     if (user === undefined) throw authErrors.invalidToken();
     return user;
@@ -85,7 +86,7 @@ export class AuthService {
 
   /** @throws StoreError if auth is enabled and the caller is not authenticated */
   async requireUser(caller: Caller): Promise<void> {
-    if (this.enabled && (await this.user(caller)) === nobody) throw authErrors.userEmpty();
+    if (this.enabled && (await this.user(caller)) === anonymousUser) throw authErrors.userEmpty();
   }
 
   /** @throws StoreError unless the caller is a user with the root role */
@@ -102,7 +103,7 @@ export class AuthService {
     for (let attempt = 1; ; attempt++) {
       if (!this.enabled) return this.#member.propose(encoded, signal);
       const user = await this.user(caller);
-      if (user === nobody) throw authErrors.userEmpty();
+      if (user === anonymousUser) throw authErrors.userEmpty();
       const { revision: authRevision } = this.#member.store.auth;
       const result = await this.#member.propose(encodeAuthorized({ user, authRevision }, encoded), signal);
       const stale = 'error' in result && isStoreError(result.error, 'auth-old-revision');

@@ -34,13 +34,13 @@ test('the etcd driver authenticates before its first request, and when auth is e
   assert.equal((await early.range({ key })).count, 0, 'as long as nobody has to sign in, a user needs no token');
   await post('enable', {});
   const alice = open('alice');
-  const nobody = open();
+  const anonymousUser = open();
   t.after(async () => {
-    for (const each of [early, alice, nobody]) await each.close();
+    for (const each of [early, alice, anonymousUser]) await each.close();
     await close();
   });
   assert.equal((await alice.range({ key })).count, 0);
   await assert.rejects(alice.put({ key, value: key }), { message: 'etcdserver: permission denied' });
-  await assert.rejects(nobody.range({ key }), { message: 'etcdserver: user name is empty' });
+  await assert.rejects(anonymousUser.range({ key }), { message: 'etcdserver: user name is empty' });
   assert.equal((await early.range({ key })).count, 0, 'and gets one when that changes');
 });

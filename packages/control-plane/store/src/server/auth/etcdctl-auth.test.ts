@@ -19,7 +19,7 @@ const file = fileURLToPath(new URL('../../../testdata/auth.txt', import.meta.url
 test('etcdctl auth commands against the store match the golden file', options, async () => {
   const ours = await serveForTest();
   try {
-    assert.equal(await tell(ours.url), readFileSync(file, 'utf8'));
+    assert.equal(await runScript(ours.url), readFileSync(file, 'utf8'));
   } finally {
     await ours.close();
   }
@@ -31,9 +31,9 @@ test('etcdctl auth commands against etcd match the golden file', {
 }, async () => {
   const etcd = await startEtcd();
   try {
-    const told = await tell(etcd.url);
-    if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(file, told);
-    else assert.equal(told, readFileSync(file, 'utf8'));
+    const transcript = await runScript(etcd.url);
+    if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(file, transcript);
+    else assert.equal(transcript, readFileSync(file, 'utf8'));
   } finally {
     await etcd.stop();
   }
@@ -64,7 +64,7 @@ test('etcdctl is identified by its client certificate unless --user is given', o
 });
 
 /** Runs the golden file's `$` lines, and returns the file with their actual output. */
-async function tell(url: string): Promise<string> {
+async function runScript(url: string): Promise<string> {
   const out: string[] = [];
   let printed = false;
   for (const line of readFileSync(file, 'utf8').trimEnd().split('\n')) {

@@ -62,7 +62,7 @@ async function callAll(t: TestContext, except: readonly string[], headers: Recor
   for (const { name, paths } of [...unaryCalls, ...streamCalls]) {
     if (except.includes(name)) continue;
     for (const path of paths) {
-      await t.test(path, async () => {
+      await t.test(`${path} rejects the caller`, async () => {
         const abort = new AbortController();
         const init = { method: 'POST', headers, body: JSON.stringify(anything), signal: abort.signal };
         const first = await (await fetch(url + path, init)).body?.getReader().read();

@@ -1,5 +1,5 @@
 import { type AuthRequest, authErrors, type Permission } from '@flotilla/mvcc';
-import { nobody, userName } from '../auth/auth-service.js';
+import { anonymousUser, userName } from '../auth/auth-service.js';
 import type { Call, Operation } from './call.js';
 import { asBuffer, header } from './responses.js';
 import { booleanField, bytesField, enumField, messageField, textField, type Wire } from './wire.js';
@@ -80,7 +80,7 @@ export const roleRevokePermission = change((request) => ({
 /** Requires the root role, except that users may get themselves. */
 export const userGet: Operation = async (call, request) => {
   const wanted = name(request, 'name');
-  const asking = await whoLooks(call);
+  const asking = await currentUser(call);
   const { auth } = call.service.store;
   if (asking !== wanted) auth.checkRoot(asking);
   const user = auth.users.get(wanted);
@@ -91,7 +91,7 @@ export const userGet: Operation = async (call, request) => {
 /** Requires the root role, except that users may get the roles granted to them. */
 export const roleGet: Operation = async (call, request) => {
   const wanted = name(request, 'role');
-  const asking = await whoLooks(call);
+  const asking = await currentUser(call);
   const { auth } = call.service.store;
   if (auth.users.get(asking)?.roles.includes(wanted) !== true) auth.checkRoot(asking);
   const role = auth.roles.get(wanted);
@@ -101,19 +101,19 @@ export const roleGet: Operation = async (call, request) => {
 
 export const userList: Operation = async (call) => {
   const { auth } = call.service.store;
-  auth.checkRoot(await whoLooks(call));
+  auth.checkRoot(await currentUser(call));
   return { header: header(call.service), users: [...auth.users.keys()].sort().map(text) };
 };
 
 export const roleList: Operation = async (call) => {
   const { auth } = call.service.store;
-  auth.checkRoot(await whoLooks(call));
+  auth.checkRoot(await currentUser(call));
   return { header: header(call.service), roles: [...auth.roles.keys()].sort().map(text) };
 };
 
-async function whoLooks({ service, caller, signal }: Call): Promise<string> {
+async function currentUser({ service, caller, signal }: Call): Promise<string> {
   await service.member.linearizable(signal);
-  return service.auth.enabled ? service.auth.user(caller) : nobody;
+  return service.auth.enabled ? service.auth.user(caller) : anonymousUser;
 }
 
 function permissionOf(message: Wire): Permission {

@@ -4,7 +4,7 @@ import * as auth from './auth-calls.js';
 import type { Operation, StreamOperation } from './call.js';
 import * as election from './election.js';
 import { forRoot, forUsers } from './guarded.js';
-import { onceKnown, streamForRoot } from './guarded-streams.js';
+import { afterTokenApplied, streamForRoot } from './guarded-streams.js';
 import { leaseKeepAlive } from './lease-keep-alive.js';
 import * as locks from './lock.js';
 import * as maintenance from './maintenance.js';
@@ -36,7 +36,7 @@ export interface StreamCall {
 const kv = 'etcdserverpb.KV';
 const lease = 'etcdserverpb.Lease';
 const cluster = 'etcdserverpb.Cluster';
-const upkeep = 'etcdserverpb.Maintenance';
+const maintenanceService = 'etcdserverpb.Maintenance';
 const users = 'etcdserverpb.Auth';
 const mutex = 'v3lockpb.Lock';
 const elections = 'v3electionpb.Election';
@@ -61,14 +61,18 @@ export const unaryCalls: readonly UnaryCall[] = [
   { name: `${cluster}/MemberRemove`, paths: ['/v3/cluster/member/remove'], operation: forRoot(operations.memberRemove) },
   { name: `${cluster}/MemberUpdate`, paths: ['/v3/cluster/member/update'], operation: forRoot(operations.memberUpdate) },
   { name: `${cluster}/MemberPromote`, paths: ['/v3/cluster/member/promote'], operation: forRoot(operations.memberPromote) },
-  { name: `${upkeep}/Status`, paths: ['/v3/maintenance/status'], operation: forUsers(maintenance.status) },
-  { name: `${upkeep}/Alarm`, paths: ['/v3/maintenance/alarm'], operation: forUsers(maintenance.alarm) },
-  { name: `${upkeep}/Defragment`, paths: ['/v3/maintenance/defragment'], operation: forRoot(maintenance.defragment) },
-  { name: `${upkeep}/Hash`, paths: [], operation: forRoot(maintenance.hash) },
-  { name: `${upkeep}/HashKV`, paths: ['/v3/maintenance/hashkv', '/v3/maintenance/hash'], operation: forRoot(maintenance.hashKv) },
-  { name: `${upkeep}/Downgrade`, paths: ['/v3/maintenance/downgrade'], operation: forRoot(maintenance.downgrade) },
+  { name: `${maintenanceService}/Status`, paths: ['/v3/maintenance/status'], operation: forUsers(maintenance.status) },
+  { name: `${maintenanceService}/Alarm`, paths: ['/v3/maintenance/alarm'], operation: forUsers(maintenance.alarm) },
+  { name: `${maintenanceService}/Defragment`, paths: ['/v3/maintenance/defragment'], operation: forRoot(maintenance.defragment) },
+  { name: `${maintenanceService}/Hash`, paths: [], operation: forRoot(maintenance.hash) },
   {
-    name: `${upkeep}/MoveLeader`,
+    name: `${maintenanceService}/HashKV`,
+    paths: ['/v3/maintenance/hashkv', '/v3/maintenance/hash'],
+    operation: forRoot(maintenance.hashKv),
+  },
+  { name: `${maintenanceService}/Downgrade`, paths: ['/v3/maintenance/downgrade'], operation: forRoot(maintenance.downgrade) },
+  {
+    name: `${maintenanceService}/MoveLeader`,
     paths: ['/v3/maintenance/transfer-leadership'],
     operation: forRoot(maintenance.moveLeader),
   },
@@ -99,14 +103,19 @@ export const unaryCalls: readonly UnaryCall[] = [
 ];
 
 export const streamCalls: readonly StreamCall[] = [
-  { name: 'etcdserverpb.Watch/Watch', paths: ['/v3/watch'], type: 'bidi_stream', stream: onceKnown(watch) },
+  { name: 'etcdserverpb.Watch/Watch', paths: ['/v3/watch'], type: 'bidi_stream', stream: afterTokenApplied(watch) },
   { name: `${lease}/LeaseKeepAlive`, paths: ['/v3/lease/keepalive'], type: 'bidi_stream', stream: leaseKeepAlive },
-  { name: `${upkeep}/Snapshot`, paths: ['/v3/maintenance/snapshot'], type: 'server_stream', stream: streamForRoot(snapshot) },
+  {
+    name: `${maintenanceService}/Snapshot`,
+    paths: ['/v3/maintenance/snapshot'],
+    type: 'server_stream',
+    stream: streamForRoot(snapshot),
+  },
   {
     name: `${elections}/Observe`,
     paths: ['/v3/election/observe'],
     type: 'server_stream',
-    stream: onceKnown(election.observe),
+    stream: afterTokenApplied(election.observe),
   },
   { name: `${probes}/Watch`, paths: [], type: 'server_stream', stream: health.watch },
 ];

@@ -112,14 +112,14 @@ class ObserveSession implements StreamSession {
 
   /** @param revision the revision at which `kv` was the leader's key */
   #follow(prefix: Uint8Array, kv: KeyValue, revision: number): void {
-    this.#tell(kv, revision);
+    this.#sendLeader(kv, revision);
     this.#watch({ key: kv.key, startRevision: revision + 1 }, (change) => {
       if (change.version === 0) this.#find(prefix);
-      else this.#tell(change, change.modRevision);
+      else this.#sendLeader(change, change.modRevision);
     });
   }
 
-  #tell(kv: KeyValue, revision: number): void {
+  #sendLeader(kv: KeyValue, revision: number): void {
     this.#room = this.#sink.send({ header: header(this.#call.service, revision), kv: keyValue(kv) });
   }
 

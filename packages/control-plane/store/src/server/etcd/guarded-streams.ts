@@ -7,7 +7,7 @@ import type { Wire } from './wire.js';
  * Delays opening the stream until this member has applied the log entry of the caller's token,
  * which may be very recent. The session can then use `AuthService.userNow`.
  */
-export function onceKnown(open: StreamOperation): StreamOperation {
+export function afterTokenApplied(open: StreamOperation): StreamOperation {
   return (call, sink, clock) => {
     const { auth } = call.service;
     if (auth.mayKnow(call.caller)) return open(call, sink, clock);

@@ -52,14 +52,14 @@ export class WatchOutbox {
   }
 
   flush(): void {
-    const told = new Map<WatchRun, bigint[]>();
+    const idsByRun = new Map<WatchRun, bigint[]>();
     for (const [id, run] of this.#gathered) {
-      const whole = told.get(run);
+      const whole = idsByRun.get(run);
       if (this.#fragmented.has(id)) for (const part of run.parts(this.#options.fragmentBytes)) this.#send([id], part);
-      else if (whole === undefined) told.set(run, [id]);
+      else if (whole === undefined) idsByRun.set(run, [id]);
       else whole.push(id);
     }
-    for (const [run, ids] of told) this.#send(ids, run.batch());
+    for (const [run, ids] of idsByRun) this.#send(ids, run.batch());
     this.#gathered.clear();
     this.#first = undefined;
     this.#bytes = 0;

@@ -73,7 +73,7 @@ export function rawListField(message: Wire, name: string): readonly unknown[] {
 
 export function asMessage(value: unknown, name: string): Wire {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) throw malformed(name, 'an object');
-  return value as Wire; // an object whose fields are all unknown
+  return value as Wire; // safe: `Wire` allows any field values
 }
 
 function integer(value: unknown, name: string): bigint {

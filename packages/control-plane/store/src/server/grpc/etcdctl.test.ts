@@ -34,7 +34,7 @@ function etcdctl(args: string, input?: string): Promise<string> {
   });
 }
 
-test('etcdctl put, get, del', options, async () => {
+test('etcdctl puts, gets and deletes keys', options, async () => {
   assert.equal(await etcdctl('put /a/1 one'), 'OK\n');
   await etcdctl('put /a/2 two');
   assert.equal(await etcdctl('put /a/1 uno --prev-kv'), 'OK\n/a/1\none\n');
@@ -51,7 +51,7 @@ test('etcdctl put, get, del', options, async () => {
   assert.equal(await etcdctl('get /a --prefix'), '');
 });
 
-test('etcdctl txn', options, async () => {
+test('etcdctl txn runs the branch that its comparisons select, and rejects duplicate keys', options, async () => {
   await etcdctl('put t 1');
   const script = 'value("t") = "1"\nversion("t") > "0"\n\nput t 2\nget t\n\nget t\n\n';
   assert.equal(await etcdctl('txn', script), 'SUCCESS\n\nOK\n\nt\n2\n');
@@ -59,7 +59,7 @@ test('etcdctl txn', options, async () => {
   await assert.rejects(etcdctl('txn', '\nput t 1\nput t 2\n\n\n'), /duplicate key given in txn request/);
 });
 
-test('etcdctl lease', options, async () => {
+test('etcdctl grants, inspects, lists, renews and revokes a lease', options, async () => {
   const [, id = ''] = /lease (\w+) granted with TTL\(100s\)/.exec(await etcdctl('lease grant 100')) ?? assert.fail();
   await etcdctl(`put leased 1 --lease=${id}`);
   assert.match(await etcdctl(`lease timetolive ${id} --keys`), /TTL\(100s\), remaining\(\d+s\), attached keys\(\[leased\]\)/);
@@ -70,7 +70,7 @@ test('etcdctl lease', options, async () => {
   await assert.rejects(etcdctl(`lease revoke ${id}`), /requested lease not found/);
 });
 
-test('etcdctl watch', options, async () => {
+test('etcdctl watch prints the events under a prefix, with previous values', options, async () => {
   const { revision } = server.member.store;
   const child = spawn('etcdctl', ['watch', 'w', '--prefix', '--prev-kv', `--rev=${revision + 1}`], { env: env() });
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
@@ -89,7 +89,7 @@ test('etcdctl watch', options, async () => {
   await once(child, 'close');
 });
 
-test('etcdctl member, endpoint', options, async () => {
+test('etcdctl lists members, and reports the status, hash and health of an endpoint', options, async () => {
   assert.equal(await etcdctl('member list'), `8e9e05c52164694d, started, lone, http://127.0.0.1:2380, ${server.url}, false\n`);
   assert.match(await etcdctl('endpoint status'), /8e9e05c52164694d, 3\.5\.\d+, .*, true, false, 2, \d+, \d+/);
   assert.match(await etcdctl('endpoint hashkv'), /, \d+\n/);
@@ -97,7 +97,7 @@ test('etcdctl member, endpoint', options, async () => {
   assert.equal(await etcdctl('alarm list'), '');
 });
 
-test('etcdctl endpoint, without TLS', options, async () => {
+test('etcdctl endpoint status works without TLS', options, async () => {
   const plain = await serveForTest();
   const status = await new Promise<string>((resolve, reject) => {
     const args = ['--endpoints', plain.url, 'endpoint', 'status'];
@@ -109,7 +109,7 @@ test('etcdctl endpoint, without TLS', options, async () => {
   await plain.close();
 });
 
-test('etcdctl compaction', options, async () => {
+test('etcdctl compaction makes earlier revisions unreadable', options, async () => {
   const { revision } = server.member.store;
   assert.equal(await etcdctl(`compaction ${revision}`), `compacted revision ${revision}\n`);
   await assert.rejects(etcdctl('get t --rev=2'), /required revision has been compacted/);

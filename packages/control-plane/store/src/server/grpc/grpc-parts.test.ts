@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { silentLogger } from '@flotilla/base';
 import { HpackDecoder } from './http2/hpack-decoder.js';
 import { MessageReader } from './message-reader.js';
-import { errorAlone, GrpcError } from './status.js';
+import { errorTrailersOnly, GrpcError } from './status.js';
 import { parseTimeoutMs } from './timeout.js';
 
 test('parses grpc-timeout values and rejects malformed ones', () => {
@@ -34,7 +34,7 @@ test('percent-encodes grpc-message', () => {
     '‘€’': '%E2%80%98%E2%82%AC%E2%80%99',
   };
   for (const [text, encoded] of Object.entries(cases)) {
-    const headers = new HpackDecoder().decode(errorAlone(new GrpcError(3, text), silentLogger)) ?? [];
+    const headers = new HpackDecoder().decode(errorTrailersOnly(new GrpcError(3, text), silentLogger)) ?? [];
     const found = Object.fromEntries(headers.map(({ name, value }) => [name, value]));
     assert.deepEqual([found['grpc-status'], found['grpc-message']], ['3', encoded ?? text]);
   }

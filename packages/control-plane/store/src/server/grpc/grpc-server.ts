@@ -11,7 +11,7 @@ import type { CallContext } from './incoming-call.js';
 import { LeaderMonitor } from './leader-monitor.js';
 import { Methods } from './methods.js';
 import { OutputTurns, SocketOutput } from './socket-output.js';
-import { errorAlone } from './status.js';
+import { errorTrailersOnly } from './status.js';
 import { StreamCall } from './stream-call.js';
 import { UnaryCall } from './unary-call.js';
 
@@ -86,7 +86,7 @@ class Server implements GrpcServer {
       if ('unary' in method) return new UnaryCall(context, stream, request, method);
       return new StreamCall(context, stream, request, method);
     } catch (error) {
-      stream.end(errorAlone(error, context.log));
+      stream.end(errorTrailersOnly(error, context.log));
       return undefined;
     }
   }
@@ -95,11 +95,11 @@ class Server implements GrpcServer {
     this.#closing = true;
     for (const call of [...this.#shared.streams]) call.stop();
     for (const connection of this.#connections.values()) connection.leave();
-    await this.#allLeft();
+    await this.#allClosed();
     for (const socket of this.#connections.keys()) socket.destroy();
   }
 
-  #allLeft(): Promise<void> {
+  #allClosed(): Promise<void> {
     return new Promise((resolve) => {
       const cancel = this.#shared.clock.after(goAwayGraceMs, resolve);
       const check = () => {

@@ -50,7 +50,7 @@ function call(service: string, method: string, request: Message): Promise<Messag
 function watchStream() {
   const made = client('Watch') as unknown as { Watch(): ClientDuplexStream<Message, Message> };
   const stream = made.Watch();
-  stream.on('error', () => {}); // cancelled at the end
+  stream.on('error', () => {}); // the test cancels the stream at its end
   const iterator = stream[Symbol.asyncIterator]() as AsyncIterator<Message>;
   const next = async () => (await iterator.next()).value as Message;
   return { stream, next, send: (message: Message) => stream.write(message) };

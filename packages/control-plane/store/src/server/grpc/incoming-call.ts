@@ -12,7 +12,7 @@ import type { LeaderMonitor } from './leader-monitor.js';
 import { MessageReader } from './message-reader.js';
 import { DecodeError, decodeMessage } from './protobuf/decode.js';
 import type { MethodType } from './protobuf/schema.js';
-import { errorAlone, errorTrailers, GrpcError } from './status.js';
+import { errorTrailers, errorTrailersOnly, GrpcError } from './status.js';
 
 /** The state that all calls of one connection share. */
 export interface CallContext {
@@ -87,7 +87,7 @@ export abstract class IncomingCall implements StreamListener {
 
   protected fail(error: unknown): void {
     const { log } = this.context;
-    this.stream.end(this.responded ? errorTrailers(error, log) : errorAlone(error, log));
+    this.stream.end(this.responded ? errorTrailers(error, log) : errorTrailersOnly(error, log));
   }
 
   protected get responseType(): MethodType['response'] {

@@ -33,7 +33,7 @@ export const responseHeaders: Buffer = encodeHeaders([[':status', '200'], conten
 export const okTrailers: Buffer = encodeHeaders([['grpc-status', '0']]);
 
 /** The trailers-only response of a successful call without messages. */
-export const okAlone: Buffer = encodeHeaders([[':status', '200'], contentType, ['grpc-status', '0']]);
+export const okTrailersOnly: Buffer = encodeHeaders([[':status', '200'], contentType, ['grpc-status', '0']]);
 
 /** Encodes the error trailers of a call whose response headers have been sent. */
 export function errorTrailers(error: unknown, log: Logger): Buffer {
@@ -41,7 +41,7 @@ export function errorTrailers(error: unknown, log: Logger): Buffer {
 }
 
 /** Encodes a trailers-only error response. */
-export function errorAlone(error: unknown, log: Logger): Buffer {
+export function errorTrailersOnly(error: unknown, log: Logger): Buffer {
   const status = error instanceof HttpError ? error.httpStatus : 200;
   return encodeHeaders([
     [':status', String(status)],

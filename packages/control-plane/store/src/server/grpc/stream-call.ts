@@ -7,7 +7,7 @@ import type { Stream } from './http2/stream.js';
 import { type CallContext, IncomingCall } from './incoming-call.js';
 import type { StreamMethod } from './methods.js';
 import { encodeEach, encodeFramed } from './protobuf/encode.js';
-import { okAlone, okTrailers, responseHeaders } from './status.js';
+import { okTrailers, okTrailersOnly, responseHeaders } from './status.js';
 
 /** A streaming gRPC call. */
 export class StreamCall extends IncomingCall {
@@ -20,7 +20,7 @@ export class StreamCall extends IncomingCall {
     const sink = {
       send: (message: Wire) => this.#write(() => encodeFramed(this.responseType, message)),
       sendEach: (own: readonly Wire[], shared: Wire) => this.#write(() => encodeEach(this.responseType, own, shared)),
-      end: () => stream.end(this.responded ? okTrailers : okAlone),
+      end: () => stream.end(this.responded ? okTrailers : okTrailersOnly),
       fail: (error: unknown) => this.fail(error),
     };
     this.#session = method.stream(this.call, sink, context.clock);

@@ -50,7 +50,7 @@ async function twoMembers() {
 }
 
 /** A clock that runs twenty times as fast, for tests of multi-second timeouts. */
-const hastyClock: Clock = {
+const fastClock: Clock = {
   monotonicMs: () => systemClock.monotonicMs() * 20,
   wallMs: () => systemClock.wallMs(),
   after: (delayMs, fn) => systemClock.after(delayMs / 20, fn),
@@ -67,7 +67,7 @@ contractSuite('native over mutual TLS', async () => {
 test('a client without a certificate cannot connect over mutual TLS', { timeout: 20_000 }, async () => {
   const { url, close } = await serveForTest({ tls: true });
   const tls = { ca: clientTls().ca };
-  const kv = openNative({ endpoints: [url], tls, clock: hastyClock, random: systemRandom, log: silentLogger });
+  const kv = openNative({ endpoints: [url], tls, clock: fastClock, random: systemRandom, log: silentLogger });
   await assert.rejects(kv.range({ key }), { code: 'unavailable' });
   await kv.close();
   await close();
@@ -176,7 +176,7 @@ test('fails over from a member without a leader', { timeout: 20_000 }, async () 
   const servers = [await serve(new Partitioned()), await serve(new LoneMember())];
   const kv = connect(
     servers.map(({ url }) => url),
-    hastyClock,
+    fastClock,
   );
   assert.equal((await kv.range({ key })).count, 0);
   await kv.close();
@@ -201,11 +201,11 @@ test('after a failover from a member without a leader, its in-flight requests ca
   const servers = [await serve(leaderless), await serve(new LoneMember())];
   const kv = connect(
     servers.map(({ url }) => url),
-    hastyClock,
+    fastClock,
   );
   const writes = [kv.put({ key, value: bytes('1') }), kv.put({ key: bytes('b'), value: bytes('2') })];
   await until(() => leaderless.held.length >= 2);
-  await new Promise<void>((resolve) => hastyClock.after(2_000, resolve)); // as long as a member waits for a leader
+  await new Promise<void>((resolve) => fastClock.after(2_000, resolve)); // as long as a member waits for a leader
   leaderless.held[0]!();
   assert.equal((await writes[0]!).revision, 2, 'executed by the other member');
   leaderless.held[1]!();
@@ -218,7 +218,7 @@ test('after a failover from a member without a leader, its in-flight requests ca
 test('a request fails as unavailable, with the cause, when no member is reachable', { timeout: 20_000 }, async () => {
   const server = await serve(new LoneMember());
   await server.close();
-  const kv = connect([server.url], hastyClock);
+  const kv = connect([server.url], fastClock);
   await assert.rejects(kv.put({ key, value: key }), { code: 'unavailable', message: /no member reachable.*ECONNREFUSED/ });
   await kv.close();
 });

@@ -53,7 +53,7 @@ export class Session {
   readonly #watches = new Map<number, NativeWatch>();
   /** Trace context of the next request. */
   #traceparent: string | undefined;
-  #underWay = 0;
+  #inFlight = 0;
   #flushDue = false;
   #gone = false;
 
@@ -62,7 +62,7 @@ export class Session {
     this.#caller = caller;
     this.#service = service;
     this.#log = log;
-    this.#batch = new FrameBatch((message) => socket.send(message, () => this.#relieve()));
+    this.#batch = new FrameBatch((message) => socket.send(message, () => this.#resumeReading()));
     socket.on('message', (data) => this.#receive(data as Buffer)); // binaryType is nodebuffer, ws's default
     socket.on('close', () => this.#closed());
     socket.on('error', (error) => log.debug({ err: error }, 'native connection failed'));
@@ -112,18 +112,18 @@ export class Session {
   };
 
   #run(id: number, work: () => Promise<(w: ByteWriter) => void>): void {
-    if (this.#underWay >= connectionRequestsMax) {
+    if (this.#inFlight >= connectionRequestsMax) {
       this.#fail(id, storeErrors.tooManyRequests());
       return;
     }
-    this.#underWay++;
+    this.#inFlight++;
     work().then(
       (write) => {
-        this.#underWay--;
+        this.#inFlight--;
         this.#send(frameTypes.answer, id, write);
       },
       (error: unknown) => {
-        this.#underWay--;
+        this.#inFlight--;
         this.#fail(id, error);
       },
     );
@@ -218,7 +218,7 @@ export class Session {
   }
 
   /** Resumes reading from a paused client once it has read enough of its responses. */
-  #relieve(): void {
+  #resumeReading(): void {
     if (this.#socket.isPaused && this.#socket.bufferedAmount < unsentBytesMax / 2) this.#socket.resume();
   }
 

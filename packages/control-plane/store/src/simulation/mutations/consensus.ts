@@ -27,7 +27,7 @@ export const consensusMutations: readonly Mutation[] = [
         const send = node.transport.send.bind(node.transport);
         node.transport.send = (message) => {
           const sent = send(message);
-          if (message.type === 'append' && message.entries.length > 0) pretendReceipt(raft, message);
+          if (message.type === 'append' && message.entries.length > 0) fakeAcknowledgement(raft, message);
           return sent;
         };
       },
@@ -63,7 +63,7 @@ export const consensusMutations: readonly Mutation[] = [
 ];
 
 /** Fakes the follower's acknowledgement of an append. */
-function pretendReceipt(raft: RaftNode, { from, to, term, entries }: Extract<Message, { type: 'append' }>): void {
+function fakeAcknowledgement(raft: RaftNode, { from, to, term, entries }: Extract<Message, { type: 'append' }>): void {
   const index = entries.at(-1)?.index ?? 0;
   const receipt = { from: to, to: from, term, index, reject: false, hintIndex: 0, hintTerm: 0, lost: false };
   queueMicrotask(() => raft.step({ type: 'append-response', ...receipt }));

@@ -11,7 +11,7 @@ export interface Mutation {
   readonly faults?: readonly FaultKind[];
 }
 
-/** True every n-th time. */
+/** Returns a function that returns true on every n-th call. */
 export function every(n: number): () => boolean {
   let count = 0;
   return () => ++count % n === 0;

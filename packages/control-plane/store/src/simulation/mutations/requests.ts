@@ -120,7 +120,7 @@ export const requestMutations: readonly Mutation[] = [
       assembled({ member }) {
         const { clock } = member.host;
         clock.monotonicMs = clock.wallMs;
-        clock.after(1_500, () => member.host.jumpWall(3_600_000)); // sooner than random fault injection would
+        clock.after(1_500, () => member.host.jumpWall(3_600_000)); // do not wait for a random clock jump
       },
     }),
   },

@@ -19,7 +19,7 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: 'split a revision over two responses',
     broken: /watch atomic/,
-    // Delay the rest, or the session would batch both parts into one message again.
+    // Delay all events but the first, or the session would batch both parts into one message again.
     plant: () =>
       onDelivery(1, ({ revision, events }, deliver, clock) => {
         if (events.length > 1) clock.after(5, () => void deliver({ revision, events: events.slice(1) }));
@@ -34,7 +34,8 @@ export const watchMutations: readonly Mutation[] = [
         deliver({ revision, events: events.map((event) => ({ ...event, kv: { ...event.kv, version: event.kv.version + 1 } })) }),
       ),
   },
-  // A client that resumes after its last event, which was not the latest, gets duplicates.
+  // Reordering may also be detected as duplicates, if a client resumes after an event that was not
+  // the latest.
   { name: 'reorder watch events', broken: /watch (ordered|unique)/, plant: reordered },
   {
     name: 'a progress mark too early',
@@ -81,7 +82,7 @@ function onDelivery(n: number, treat: (response: WatchResponse, deliver: Deliver
   };
 }
 
-/** Every thirtieth response comes after the next one. */
+/** Swaps every thirtieth watch response with the next one. */
 function reordered(): Plant {
   const now = every(30);
   return {

@@ -221,12 +221,12 @@ const conformance: { what: string; send: readonly Buffer[]; said: readonly strin
     said: [goAway('FRAME_SIZE_ERROR')],
   },
   {
-    what: 'a window of the connection beyond 2^31-1',
+    what: 'a WINDOW_UPDATE that takes the connection window beyond 2^31-1',
     send: [frame(types.windowUpdate, 0, 0, uint32(2 ** 31 - 1))],
     said: [goAway('FLOW_CONTROL_ERROR')],
   },
   {
-    what: 'a window of a stream beyond 2^31-1',
+    what: 'a WINDOW_UPDATE that takes a stream window beyond 2^31-1',
     send: opened(frame(types.windowUpdate, 0, 1, uint32(2 ** 31 - 1))),
     said: ['request', reset('FLOW_CONTROL_ERROR'), 'closed'],
   },
@@ -301,7 +301,7 @@ const conformance: { what: string; send: readonly Buffer[]; said: readonly strin
 ];
 
 for (const { what, hello, send, said } of conformance) {
-  test(`RFC 9113: ${what}`, () => {
+  test(`reacts as RFC 9113 specifies when a client sends ${what}`, () => {
     const story = (bytes: (client: ScriptedClient) => void) => {
       const client = new ScriptedClient(hello);
       const greeting = hello === undefined ? client.said().slice(1) : [];

@@ -1,4 +1,4 @@
-/** RFC 9113 §7. */
+/** The HTTP/2 error codes (RFC 9113 §7). */
 export const errorCodes = {
   noError: 0,
   protocolError: 1,

@@ -1,4 +1,4 @@
-/** RFC 9113 §6. */
+/** The HTTP/2 frame types (RFC 9113 §6). */
 export const frameTypes = {
   data: 0,
   headers: 1,

@@ -11,7 +11,7 @@ export interface Header {
 }
 
 interface Entry extends Header {
-  /** RFC 7541 §4.1. */
+  /** The entry's size in the dynamic table (RFC 7541 §4.1). */
   readonly bytes: number;
 }
 

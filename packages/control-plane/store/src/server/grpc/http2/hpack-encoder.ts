@@ -12,7 +12,7 @@ function encodeString(text: string): readonly Buffer[] {
   return [encodeLength(bytes.length), bytes];
 }
 
-/** RFC 7541 §5.1, with a prefix of seven bits. */
+/** Encodes a string length as an HPACK integer with a 7-bit prefix (RFC 7541 §5.1). */
 function encodeLength(length: number): Buffer {
   if (length < 127) return Buffer.of(length);
   const bytes = [127];

@@ -1,4 +1,4 @@
-/** RFC 7541 appendix A: from index 1 on. */
+/** The HPACK static table (RFC 7541 appendix A). Its first entry has index 1. */
 export const staticTable: readonly (readonly [name: string, value: string])[] = [
   [':authority', ''],
   [':method', 'GET'],

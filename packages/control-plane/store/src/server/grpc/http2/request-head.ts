@@ -7,7 +7,7 @@ export interface RequestHead {
   readonly headers: readonly Header[];
 }
 
-/** RFC 9113 §8.2.2. */
+/** The connection-specific headers that HTTP/2 forbids (RFC 9113 §8.2.2). */
 const forbidden = new Set(['connection', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade']);
 const pseudoHeaders = new Set([':method', ':scheme', ':authority', ':path']);
 

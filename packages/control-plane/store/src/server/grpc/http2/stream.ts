@@ -89,7 +89,7 @@ export class Stream {
     this.#host.streams.workEnded();
   }
 
-  // Receiving.
+  // Methods that receive the request.
 
   /** @throws StreamError */
   receive(body: Buffer, frameBytes: number): void {
@@ -131,7 +131,7 @@ export class Stream {
     this.#receiveWindow = bytes;
   }
 
-  // Sending.
+  // Methods that send the response.
 
   /** Sends a complete response: headers, body, and the trailers that end the stream. */
   answer(headers: Buffer, body: Buffer, trailers: Buffer): void {
@@ -208,7 +208,7 @@ export class Stream {
     this.#writeFrame(frameTypes.data, 0, part);
   }
 
-  /** A frame whose payload is not copied: it may be large. */
+  /** Writes a frame without copying its payload, which may be large. */
   #writeFrame(type: number, flags: number, payload: Buffer): void {
     const head = Buffer.allocUnsafe(frameHeaderBytes);
     writeFrameHead(head, 0, payload.length, type, flags, this.id);

@@ -42,7 +42,7 @@ function readField(reader: WireReader, field: Field, into: Record<string, unknow
     return;
   }
   into[name] ??= [];
-  const list = into[name] as unknown[]; // a repeated field holds nothing else
+  const list = into[name] as unknown[]; // a repeated field is always an array
   if (type.kind === 'enum') for (const value of reader.integers()) list.push(value | 0);
   else list.push(readValue(reader, field, undefined, depth));
 }

@@ -39,7 +39,7 @@ function writeMessage(writer: WireWriter, { fields }: MessageType, message: Wire
     if (value === undefined || value === null) continue;
     if (!field.repeated) writeField(writer, field, value, field.alternatives !== undefined);
     else if (Array.isArray(value)) for (const item of value) writeField(writer, field, item, true);
-    else throw unfit(field);
+    else throw wrongTypeError(field);
   }
 }
 
@@ -47,15 +47,15 @@ function writeMessage(writer: WireWriter, { fields }: MessageType, message: Wire
 function writeField(writer: WireWriter, field: Field, value: unknown, always: boolean): void {
   const { number, type } = field;
   if (type.kind === 'message') {
-    if (typeof value !== 'object' || value === null) throw unfit(field);
+    if (typeof value !== 'object' || value === null) throw wrongTypeError(field);
     writer.begin(number);
-    writeMessage(writer, type.message, value as Wire); // an object whose fields are all unknown
+    writeMessage(writer, type.message, value as Wire); // safe: `Wire` allows any field values
     writer.end();
   } else if (type.kind === 'bytes') {
-    if (!(value instanceof Uint8Array)) throw unfit(field);
+    if (!(value instanceof Uint8Array)) throw wrongTypeError(field);
     if (always || value.length > 0) writer.bytes(number, value);
   } else if (type.kind === 'string') {
-    if (typeof value !== 'string') throw unfit(field);
+    if (typeof value !== 'string') throw wrongTypeError(field);
     if (always || value !== '') writer.text(number, value);
   } else {
     const integer = numberOf(field, value);
@@ -70,10 +70,10 @@ function numberOf(field: Field, value: unknown): number | bigint {
   const { type } = field;
   const named = type.kind === 'enum' ? type.values.get(String(value)) : undefined;
   if (named !== undefined) return named;
-  if (typeof value !== 'string' || !/^-?\d+$/.test(value)) throw unfit(field);
+  if (typeof value !== 'string' || !/^-?\d+$/.test(value)) throw wrongTypeError(field);
   return value.length < 16 ? Number(value) : BigInt(value);
 }
 
-function unfit({ name, type }: Field): Error {
+function wrongTypeError({ name, type }: Field): Error {
   return new Error(`field ${name} must be of type ${type.kind}`);
 }
