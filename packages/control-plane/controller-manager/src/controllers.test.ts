@@ -16,7 +16,7 @@ for (const [patterns, expected] of [
   [['*', '-nodeipam'], all.filter((name) => name !== 'node-ipam-controller')],
   [['-deployment', 'deployment-controller', 'replicaset'], ['replicaset-controller']],
 ] as const) {
-  test(`--controllers=${patterns.join(',')}`, () => {
+  test(`--controllers=${patterns.join(',')} enables only the matching controllers`, () => {
     assert.deepEqual(
       selectControllers(patterns).map(({ name }) => name),
       expected,

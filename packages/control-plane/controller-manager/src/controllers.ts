@@ -96,16 +96,16 @@ export const controllers: readonly Controller[] = [
 export function selectControllers(patterns: readonly string[], all: readonly Controller[] = controllers): readonly Controller[] {
   for (const pattern of patterns) {
     const name = pattern.replace(/^-/, '');
-    if (pattern !== '*' && whyAbsent(name) === undefined && !all.some((controller) => isCalled(controller, name))) {
+    if (pattern !== '*' && whyAbsent(name) === undefined && !all.some((controller) => hasName(controller, name))) {
       throw new RangeError(`"${name}" is not in the list of known controllers`);
     }
   }
   return all.filter((controller) => {
-    const named = patterns.find((pattern) => isCalled(controller, pattern.replace(/^-/, '')));
+    const named = patterns.find((pattern) => hasName(controller, pattern.replace(/^-/, '')));
     return named === undefined ? patterns.includes('*') && controller.offByDefault !== true : !named.startsWith('-');
   });
 }
 
-function isCalled(controller: Controller, name: string): boolean {
+function hasName(controller: Controller, name: string): boolean {
   return controller.name === name || controller.alias === name;
 }

@@ -5,14 +5,17 @@ type RawRequest = Parameters<ApiClient['requestText']>[0];
 
 const accountsPath = '/api/v1/namespaces/kube-system/serviceaccounts';
 const tokenSeconds = 3_600;
-/** Renewed after half of its lifetime. */
+/** A token is renewed after half of its lifetime. */
 const tokenAgeMsMax = (tokenSeconds * 1_000) / 2;
 
 export interface AccountConnections {
   /** The options that `manager` was created with. */
   readonly options: ApiClientOptions;
   readonly manager: ApiClient;
-  /** Without credentials: a client certificate would take precedence over the token. */
+  /**
+   * Sends the requests that carry a token. It has no client certificate, which would take
+   * precedence.
+   */
   readonly anonymous: ApiClient;
 }
 

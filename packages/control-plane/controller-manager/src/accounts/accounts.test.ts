@@ -10,7 +10,7 @@ import { accountNames } from './account-names.js';
 import { withAccounts } from './accounts.js';
 
 test('every service account maps to a name that --controllers accepts', () => {
-  const names = [...accountNames.keys()].filter((name) => name !== 'service-lb-controller'); // a cloud controller
+  const names = [...accountNames.keys()].filter((name) => name !== 'service-lb-controller'); // Kubernetes runs it in the cloud-controller-manager
   assert.doesNotThrow(() => selectControllers(names));
 });
 

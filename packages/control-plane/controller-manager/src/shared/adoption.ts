@@ -58,7 +58,7 @@ export async function applyClaims<T extends KubernetesObject>(
   signal: AbortSignal,
   finalizer?: string,
 ): Promise<readonly Persisted<T>[]> {
-  if (claims.adopt.length > 0 && !(await ownerLives(owner, clients.owners, signal))) {
+  if (claims.adopt.length > 0 && !(await ownerExists(owner, clients.owners, signal))) {
     throw new Error(`${ownerType.kind} ${owner.metadata.name} cannot adopt objects: it is being deleted or was recreated`);
   }
   const reference = controllerReference(owner, ownerType);
@@ -89,7 +89,7 @@ export async function applyClaims<T extends KubernetesObject>(
 }
 
 /** A live read of the owner. Objects adopted for a deleted owner would be garbage collected. */
-async function ownerLives(owner: Persisted, owners: ResourceClient<KubernetesObject>, signal: AbortSignal): Promise<boolean> {
+async function ownerExists(owner: Persisted, owners: ResourceClient<KubernetesObject>, signal: AbortSignal): Promise<boolean> {
   const { name, namespace, uid } = owner.metadata;
   const live = await owners.get(name, { namespace, signal });
   return live.metadata.uid === uid && live.metadata.deletionTimestamp === undefined;

@@ -45,7 +45,7 @@ test('after an unknown outcome, a create is retried on ServiceUnavailable', asyn
   assert.equal(created?.metadata.uid, (await configMaps().get('once', { namespace: 'default' })).metadata.uid);
 });
 
-test('a definite failure is thrown', async () => {
+test('a create that has certainly failed throws its error', async () => {
   await assert.rejects(create(unavailable), unavailable);
   await assert.rejects(create(timeout, forbidden), forbidden);
 });

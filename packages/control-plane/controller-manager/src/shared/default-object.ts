@@ -40,7 +40,8 @@ export function defaultObjectController<T extends KubernetesObject>(description:
         }
         return done;
       };
-      // Creations count too: another client may have won the race with different content.
+      // Also reconcile when the object is created: another client may have created it first with
+      // different content.
       return newController(name).for(namespaces).watches(objects, namespaceOf).complete(reconcile);
     },
   };

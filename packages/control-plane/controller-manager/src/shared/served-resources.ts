@@ -17,7 +17,7 @@ interface Served {
  * The discovery resync period, as in Kubernetes' garbage collector. It catches changes that cause
  * no watch event, such as a restarted extension API server.
  */
-const lookAgainMs = 30_000;
+const recheckMs = 30_000;
 /**
  * The delays between refreshes after a CRD or APIService change, which some API servers see later.
  */
@@ -34,15 +34,15 @@ export class ServedResources {
   readonly #listeners: ServedListener[] = [];
   #wake: () => void = () => undefined;
   /** The number of `afterChangeMs` delays that have elapsed since the last change. */
-  #looks = 0;
+  #refreshesSinceChange = 0;
   /** The sequence numbers of the last refresh that was started and the last that was applied. */
-  #asked = 0;
+  #lastStarted = 0;
   #compared = 0;
 
   constructor(client: ApiClient, informers: InformerFactory) {
     this.#client = client;
     const changed = () => {
-      this.#looks = 0;
+      this.#refreshesSinceChange = 0;
       this.#wake();
     };
     const ifOther = (before: KubernetesObject, after: KubernetesObject) => {
@@ -70,7 +70,7 @@ export class ServedResources {
    * @throws the errors of `discover`
    */
   async refresh(signal: AbortSignal): Promise<Discovery> {
-    const number = ++this.#asked;
+    const number = ++this.#lastStarted;
     const discovery = await discover(this.#client, signal);
     // If refreshes overlap, the one that started later wins.
     if (!signal.aborted && number > this.#compared) {
@@ -85,7 +85,8 @@ export class ServedResources {
     const { random, log } = this.#client;
     let failures = 0;
     while (!signal.aborted) {
-      const delayMs = failures > 0 ? backoffMs(failures, retry, random) : (afterChangeMs[this.#looks++] ?? lookAgainMs);
+      const delayMs =
+        failures > 0 ? backoffMs(failures, retry, random) : (afterChangeMs[this.#refreshesSinceChange++] ?? recheckMs);
       await this.#sleep(delayMs, signal);
       if (signal.aborted) break;
       try {

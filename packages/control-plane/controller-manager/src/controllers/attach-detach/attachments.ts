@@ -20,14 +20,15 @@ export class Attachments {
     informer.addHandler({ added: ({ metadata }) => void this.#pending.delete(metadata.name) });
   }
 
-  /** The node's attachments, except those that others created under names of their own. */
+  /** The node's VolumeAttachments that follow this controller's naming scheme. */
   managedOn(nodeName: string): readonly Persisted<VolumeAttachment>[] {
     return this.#informer.byIndex(attachedNodeIndex, nodeName).filter(isManaged);
   }
 
   /** The other nodes that have the volume, or may be about to get it. */
   otherNodesOf(volume: WantedVolume, nodeName: string): readonly string[] {
-    // Only an attachment's name contains the volume handle, so each node's name for it is tried.
+    // A VolumeAttachment has the volume handle only in its hashed name, so compute that name for
+    // each node.
     const candidates = new Set([...this.#pending.values(), ...this.#informer.list().map(({ spec }) => spec.nodeName)]);
     const holders = [...candidates].filter((candidate) => {
       const name = attachmentName(volume, candidate);

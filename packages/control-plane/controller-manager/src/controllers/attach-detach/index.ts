@@ -48,7 +48,7 @@ export const attachDetachController: Controller = {
         .filter((pod) => claimNamesOf(pod).includes(metadata.name))
         .flatMap(nodeOfPod);
     const nodesOfVolume = ({ metadata }: Persisted) => claims.byIndex(volumeIndex, metadata.name).flatMap(nodesOfClaim);
-    // A pod, its claim and its volume arrive on separate watches, in any order.
+    // Watch pods, claims and volumes, because their events may arrive in any order.
     return builder
       .for(nodes, changed(attachmentPart))
       .watches(

@@ -63,7 +63,8 @@ export class AttachDetach {
     this.#reportAttachErrors(own, wanted, users);
     const timeoutMs = this.#reportTimeouts(own, wanted, users);
 
-    // The kubelet mounts only what the status lists, so a volume must leave it before the detach.
+    // Remove a volume from `status.volumesAttached` before detaching it: the kubelet may mount any
+    // listed volume.
     const status = node === undefined ? Promise.resolve() : this.#writeStatus(node, plan, own, users, signal);
     const outcomes = await Promise.allSettled([
       status,
@@ -117,7 +118,8 @@ export class AttachDetach {
     for (const { pod, volumes } of users) {
       for (const [uniqueName, volume] of volumes) {
         if (before.includes(uniqueName) || !volumesAttached.includes(uniqueName)) continue;
-        // A stale Node makes the patch repeat, so `before` cannot tell whether this was reported.
+        // Deduplicate the event by attachment. With a stale Node the patch repeats, so `before` is
+        // not enough.
         const attachment = own.find(({ metadata }) => metadata.name === attachmentName(volume, name));
         if (!this.#isFirst(`${pod.metadata.uid}/${attachment?.metadata.uid ?? uniqueName}/attached`)) continue;
         // Kubernetes' message ends with a space.
@@ -130,7 +132,8 @@ export class AttachDetach {
     const { nodes, attachments } = this.#deps;
     const { nodeName } = attachment.spec;
     if (!isForced) {
-      // The cache may miss that the kubelet has begun to use the volume, or that it still may.
+      // Read the Node from the API server: the cache may miss a volume in `volumesInUse` or
+      // `volumesAttached`.
       const node = await unlessGone(nodes.resource.get(nodeName, { signal }));
       const { volumesInUse = [], volumesAttached = [] } = node?.status ?? {};
       const listed = byAttachmentName([...volumesInUse, ...volumesAttached.map(({ name }) => name)], nodeName);

@@ -39,7 +39,7 @@ for (const [what, secret, expected] of [
   ['a token whose ID differs from its Secret name', token('abcdef', later, { 'token-id': 'fedcba' }), undefined],
   ['a token without the signing usage', token('abcdef', later, { 'usage-bootstrap-signing': 'false' }), undefined],
 ] as const) {
-  test(`selects signing tokens: ${what}`, () => assert.equal(signingToken(secret, Date.now())?.id, expected));
+  test(`decides whether ${what} may sign cluster-info`, () => assert.equal(signingToken(secret, Date.now())?.id, expected));
 }
 
 test('signs cluster-info with each token, and removes expired tokens and their signatures', async () => {

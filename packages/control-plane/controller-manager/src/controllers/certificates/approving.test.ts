@@ -41,7 +41,7 @@ before(async () => {
 });
 after(() => running.stop());
 
-interface Asking {
+interface CsrOptions {
   readonly username: string;
   readonly commonName: string;
   readonly hosts?: readonly string[];
@@ -49,7 +49,7 @@ interface Asking {
 }
 
 let count = 0;
-async function ask(signerName: string, { username, commonName, hosts = [], current = '' }: Asking): Promise<string> {
+async function ask(signerName: string, { username, commonName, hosts = [], current = '' }: CsrOptions): Promise<string> {
   const organizations = [signerName === proxyIdentity.signer ? proxyIdentity.group : 'system:nodes'];
   const { request } = await askForCertificate({ commonName, organizations, hosts });
   const usages = ['digital signature', signerName === kubeletServing ? 'server auth' : 'client auth'] as const;
@@ -66,7 +66,7 @@ async function ask(signerName: string, { username, commonName, hosts = [], curre
 const decisionOn = (name: string) => eventually(`a decision on ${name}`, () => decisions.get(name) ?? assert.fail('pending'));
 const self = (node: string) => ({ username: `system:node:${node}`, commonName: `system:node:${node}` });
 
-test('a bootstrap token does not yield the identity of a ready node', async () => {
+test("denies a bootstrap token's CSR for the name of a ready node", async () => {
   const byToken = async (node: string) =>
     decisionOn(await ask(kubeletClient, { ...self(node), username: 'system:bootstrap:abcdef' }));
   assert.deepEqual(
@@ -94,7 +94,7 @@ test('a serving certificate for a reserved address is denied', async () => {
   assert.equal(await decisionOn(await ask(kubeletServing, { ...self('down'), hosts: ['10.0.0.100'] })), 'ReservedAddress');
 });
 
-test("only the node's own certificate from the cluster's CA renews an address that a Service uses", async () => {
+test('renewing a serving certificate for a Service address requires the current one from the cluster CA', async () => {
   const hosts = ['10.0.0.1'];
   const renew = async (issuer: CertificateAuthority, node: string) => {
     const { cert } = await issuer.issue(

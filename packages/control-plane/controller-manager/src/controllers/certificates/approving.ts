@@ -6,7 +6,7 @@ import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/not-found.js';
 import { hasCondition, isIssued, pemOf, type Request, withRequestCondition } from './requests.js';
 import { isControlPlane, type Neighbours, nodeUserPrefix, type Objection, servingObjection } from './serving-names.js';
-import { type Asked, kubeletClient, kubeletServing, signerRules } from './signer-rules.js';
+import { kubeletClient, kubeletServing, type ParsedCsr, signerRules } from './signer-rules.js';
 
 const name = 'certificatesigningrequest-approving-controller';
 const workers = 5;
@@ -24,8 +24,8 @@ interface Recognizer {
   /** The subresource of `certificatesigningrequests` that the requester must be allowed to create. */
   readonly subresource: string;
   readonly message: string;
-  recognizes(request: Request, asked: Asked): boolean;
-  objection?(request: Request, asked: Asked, deps: ApprovingDeps): Objection | undefined;
+  recognizes(request: Request, asked: ParsedCsr): boolean;
+  objection?(request: Request, asked: ParsedCsr, deps: ApprovingDeps): Objection | undefined;
 }
 
 const recognizers: readonly Recognizer[] = [
@@ -64,7 +64,10 @@ const recognizers: readonly Recognizer[] = [
   },
 ];
 
-/** A bootstrap token must not yield the identity of a working node, or of a control plane. */
+/**
+ * Prevents a bootstrap token from obtaining the client certificate of a Ready or control plane
+ * node.
+ */
 function takeoverOf(node: Node | undefined): Objection | undefined {
   if (node === undefined) return undefined;
   const isReady = node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
@@ -74,7 +77,7 @@ function takeoverOf(node: Node | undefined): Objection | undefined {
 }
 
 /** The certificate that a request renews, if the cluster's CA issued it to the same node. */
-function currentCertificate({ metadata }: Request, asked: Asked, rootCa: string | undefined): X509Certificate | undefined {
+function currentCertificate({ metadata }: Request, asked: ParsedCsr, rootCa: string | undefined): X509Certificate | undefined {
   try {
     const certificate = new X509Certificate(metadata.annotations?.[currentCertificateAnnotation] ?? '');
     const isOwn = certificate.subject.split('\n').includes(`CN=${asked.commonName}`);
@@ -119,7 +122,7 @@ async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): P
   const request = deps.requests.get(key);
   if (request === undefined || isIssued(request) || hasCondition(request, 'Approved') || hasCondition(request, 'Denied'))
     return done;
-  const { SigningRequest } = await import('@flotilla/pki'); // lazy: large and rarely needed
+  const { SigningRequest } = await import('@flotilla/pki'); // imported lazily: large and rarely needed
   const asked = await SigningRequest.parse(pemOf(request));
   const { signerName, usages = [] } = request.spec;
   if (signerRules[signerName]?.(asked, usages) !== undefined) return done;

@@ -12,7 +12,7 @@ import { type RunningControllers, startControllers } from '../../testing/running
 import { certificateApprovingController } from './approving.js';
 import { isOutdated } from './cleaner.js';
 import type { Request } from './requests.js';
-import { type Asked, apiServerClient, kubeletClient, kubeletServing, signerRules } from './signer-rules.js';
+import { apiServerClient, kubeletClient, kubeletServing, type ParsedCsr, signerRules } from './signer-rules.js';
 import { certificateSigningController, validity } from './signing.js';
 
 const { after, afterEach, before, beforeEach, describe, test } = fileRequires(program('openssl'));
@@ -26,7 +26,7 @@ function requestFor(subject: string): string {
 }
 
 describe('validation by the built-in signers', () => {
-  const node: Asked = {
+  const node: ParsedCsr = {
     commonName: 'system:node:n',
     organizations: ['system:nodes'],
     dnsNames: [],
@@ -36,7 +36,7 @@ describe('validation by the built-in signers', () => {
   };
   const client = ['client auth', 'digital signature'] as const;
   const server = ['server auth', 'digital signature'] as const;
-  const rows: readonly (readonly [string, Partial<Asked>, readonly string[], string | undefined])[] = [
+  const rows: readonly (readonly [string, Partial<ParsedCsr>, readonly string[], string | undefined])[] = [
     [apiServerClient, { organizations: ['any'] }, ['client auth'], undefined],
     [apiServerClient, {}, ['client auth', 'key encipherment'], undefined],
     [apiServerClient, {}, ['digital signature'], 'missing required usage for client certificate: client auth'],
@@ -56,7 +56,7 @@ describe('validation by the built-in signers', () => {
     [kubeletServing, { dnsNames: ['n'] }, client, 'usages did not match [digital signature key encipherment server auth]'],
   ];
   for (const [signer, asked, usages, problem] of rows) {
-    test(`${signer} validates the request ${JSON.stringify(asked)} for ${usages.join(', ')}`, () => {
+    test(`${signer} ${problem === undefined ? 'accepts' : 'rejects'} the request ${JSON.stringify(asked)} for ${usages.join(', ')}`, () => {
       assert.equal(signerRules[signer]?.({ ...node, ...asked }, usages), problem);
     });
   }

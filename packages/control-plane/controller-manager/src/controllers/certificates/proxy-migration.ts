@@ -39,8 +39,9 @@ export const proxyMigrationController: Controller = {
 };
 
 /**
- * The subjects that still need a legacy binding. Nodes describe themselves, so the result never
- * covers more than the binding does now. Subjects that an administrator added stay.
+ * The subjects that still need a legacy binding. A node can forge its version and annotations, so
+ * the result never covers more than the binding does now. Subjects that an administrator added
+ * stay.
  */
 function remainingSubjects({ metadata, subjects = [] }: ClusterRoleBinding, nodes: readonly Node[]): Subjects {
   const waiting = nodes.filter(
@@ -54,7 +55,8 @@ function remainingSubjects({ metadata, subjects = [] }: ClusterRoleBinding, node
   return subjects.flatMap((subject) => {
     if (subject.kind === 'User' && subject.name.startsWith(nodeUserPrefix)) return users.includes(subject.name) ? subject : [];
     if (subject.kind !== 'Group' || subject.name !== 'system:nodes') return subject;
-    // This role grants no more than a node's proxy has, and stock nodes that join later need it too.
+    // Keep the whole group bound: this role grants no more than a node's proxy has, and stock nodes
+    // that join later need it too.
     if (metadata.name === servicesBinding) return users.length > 0 ? subject : [];
     return users.map((user) => ({ ...subject, kind: 'User', name: user }));
   });

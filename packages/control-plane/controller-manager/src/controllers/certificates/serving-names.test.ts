@@ -103,6 +103,6 @@ test('a host set rejects malformed ranges', () => {
     assert.throws(() => new HostSet([entry]), RangeError, entry);
 });
 
-test('an address that the node load balancer has published counts as an unused one', () => {
+test('an address that the node load balancer publishes does not affect the approval of a serving certificate', () => {
   assert.equal(outcome('fresh', '10.0.0.77'), outcome('fresh', '10.0.0.78'));
 });

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { type Node, reservedNameReason, type Service } from '@flotilla/api';
 import { isServedOnNodes } from '@flotilla/client';
 import { HostSet } from './host-set.js';
-import type { Asked } from './signer-rules.js';
+import type { ParsedCsr } from './signer-rules.js';
 
 export const nodeUserPrefix = 'system:node:';
 
@@ -39,7 +39,7 @@ const alwaysReserved = [
  * @param wasCertified whether the node's current certificate has an address
  */
 export function servingObjection(
-  { commonName, dnsNames, addresses }: Asked,
+  { commonName, dnsNames, addresses }: ParsedCsr,
   { nodes, services, reserved }: Neighbours,
   wasCertified: (address: string) => boolean,
 ): Objection | undefined {
@@ -48,7 +48,8 @@ export function servingObjection(
   const forbidden = new HostSet([
     ...alwaysReserved,
     ...reserved,
-    // A control plane signs its own certificates, and its API server has its name and address.
+    // Reserve the hosts of control plane nodes: their API servers use them, and these nodes sign
+    // their own certificates.
     ...nodes.filter(isControlPlane).flatMap(hostsOf),
     ...services.flatMap(({ spec }) => spec.clusterIPs ?? []).filter(isAddress),
   ]);
@@ -90,7 +91,7 @@ function hostsOf({ metadata, status }: Node): readonly string[] {
 }
 
 function externalAddressesOf(service: Service): readonly string[] {
-  // The node load balancer only repeats the addresses that nodes report.
+  // Skip ingress addresses from the node load balancer, which are the nodes' own addresses.
   const ingress = isServedOnNodes(service) ? [] : (service.status?.loadBalancer?.ingress ?? []);
   return [...(service.spec.externalIPs ?? []), ...ingress.map(({ ip = '' }) => ip)].filter(isAddress);
 }

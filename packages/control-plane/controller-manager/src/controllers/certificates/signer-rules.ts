@@ -1,7 +1,7 @@
 import { proxyIdentity } from '@flotilla/api';
 
 /** The fields of a parsed PKCS #10 request that signers validate. */
-export interface Asked {
+export interface ParsedCsr {
   readonly commonName: string;
   readonly organizations: readonly string[];
   readonly dnsNames: readonly string[];
@@ -15,7 +15,7 @@ export const apiServerClient = 'kubernetes.io/kube-apiserver-client';
 export const kubeletClient = 'kubernetes.io/kube-apiserver-client-kubelet';
 export const kubeletServing = 'kubernetes.io/kubelet-serving';
 
-type Rule = (asked: Asked, usages: readonly string[]) => string | undefined;
+type Rule = (asked: ParsedCsr, usages: readonly string[]) => string | undefined;
 
 /**
  * The validation of each built-in signer. A rule returns an error message, or undefined for a valid
@@ -52,23 +52,23 @@ export const signerRules: Readonly<Record<string, Rule>> = {
     otherUsages(usages, 'client auth'),
 };
 
-function notProxy({ commonName, organizations }: Asked): string | undefined {
+function notProxy({ commonName, organizations }: ParsedCsr): string | undefined {
   const { user, group } = proxyIdentity;
   const isProxy = commonName.startsWith(user('')) && organizations.length === 1 && organizations[0] === group;
   return isProxy ? undefined : `subject is not O=${group}, CN=${user('NODE')}`;
 }
 
-function hiddenNames({ hasHiddenNames }: Asked): string | undefined {
+function hiddenNames({ hasHiddenNames }: ParsedCsr): string | undefined {
   return hasHiddenNames === true ? 'several common names, and other types of subjectAltNames, are not allowed' : undefined;
 }
 
-function notSystemNodes({ organizations }: Asked): string | undefined {
+function notSystemNodes({ organizations }: ParsedCsr): string | undefined {
   return organizations.length === 1 && organizations[0] === 'system:nodes'
     ? undefined
     : 'subject organization is not system:nodes';
 }
 
-function notNamedAfterNode({ commonName }: Asked): string | undefined {
+function notNamedAfterNode({ commonName }: ParsedCsr): string | undefined {
   return commonName.startsWith('system:node:') ? undefined : 'subject common name does not begin with system:node:';
 }
 

@@ -48,7 +48,7 @@ async function sign(key: string, deps: SigningDeps, signal: AbortSignal): Promis
   const { signerName, usages = [], expirationSeconds } = request.spec;
   const rule = signerRules[signerName];
   if (rule === undefined) return done; // not a built-in signer
-  const { CertificateAuthority, SigningRequest } = await import('@flotilla/pki'); // lazy: large and rarely needed
+  const { CertificateAuthority, SigningRequest } = await import('@flotilla/pki'); // imported lazily: large and rarely needed
   const asked = await SigningRequest.parse(pemOf(request)).catch((error: unknown) => {
     throw new Error(`unable to parse csr "${key}": ${errorMessage(error)}`);
   });

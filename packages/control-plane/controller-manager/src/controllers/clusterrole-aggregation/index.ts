@@ -26,7 +26,8 @@ export const clusterRoleAggregationController: Controller = {
       await unlessGone(resource.patch(metadata.name, applied, { type: 'apply', force: true, fieldManager: name, signal }));
       return done;
     };
-    // Any role may be part of any other, by its old or new labels. Few roles aggregate, so all of those are enqueued.
+    // A change to any ClusterRole may affect any aggregated role. There are few of those, so
+    // enqueue them all.
     return newController(name)
       .watches(roles, () => roles.list().filter(aggregates).map(keyOf))
       .complete(reconcile);

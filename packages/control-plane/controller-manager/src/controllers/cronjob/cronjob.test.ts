@@ -103,8 +103,8 @@ test('deletes finished Jobs once ttlSecondsAfterFinished expires', async () => {
     finish(storage, storage.create(kinds.jobs, namespace, { metadata: { name }, spec: { template, ttlSecondsAfterFinished } }));
   }
   storage.create(kinds.jobs, namespace, { metadata: { name: 'runs' }, spec: { template, ttlSecondsAfterFinished: 0 } });
-  const isGoing = () => storage.get(kinds.jobs, namespace, 'gone').metadata.deletionTimestamp !== undefined;
-  await eventually('one goes', isGoing);
+  const isTerminating = () => storage.get(kinds.jobs, namespace, 'gone').metadata.deletionTimestamp !== undefined;
+  await eventually('one goes', isTerminating);
   assert.deepEqual(names(), ['gone', 'later', 'runs']);
   assert.ok(['later', 'runs'].every((name) => storage.get(kinds.jobs, namespace, name).metadata.deletionTimestamp === undefined));
   await stop();

@@ -45,7 +45,8 @@ for (const [what, schedule, zone, after, expected] of [
   ['@monthly', '@monthly', 'America/New_York', '2026-06-15T00:00:00Z', ['2026-07-01T04:00']],
   ['@every', '@every 90m', 'UTC', '2026-01-01T00:10:00Z', ['2026-01-01T01:40', '2026-01-01T03:10']],
 ] as const) {
-  test(`next time: ${what}`, () => assert.deepEqual(times(schedule, zone, after, expected.length), expected));
+  test(`computes the next schedule times for ${what}`, () =>
+    assert.deepEqual(times(schedule, zone, after, expected.length), expected));
 }
 
 test('nextTime and latestTime match a minute-by-minute search for random schedules and time zones', () => {
@@ -109,7 +110,7 @@ for (const [what, spec, last, expected] of [
   ['an impossible date', { schedule: '0 0 31 2 *' }, undefined, 'InvalidSchedule'],
   ['an unknown time zone', { timeZone: 'Mars/Olympus' }, undefined, 'UnknownTimeZone'],
 ] as const) {
-  test(`finds the due start: ${what}`, () => {
+  test(`finds the due CronJob run: ${what} (${expected})`, () => {
     const timetable = timetableOf(cronJob(spec));
     const due = 'reason' in timetable ? timetable : findDue(cronJob(spec, last), timetable, nowMs);
     const clock = (ms: number) => new Date(ms).toISOString().slice(11, 16);

@@ -40,9 +40,9 @@ export function nextTime(schedule: CronSchedule, offsetAt: ZoneOffset, afterMs: 
     const offset = offsetAt(at);
     const local = new Date(at + offset); // its UTC fields hold the local time
     if (!schedule.months.has(local.getUTCMonth() + 1)) {
-      at = shortly(at, Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1) - offset);
+      at = skipTowards(at, Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1) - offset);
     } else if (!fitsDay(schedule, local)) {
-      at = shortly(at, at + dayMs - (local.getTime() % dayMs));
+      at = skipTowards(at, at + dayMs - (local.getTime() % dayMs));
     } else {
       const minute = schedule.hours.has(local.getUTCHours()) ? minuteOf(schedule, local, at, afterMs) : undefined;
       if (minute !== undefined) return minute;
@@ -69,8 +69,8 @@ export function latestTime(schedule: CronSchedule, offsetAt: ZoneOffset, firstMs
   }
 }
 
-/** Advances to two hours before `goal`, which a daylight saving change can shift by that much. */
-function shortly(at: number, goal: number): number {
+/** Skips ahead to two hours before `goal`. The margin allows for a daylight saving change. */
+function skipTowards(at: number, goal: number): number {
   return Math.max(at + quarterMs, goal - 2 * hourMs);
 }
 

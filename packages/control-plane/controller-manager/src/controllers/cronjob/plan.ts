@@ -7,7 +7,7 @@ const scheduledAnnotation = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
 
 /** The finished Jobs beyond the history limits, oldest first. */
 export function planCleanup({ spec }: CronJob, jobs: readonly Persisted<Job>[]): readonly Persisted<Job>[] {
-  const startOf = ({ metadata, status }: Persisted<Job>) => `${status?.startTime ?? '~'} ${metadata.name}`; // `~` sorts last
+  const startOf = ({ metadata, status }: Persisted<Job>) => `${status?.startTime ?? '~'} ${metadata.name}`; // unstarted Jobs sort last
   const limits = { Complete: spec.successfulJobsHistoryLimit, Failed: spec.failedJobsHistoryLimit };
   return (['Complete', 'Failed'] as const).flatMap((end) => {
     const finished = jobs.filter((job) => endOfJob(job)?.type === end).sort((a, b) => (startOf(a) < startOf(b) ? -1 : 1));

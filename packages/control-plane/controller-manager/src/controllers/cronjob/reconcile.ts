@@ -141,7 +141,7 @@ async function start(
       }
       active = [];
     }
-    const made = await make(cronJob, jobAt(cronJob, atMs, timetable.offsetAt), deps, signal);
+    const made = await createJob(cronJob, jobAt(cronJob, atMs, timetable.offsetAt), deps, signal);
     if (made !== undefined) active = [...active, referenceTo(made)];
     return { status: { ...status, active, lastScheduleTime: timestamp(atMs) }, nextMs };
   } catch (error) {
@@ -150,7 +150,7 @@ async function start(
 }
 
 /** @returns undefined if a Job with that name exists but has finished or has another owner */
-async function make(
+async function createJob(
   cronJob: Persisted<CronJob>,
   job: Job,
   { jobs, recorder }: CronJobDeps,

@@ -62,7 +62,7 @@ test('recreates the current ControllerRevision after it is deleted', async (t) =
   const revisions = () => cluster.storage.list(kinds.controllerRevisions, namespace);
   await client.resource(kinds.daemonSets).create(lamp('one'));
   await eventually('the revision', () => revisions().length === 1);
-  const idleAtMs = client.clock.monotonicMs() + 1_000; // virtual time
+  const idleAtMs = client.clock.monotonicMs() + 1_000; // this clock is virtual, so the wait costs no real time
   await eventually('the controller is idle', () => client.clock.monotonicMs() >= idleAtMs);
   await client.resource(kinds.controllerRevisions).delete(revisions()[0]?.metadata.name ?? '', { namespace });
   await eventually('a new revision', () => revisions().length === 1);

@@ -3,7 +3,7 @@ import type { Clock } from '@flotilla/base';
 const firstMs = 1_000;
 const lastMs = 15 * 60_000;
 /** A node's backoff is reset after this long without a failure. */
-const forgottenMs = 2 * lastMs;
+const resetAfterMs = 2 * lastMs;
 
 interface Failure {
   readonly atMs: number;
@@ -25,7 +25,7 @@ export class FailureBackoff {
   next(key: string): number {
     const nowMs = this.#clock.monotonicMs();
     for (const [known, { atMs }] of this.#failures) {
-      if (nowMs - atMs <= forgottenMs) break;
+      if (nowMs - atMs <= resetAfterMs) break;
       this.#failures.delete(known);
     }
     const last = this.#failures.get(key);

@@ -121,7 +121,8 @@ for (const [what, node, spec, shouldRun, mayStay] of [
   ['a nodeSelector that does not match', nodeOf('a'), { nodeSelector: { disk: 'ssd' } }, false, false],
   ['a matching nodeSelector', nodeOf('a', {}, { disk: 'ssd' }), { nodeSelector: { disk: 'ssd' } }, true, true],
 ] as const) {
-  test(`placement: ${what}`, () => assert.deepEqual(placementOf(setOf({}, spec))(node), { shouldRun, mayStay }));
+  test(`with ${what}, a daemon pod is ${shouldRun ? 'created' : 'not created'} and an existing one is ${mayStay ? 'kept' : 'deleted'}`, () =>
+    assert.deepEqual(placementOf(setOf({}, spec))(node), { shouldRun, mayStay }));
 }
 
 test('the status counts desired, scheduled, misscheduled, ready and updated nodes', () => {

@@ -20,7 +20,7 @@ export function surveyNodes(
 ): { readonly nodes: readonly DaemonNode[]; readonly lost: readonly Persisted<Pod>[] } {
   const byNode = new Map<string, Persisted<Pod>[]>();
   for (const pod of [...pods].sort(scheduledThenOldest)) {
-    if (nodeOf(pod) === '' || (podIsTerminal(pod) && isGoing(pod))) continue;
+    if (nodeOf(pod) === '' || (podIsTerminal(pod) && isTerminating(pod))) continue;
     const there = byNode.get(nodeOf(pod));
     if (there === undefined) byNode.set(nodeOf(pod), [pod]);
     else there.push(pod);
@@ -32,7 +32,7 @@ export function surveyNodes(
     byNode.delete(name);
     return { name, pods: there, ...judge(node) };
   });
-  const lost = [...byNode.values()].flat().filter((pod) => (pod.spec.nodeName ?? '') === '' && !isGoing(pod));
+  const lost = [...byNode.values()].flat().filter((pod) => (pod.spec.nodeName ?? '') === '' && !isTerminating(pod));
   return { nodes: surveyed, lost };
 }
 
@@ -41,7 +41,7 @@ export function planNodes(set: DaemonSet, nodes: readonly DaemonNode[], hash: st
   const plan = { create: [] as string[], delete: [] as Persisted<Pod>[], ended: [] as Persisted<Pod>[] };
   const surges = updateLimits(set, 1).maxSurge > 0;
   for (const { name, pods, shouldRun, mayStay } of nodes) {
-    const staying = pods.filter((pod) => !isGoing(pod));
+    const staying = pods.filter((pod) => !isTerminating(pod));
     if (shouldRun && pods.length === 0) plan.create.push(name);
     else if (!mayStay) plan.delete.push(...staying);
     else {
@@ -73,7 +73,7 @@ function superfluous(
   return !podIsReady(old) || podIsAvailable(newest, spec.minReadySeconds ?? 0, nowMs) ? [...others, old] : others;
 }
 
-function isGoing({ metadata }: Pod): boolean {
+function isTerminating({ metadata }: Pod): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 

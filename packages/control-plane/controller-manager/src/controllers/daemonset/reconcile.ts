@@ -2,7 +2,7 @@ import type { DaemonSet, Node, Persisted, Pod } from '@flotilla/api';
 import type { Clock, Random } from '@flotilla/base';
 import type { ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult } from '@flotilla/controller-kit';
-import { lookAgainMs, type OwnedPods } from '../../shared/pods/owned-pods.js';
+import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
 import { type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
 import { writeStatus } from '../../shared/write-status.js';
 import type { FailureBackoff } from './failure-backoff.js';
@@ -37,7 +37,7 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
   const { nodes, lost } = surveyNodes(set, deps.nodes.list(), owned);
   const nowMs = clock.wallMs();
 
-  const outcome = caughtUp ? await carryOut(set, nodes, lost, hash, deps, signal) : undefined;
+  const outcome = caughtUp ? await applyPlan(set, nodes, lost, hash, deps, signal) : undefined;
   const observedGeneration = caughtUp ? set.metadata.generation : set.status?.observedGeneration;
   const counted = {
     ...(collisionCount > 0 && { collisionCount }),
@@ -50,7 +50,7 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
   const live = new Set([hash, ...owned.map(({ metadata }) => metadata.labels?.[hashLabel])]);
   const isLive = ({ metadata }: { metadata: Pod['metadata'] }) => live.has(metadata.labels?.[hashLabel]);
   await trimHistory(all, isLive, set.spec.revisionHistoryLimit ?? 10, history.revisions.resource, signal);
-  const waits = [caughtUp ? undefined : lookAgainMs, outcome?.waitMs, nextAvailableMs].filter((wait) => wait !== undefined);
+  const waits = [caughtUp ? undefined : recheckMs, outcome?.waitMs, nextAvailableMs].filter((wait) => wait !== undefined);
   return waits.length === 0 ? done : { requeueAfterMs: Math.min(...waits) };
 }
 
@@ -58,7 +58,7 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
  * Creates and deletes pods. A rolling update proceeds only when no node needs another change.
  * @returns the first error, if any, and the backoff until a failed pod is replaced
  */
-async function carryOut(
+async function applyPlan(
   set: Persisted<DaemonSet>,
   nodes: readonly DaemonNode[],
   lost: readonly Persisted<Pod>[],
@@ -69,7 +69,7 @@ async function carryOut(
   const { pods, random, clock } = deps;
   const nowMs = clock.wallMs();
   const wanted = planNodes(set, nodes, hash, nowMs);
-  const { replaced, waitMs } = judgeEnded(set, wanted.ended, deps);
+  const { replaced, waitMs } = selectTerminalPods(set, wanted.ended, deps);
   let plan: DaemonPlan = { create: wanted.create, delete: [...replaced, ...wanted.delete, ...lost] };
   const settled = plan.create.length + plan.delete.length === 0;
   if (settled && set.spec.updateStrategy?.type !== 'OnDelete') plan = planUpdate(set, nodes, hash, nowMs);
@@ -80,7 +80,7 @@ async function carryOut(
 }
 
 /** Selects the terminal pods to replace and records events. Repeated failures back off. */
-function judgeEnded(set: Persisted<DaemonSet>, ended: readonly Persisted<Pod>[], { backoff, recorder }: DaemonSetDeps) {
+function selectTerminalPods(set: Persisted<DaemonSet>, ended: readonly Persisted<Pod>[], { backoff, recorder }: DaemonSetDeps) {
   const replaced: Persisted<Pod>[] = [];
   let waitMs: number | undefined;
   for (const pod of ended) {

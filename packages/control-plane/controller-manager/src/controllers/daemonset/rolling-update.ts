@@ -42,13 +42,13 @@ function changeOf(node: DaemonNode, hash: string): Change {
   return { node, updated: staying.find(isNew), old: staying.find((pod) => !isNew(pod)) };
 }
 
-type Judge = (pod: Persisted<Pod> | undefined) => boolean;
+type PodPredicate = (pod: Persisted<Pod> | undefined) => boolean;
 
 /**
  * Deletes unavailable old pods immediately, and available ones within `maxUnavailable`.
  * Replacements are created once they are gone.
  */
-function replace(changes: readonly Change[], maxUnavailable: number, isAvailable: Judge): DaemonPlan {
+function replace(changes: readonly Change[], maxUnavailable: number, isAvailable: PodPredicate): DaemonPlan {
   const outdated = changes.flatMap(({ old, updated }) => (old === undefined || updated !== undefined ? [] : [old]));
   const working = outdated.filter(isAvailable);
   const available = changes.filter(({ old, updated }) => old === undefined && isAvailable(updated)).length + working.length;
@@ -60,7 +60,7 @@ function replace(changes: readonly Change[], maxUnavailable: number, isAvailable
 }
 
 /** Creates new pods beside old ones, and deletes an old pod once its replacement is available. */
-function surge(changes: readonly Change[], maxSurge: number, desired: number, isAvailable: Judge): DaemonPlan {
+function surge(changes: readonly Change[], maxSurge: number, desired: number, isAvailable: PodPredicate): DaemonPlan {
   const alone = changes.filter(({ old, updated }) => old !== undefined && updated === undefined);
   const surging = changes.filter(({ old, updated }) => old !== undefined && updated !== undefined);
   const waiting = surging.filter(({ updated }) => !isAvailable(updated));

@@ -62,7 +62,7 @@ export async function reconcile(key: string, deps: DeploymentDeps, signal: Abort
       outcome = { createError };
     }
   }
-  const result = await tell(deployment, family, outcome, deps, signal);
+  const result = await syncStatus(deployment, family, outcome, deps, signal);
   if (failure !== undefined) throw failure.error;
   return result;
 }
@@ -86,7 +86,7 @@ async function claimReplicaSets(
  * Writes the Deployment's status together with its revision annotation, because a separate write of
  * the annotation would increment the generation.
  */
-async function tell(
+async function syncStatus(
   deployment: Persisted<Deployment>,
   family: Family,
   outcome: Outcome,
@@ -105,7 +105,8 @@ async function tell(
     const updated = { ...deployment, metadata: { ...metadata, ...annotations }, status: written };
     await deps.deploymentClient.updateStatus(updated, { signal });
   }
-  // After the status, so that a rejected deletion cannot keep a rollout from completing.
+  // Delete old ReplicaSets after writing the status, so that a rejected deletion cannot keep a
+  // rollout from completing.
   if (deployment.metadata.deletionTimestamp === undefined) {
     if (deployment.spec.paused === true || isComplete(deployment, status)) await cleanUp(deployment, family, deps, signal);
   }

@@ -96,7 +96,7 @@ export function rescale(deployment: Deployment, family: Family): Sizes {
   if (isSaturated(desired, family.newest)) {
     return new Map(family.old.filter((replicaSet) => replicasOf(replicaSet) > 0).map((replicaSet) => [replicaSet, 0]));
   }
-  return isRolling(deployment) ? shareOut(deployment, active) : noSizes;
+  return isRolling(deployment) ? scaleProportionally(deployment, active) : noSizes;
 }
 
 function isSaturated(desired: number, newest: ReplicaSet | undefined): boolean {
@@ -104,7 +104,7 @@ function isSaturated(desired: number, newest: ReplicaSet | undefined): boolean {
   return replicasOf(newest) === desired && desiredReplicasOf(newest) === desired && availableOf(newest) === desired;
 }
 
-function shareOut(deployment: Deployment, active: readonly Persisted<ReplicaSet>[]): Sizes {
+function scaleProportionally(deployment: Deployment, active: readonly Persisted<ReplicaSet>[]): Sizes {
   const desired = desiredReplicas(deployment);
   const allowed = desired > 0 ? desired + rolloutLimits(deployment).maxSurge : 0;
   const change = allowed - totalReplicas(active);

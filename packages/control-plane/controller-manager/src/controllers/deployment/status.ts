@@ -112,7 +112,7 @@ function withProgress(
   if (old === undefined && family.newest !== undefined) {
     return progressing('True', 'FoundNewReplicaSet', `Found new replica set "${family.newest.metadata.name}"`);
   }
-  if (movedOn(deployment.status ?? {}, counts)) return touch(conditions, `${what} is progressing.`, nowMs);
+  if (hasProgressed(deployment.status ?? {}, counts)) return touch(conditions, `${what} is progressing.`, nowMs);
   if (old !== undefined && timedOut(old, deadlineSeconds, nowMs)) {
     return progressing('False', 'ProgressDeadlineExceeded', `${what} has timed out progressing.`);
   }
@@ -120,7 +120,7 @@ function withProgress(
 }
 
 /** Whether the rollout progressed: more updated, ready or available pods, or fewer old ones. */
-function movedOn(old: DeploymentStatus, now: DeploymentStatus): boolean {
+function hasProgressed(old: DeploymentStatus, now: DeploymentStatus): boolean {
   const outdated = (status: DeploymentStatus) => (status.replicas ?? 0) - (status.updatedReplicas ?? 0);
   return (
     (now.updatedReplicas ?? 0) > (old.updatedReplicas ?? 0) ||

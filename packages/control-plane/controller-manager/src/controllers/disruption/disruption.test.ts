@@ -159,7 +159,7 @@ describe('the disruption controller', () => {
     assert.deepEqual(['recent', 'kubelet'].map(statusOf), ['True', 'True']);
   });
 
-  test('a ReplicaSet counts by itself if its controller is a Deployment of another API group', async () => {
+  test('uses the replicas of a ReplicaSet whose controller is a Deployment of another API group', async () => {
     const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Deployment', name: 'd', uid: 'd', controller: true }];
     const metadata = { name: 'r', ownerReferences };
     const replicaSet = cluster.storage.create(kinds.replicaSets, namespace, { metadata, spec: { replicas: 1, ...scaled } });

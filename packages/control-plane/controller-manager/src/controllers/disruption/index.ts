@@ -21,14 +21,16 @@ export const disruptionController: Controller = {
       const { namespace = '', name: podName } = pod.metadata;
       const selecting = budgets.byIndex(namespaceIndex, namespace).filter((budget) => selects(budget, pod));
       if (selecting.length > 1) {
-        // Kubernetes' message, although all of the budgets are reconciled here. Evictions of such a pod are rejected.
+        // The message matches Kubernetes', although every matching budget is reconciled. Evictions
+        // of such a pod are rejected.
         const which = `Chose "${selecting[0]?.metadata.name}" arbitrarily.`;
         const what = `Pod "${namespace}"/"${podName}" matches multiple PodDisruptionBudgets.  ${which}`;
         events.warning(pod, 'MultiplePodDisruptionBudgets', what);
       }
       return selecting.map(keyOf);
     };
-    // Not a plain map function, which would record the event twice per update.
+    // A plain map function would run for the old and the new pod, and record the
+    // MultiplePodDisruptionBudgets event twice.
     const update = (before: Persisted<Pod>, pod: Persisted<Pod>) =>
       (equalJson(before.metadata.labels, pod.metadata.labels) ? [pod] : [before, pod]).flatMap(budgetsOf);
     const expectedScale = scaleFinder(informers, client, served);

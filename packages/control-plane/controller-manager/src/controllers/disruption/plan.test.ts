@@ -39,7 +39,7 @@ describe('expectedPods and desiredHealthy', () => {
     [{}, 5, 7, [0, 0]],
   ];
   for (const [spec, pods, scale, [expectedPods, desiredHealthy]] of rows) {
-    test(JSON.stringify(spec), async () => {
+    test(`are ${expectedPods} and ${desiredHealthy} for ${JSON.stringify(spec)} with ${pods} pods and a scale of ${scale}`, async () => {
       assert.deepEqual(await wantedBy({ ...budget(spec) }, pods, async () => scale), { expectedPods, desiredHealthy });
     });
   }

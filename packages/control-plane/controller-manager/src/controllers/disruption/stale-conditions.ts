@@ -8,7 +8,10 @@ const type = 'DisruptionTarget';
 /** A pod that is not terminating this long after it was marked has survived the disruption, as in Kubernetes. */
 const staleAfterMs = 2 * 60_000;
 
-/** The kubelet sets the condition without deleting the pod, and then terminates the pod itself. */
+/**
+ * Whether the pod is marked as a DisruptionTarget but not yet deleted. Excludes the kubelet's
+ * condition, because the kubelet terminates such a pod without deleting it.
+ */
 function awaitsDeletion(pod: Persisted<Pod>): boolean {
   const condition = podCondition(pod, type);
   return condition?.status === 'True' && condition.reason !== 'TerminationByKubelet' && podIsActive(pod);

@@ -34,7 +34,8 @@ export const endpointSliceMirroringController: Controller = {
       await writeSlices(slices.resource, plan, signal);
       return done;
     };
-    // A slice's creation counts too: the Endpoints may have changed before it reached the cache.
+    // Also reconcile when a slice is created: the Endpoints may have changed before the slice
+    // reached the cache.
     return newController(name, { workers: 5 })
       .for(endpoints)
       .watches(services, ownKey)

@@ -53,7 +53,7 @@ test('deletes a mirrored slice that reaches the cache after its Endpoints are go
   await eventually('it is deleted', () => cluster.storage.list(kinds.endpointSlices).length === 0);
 });
 
-test('a mirror has each address once, avoids taken names, and warns of truncation', () => {
+test('mirroring deduplicates addresses, avoids slice names in use, and warns of truncation', () => {
   const metadata = { name: 'db', namespace, uid: 'u', resourceVersion: '1', creationTimestamp: '2026-01-01T00:00:00Z' };
   const addresses = [{ ip: '10.1.1.1' }];
   const endpoints = { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets: [{ addresses, notReadyAddresses: addresses }] };

@@ -31,10 +31,14 @@ export class ZoneHints {
     const key = keyOf(service);
     const had = this.#hinted.delete(key);
     const types = [...new Set(groups.map(({ addressType }) => addressType))];
-    const tell = (type: 'normal' | 'warning', state: 'Enabled' | 'Disabled', what: string, addressType = types[0] ?? 'IPv4') =>
-      this.#recorder[type](service, `TopologyAwareHints${state}`, `${what}, addressType: ${addressType}`);
+    const recordEvent = (
+      type: 'normal' | 'warning',
+      state: 'Enabled' | 'Disabled',
+      what: string,
+      addressType = types[0] ?? 'IPv4',
+    ) => this.#recorder[type](service, `TopologyAwareHints${state}`, `${what}, addressType: ${addressType}`);
     if (!wantsHints(service)) {
-      if (had) tell('warning', 'Disabled', 'Topology Aware Hints has been disabled');
+      if (had) recordEvent('warning', 'Disabled', 'Topology Aware Hints has been disabled');
       return groups;
     }
     const zones = new Map<Endpoint, string>();
@@ -42,11 +46,11 @@ export class ZoneHints {
       const endpoints = groups.filter((group) => group.addressType === addressType).flatMap((group) => group.endpoints);
       const allocation = allocateZones(endpoints, shares());
       if ('refusal' in allocation) {
-        tell('warning', 'Disabled', allocation.refusal, addressType);
+        recordEvent('warning', 'Disabled', allocation.refusal, addressType);
         continue;
       }
       for (const [endpoint, zone] of allocation.zones) zones.set(endpoint, zone);
-      if (!had && !this.#hinted.has(key)) tell('normal', 'Enabled', 'Topology Aware Hints has been enabled', addressType);
+      if (!had && !this.#hinted.has(key)) recordEvent('normal', 'Enabled', 'Topology Aware Hints has been enabled', addressType);
       this.#hinted.add(key);
     }
     const hinted = ({ hints: _near, ...endpoint }: Endpoint, zone: string | undefined): Endpoint =>

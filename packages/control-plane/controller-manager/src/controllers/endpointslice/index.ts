@@ -48,14 +48,16 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
       .map(keyOf);
   const servicesOn = ({ metadata }: Persisted<Node>) => pods.byIndex(nodeNameIndex, metadata.name).flatMap(servicesOf);
   const hinted = () => services.list().filter(wantsHints).map(keyOf);
-  // An endpoint needs its node to exist, and has its zone. Only hints depend on the capacity of zones.
+  // A node change affects the Services with pods on that node, and those whose topology hints
+  // depend on zone capacity.
   const affected = (node: Persisted<Node>) => [...servicesOn(node), ...hinted()];
   const topologyHandler: EventHandler<Node> = {
     create: affected,
     update: (before, node) => (zoneOf(before) === zoneOf(node) ? hinted() : affected(node)),
     delete: affected,
   };
-  // Manually managed Endpoints are deleted with their Service, but may be created before it.
+  // Record the Endpoints of deleted Services for deletion. A missing Service is not enough, because
+  // users may create the Endpoints first.
   const abandoned = new Map<string, string>();
   services.addHandler({
     deleted(service) {

@@ -150,7 +150,10 @@ function newSlice(
   };
 }
 
-/** The Service's labels. Proxies skip objects with the headless label, so only the spec decides it. */
+/**
+ * The labels copied from the Service. The headless label is derived from `clusterIP` instead,
+ * because proxies skip objects that have it.
+ */
 export function inheritedLabels({ metadata, spec }: Service): Readonly<Record<string, string>> {
   const { [headlessLabel]: _reserved, ...labels } = metadata.labels ?? {};
   return spec?.clusterIP === 'None' ? { ...labels, [headlessLabel]: '' } : labels;

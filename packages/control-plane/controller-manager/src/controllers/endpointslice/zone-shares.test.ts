@@ -47,7 +47,7 @@ for (const [endpoints, expected] of [
     'Unable to allocate minimum required endpoints to each zone without exceeding overload threshold (3 endpoints, 2 zones)',
   ],
 ] as const) {
-  test(`topology hints for endpoints in the zones ${endpoints}: ${expected}`, () => {
+  test(`allocating topology hints to the endpoints "${endpoints}" (one zone letter each, ! is unready) yields "${expected}"`, () => {
     const allocation = allocateZones(endpointsIn(endpoints), even);
     assert.equal('refusal' in allocation ? allocation.refusal : [...allocation.zones.values()].join(''), expected);
   });

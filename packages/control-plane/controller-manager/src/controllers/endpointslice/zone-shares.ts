@@ -61,7 +61,7 @@ export function allocateZones(endpoints: readonly Endpoint[], shares: ZoneShares
   }
   if (ready.some(({ zone = '' }) => zone === '')) return { refusal: 'One or more endpoints do not have a zone specified' };
   const zones = new Map(ready.map((endpoint) => [endpoint, endpoint.zone ?? '']));
-  const { giving, receiving } = planGifts(desired, [...zones.values()]);
+  const { giving, receiving } = planZoneMoves(desired, [...zones.values()]);
   for (const [endpoint, zone] of zones) {
     const at = giving.indexOf(zone);
     const to = at < 0 ? undefined : receiving.shift();
@@ -73,7 +73,10 @@ export function allocateZones(endpoints: readonly Endpoint[], shares: ZoneShares
 }
 
 /** @returns the giving and the receiving zones, each listed once per endpoint that moves */
-function planGifts(desired: ReadonlyMap<string, number>, given: readonly string[]): { giving: string[]; receiving: string[] } {
+function planZoneMoves(
+  desired: ReadonlyMap<string, number>,
+  given: readonly string[],
+): { giving: string[]; receiving: string[] } {
   const surplus = new Map([...desired].map(([zone, wanted]) => [zone, given.filter((one) => one === zone).length - wanted]));
   const plan = { giving: [] as string[], receiving: [] as string[] };
   for (;;) {

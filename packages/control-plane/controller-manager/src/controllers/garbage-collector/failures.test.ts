@@ -67,7 +67,7 @@ test('a foreground deletion deletes non-blocking dependents while it waits for a
   assert.ok(find('owner'));
 });
 
-test('a dependent that cannot be orphaned keeps its owner, but not the other dependents', async (t) => {
+test('a failure to orphan one dependent blocks the deletion of the owner, but not the orphaning of the others', async (t) => {
   const { cluster, storage, create, find } = await start(t);
   cluster.fault = (line) => (/^PATCH .*\/first\b/.test(line) ? refused : undefined);
   const owner = referenceTo(create('owner'));

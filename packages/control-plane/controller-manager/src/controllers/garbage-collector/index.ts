@@ -20,7 +20,8 @@ export const garbageCollector: Controller = {
     const deleted = new OwnerSet();
     const keyOf = ({ resource, object }: Located) => resources.keyOf(idOf(resource, object));
     const dependentsOf = ({ metadata }: Persisted) => resources.dependentsOf(metadata.uid).map(keyOf);
-    // By UID alone: a reference with the wrong kind, name or namespace blocks a foreground deletion too.
+    // Look up owners by UID alone: a reference with the wrong kind, name or namespace blocks a
+    // foreground deletion too.
     const waitingOwnersOf = ({ metadata }: Persisted) =>
       (metadata.ownerReferences ?? []).flatMap(({ uid }) => resources.deletingInForeground(uid).map(keyOf));
     const collect = (resource: ServedResource, gone: AbortSignal) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Persisted } from '@flotilla/api';
-import { judge, type OwnerState } from './plan.js';
+import { type OwnerState, planCollection } from './plan.js';
 
 const object = (finalizers: string[] = []): Persisted => ({
   apiVersion: 'v1',
@@ -34,5 +34,5 @@ for (const [what, states, dependents, finalizers, expected] of [
   ],
 ] as const) {
   test(`decides whether to keep, disown or delete an object when ${what}`, () =>
-    assert.deepEqual(judge(object([...finalizers]), owners(...states), dependents), expected));
+    assert.deepEqual(planCollection(object([...finalizers]), owners(...states), dependents), expected));
 }

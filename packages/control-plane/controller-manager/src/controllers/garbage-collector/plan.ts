@@ -18,7 +18,7 @@ export type Verdict =
   | { readonly do: 'delete'; readonly propagationPolicy: 'Background' | 'Foreground' | 'Orphan' };
 
 /** Decides from its owners' states whether to keep, disown or delete an object. */
-export function judge(
+export function planCollection(
   object: Persisted,
   states: readonly { readonly owner: OwnerReference; readonly state: OwnerState }[],
   hasDependents: boolean,

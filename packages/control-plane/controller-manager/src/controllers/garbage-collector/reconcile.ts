@@ -8,9 +8,9 @@ import {
   foregroundFinalizer,
   isDeletingInForeground,
   isOrphaning,
-  judge,
   type OwnerState,
   orphanFinalizer,
+  planCollection,
   waitsForItself,
 } from './plan.js';
 import { disown, getLive, ignoringAbsence, removeFinalizer, setOwners } from './requests.js';
@@ -42,20 +42,20 @@ const rememberedMax = 1_000;
 const uncachedOwnerMs = 30_000;
 
 /** How soon to check again whether all caches have synced. */
-const lookAgainMs = 100;
+const recheckMs = 100;
 
 /** Deletes an object whose owners are all gone, and carries out foreground and orphaning deletions. */
 export async function reconcile(key: string, deps: GarbageDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const id = deps.resources.parseKey(key);
   const cached = id === undefined ? undefined : deps.resources.get(id);
   if (id === undefined || cached === undefined) return done;
-  if (!deps.resources.complete) return { requeueAfterMs: lookAgainMs };
+  if (!deps.resources.complete) return { requeueAfterMs: recheckMs };
   if (isOrphaning(cached)) return orphanDependents(id, cached, deps, signal);
   if (isDeletingInForeground(cached)) return deleteDependents(id, cached, deps, signal);
   if (cached.metadata.deletionTimestamp !== undefined) return done;
   const owners = cached.metadata.ownerReferences ?? [];
   for (const owner of owners) if (deps.resources.resourceOf(owner) === undefined) deps.resources.awaitOwner(owner, key);
-  if (!id.resource.namespaced) for (const owner of owners) tellStray(owner, cached, deps);
+  if (!id.resource.namespaced) for (const owner of owners) warnInvalidNamespace(owner, cached, deps);
   if (owners.every((owner) => stateInCache(owner, id, deps) === 'present')) return done;
   const isKept = await collect(id, deps, signal);
   return isKept ? { requeueAfterMs: uncachedOwnerMs } : done;
@@ -70,8 +70,8 @@ async function collect(id: ObjectId, deps: GarbageDeps, signal: AbortSignal): Pr
   if (live === undefined || live.metadata.deletionTimestamp !== undefined) return false;
   const states: { owner: OwnerReference; state: OwnerState }[] = [];
   for (const owner of live.metadata.ownerReferences ?? []) states.push({ owner, state: await stateOf(owner, id, deps, signal) });
-  for (const { owner, state } of states) if (state === 'absent') tellStray(owner, live, deps);
-  const verdict = judge(live, states, deps.resources.dependentsOf(id.uid).length > 0);
+  for (const { owner, state } of states) if (state === 'absent') warnInvalidNamespace(owner, live, deps);
+  const verdict = planCollection(live, states, deps.resources.dependentsOf(id.uid).length > 0);
   if (verdict.do === 'disown') await disown(id.resource, live, verdict.uids, deps, signal);
   if (verdict.do === 'delete') await deleteUnlessAdopted(id, live, verdict.propagationPolicy, deps, signal);
   return verdict.do === 'keep';
@@ -95,7 +95,8 @@ async function deleteUnlessAdopted(
     await remove({ uid, resourceVersion });
   } catch (error) {
     if (!hasReason(error, 'Conflict')) throw error;
-    // An object that is updated constantly would always conflict. Only a change of its owners matters.
+    // Retry without the resourceVersion if the owners are unchanged. A constantly updated object
+    // would otherwise always conflict.
     const latest = await getLive(id, deps, signal);
     if (!equalJson(latest?.metadata.ownerReferences, metadata.ownerReferences)) throw error;
     await remove({ uid });
@@ -126,7 +127,11 @@ function stateWithoutResource(owner: OwnerReference, dependent: ObjectId, deps: 
 }
 
 /** Records one warning per dependent whose owner exists, but in another namespace. */
-function tellStray(owner: OwnerReference, dependent: Persisted, { places, strays, resources, recorder }: GarbageDeps): void {
+function warnInvalidNamespace(
+  owner: OwnerReference,
+  dependent: Persisted,
+  { places, strays, resources, recorder }: GarbageDeps,
+): void {
   const { namespace = '', uid } = dependent.metadata;
   for (const known of [places, strays]) if (known.size >= rememberedMax) known.clear();
   if (!places.has(owner.uid)) places.set(owner.uid, resources.namespaceOf(owner));

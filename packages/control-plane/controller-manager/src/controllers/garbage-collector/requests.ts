@@ -34,7 +34,8 @@ export async function setOwners(
     await ignoringAbsence(objects.patch(name, patch, { namespace, type: 'merge', signal }), name);
   } catch (conflict) {
     if (!hasReason(conflict, 'Conflict')) throw conflict;
-    // An object that is updated constantly would always conflict. Only a change of its owners matters.
+    // Retry with a JSON patch that tests only the UID and owners. A constantly updated object would
+    // otherwise always conflict.
     const operations = [
       { op: 'test', path: '/metadata/uid', value: uid },
       { op: 'test', path: '/metadata/ownerReferences', value: metadata.ownerReferences },

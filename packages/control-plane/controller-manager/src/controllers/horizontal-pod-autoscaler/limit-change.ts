@@ -1,6 +1,6 @@
 import type { V2HorizontalPodAutoscalerSpec, V2HPAScalingRules } from '@flotilla/api';
 
-interface Moment {
+interface HistoryEntry {
   readonly atMs: number;
   /** The recommended replicas, or the change in replicas (negative for a scale-down). */
   readonly pods: number;
@@ -8,26 +8,26 @@ interface Moment {
 
 /** An autoscaler's recent recommendations and scale events, oldest first. */
 export interface ScalingHistory {
-  readonly recommendations: readonly Moment[];
-  readonly changes: readonly Moment[];
+  readonly recommendations: readonly HistoryEntry[];
+  readonly changes: readonly HistoryEntry[];
 }
 
-interface Said {
+interface ReasonAndMessage {
   readonly reason: string;
   readonly message: string;
 }
 
 export interface LimitedChange {
   readonly replicas: number;
-  readonly ableToScale: Said;
-  readonly limited: Said & { readonly status: 'True' | 'False' };
+  readonly ableToScale: ReasonAndMessage;
+  readonly limited: ReasonAndMessage & { readonly status: 'True' | 'False' };
 }
 
 /** The longest possible stabilization window or policy period. */
 export const historyMs = 3_600_000;
 
-const settled: Said = { reason: 'ReadyForNewScale', message: 'recommended size matches current size' };
-const lately = (which: string, other: string) =>
+const settled: ReasonAndMessage = { reason: 'ReadyForNewScale', message: 'recommended size matches current size' };
+const stabilizedMessage = (which: string, other: string) =>
   `recent recommendations were ${which} than current one, applying the ${other} recent recommendation`;
 
 /** Applies stabilization windows, scaling policies and replica limits to a recommendation. */
@@ -48,8 +48,8 @@ export function limitChange(
   const wanted = spec.behavior === undefined ? highest : Math.min(Math.max(current, lowest), highest);
   const stabilized =
     spec.behavior !== undefined && proposed >= current
-      ? { reason: 'ScaleUpStabilized', message: lately('lower', 'lowest') }
-      : { reason: 'ScaleDownStabilized', message: lately('higher', 'highest') };
+      ? { reason: 'ScaleUpStabilized', message: stabilizedMessage('lower', 'lowest') }
+      : { reason: 'ScaleDownStabilized', message: stabilizedMessage('higher', 'highest') };
   const { replicas, ...limited } = withinLimits(spec, current, wanted, history, nowMs);
   return {
     replicas,
@@ -64,7 +64,7 @@ function withinLimits(
   wanted: number,
   { changes }: ScalingHistory,
   nowMs: number,
-): Said & { readonly replicas: number } {
+): ReasonAndMessage & { readonly replicas: number } {
   const tooFast = (way: string) => `the desired replica count is ${way} faster than the maximum scale rate`;
   const upRate =
     behavior === undefined
@@ -100,7 +100,7 @@ function rateLimit(
   { policies = [], selectPolicy }: V2HPAScalingRules = {},
   way: 1 | -1,
   current: number,
-  changes: readonly Moment[],
+  changes: readonly HistoryEntry[],
   nowMs: number,
 ): number {
   if (selectPolicy === 'Disabled') return current;

@@ -32,7 +32,10 @@ interface ServedGroup {
 
 const podMetrics = { group: 'metrics.k8s.io', version: 'v1beta1', kind: 'PodMetrics', plural: 'pods', namespaced: true };
 const customGroup = 'custom.metrics.k8s.io';
-/** In order of preference. Many adapters register only the older version. */
+/**
+ * The custom metrics API versions, in order of preference. Many adapters register only the older
+ * one.
+ */
 const customVersions = ['v1beta2', 'v1beta1'];
 const external = '/apis/external.metrics.k8s.io/v1beta1';
 /** The default for metrics that report no window. */
@@ -57,13 +60,13 @@ export class MetricsReader {
   ): Promise<ReadonlyMap<string, Sample>> {
     const from = 'resource metrics API';
     const list = this.#client.resource<PodMetrics>(podMetrics).list({ namespace, labelSelector, signal });
-    const { items } = await told(list, from, 'pods.metrics.k8s.io');
+    const { items } = await withFetchError(list, from, 'pods.metrics.k8s.io');
     if (items.length === 0) throw new Error(`no metrics returned from ${from}`);
     return new Map(
       items.flatMap(({ metadata, timestamp, window, containers }): [string, Sample][] => {
         const counted = containers.filter(({ name }) => container === undefined || name === container);
         const usages = counted.map(({ usage }) => usage[resource]).filter((usage) => usage !== undefined);
-        if (counted.length === 0 || usages.length < counted.length) return []; // a partial sum would mislead
+        if (counted.length === 0 || usages.length < counted.length) return []; // skip a pod with incomplete metrics
         const milli = usages.reduce((sum, usage) => sum + quantityMilliValue(usage), 0);
         return [[metadata.name, { milli, atMs: Date.parse(timestamp), windowMs: parseGoDuration(window) }]];
       }),
@@ -120,7 +123,7 @@ export class MetricsReader {
       return this.#client.request<{ readonly items: readonly MetricValue[] }>({ method: 'GET', path, query, signal });
     };
     try {
-      return (await told(read(), 'custom metrics API', `${metric}.${customGroup}`)).items;
+      return (await withFetchError(read(), 'custom metrics API', `${metric}.${customGroup}`)).items;
     } catch (error) {
       this.#customVersion = undefined; // the adapter may have been replaced
       throw error;
@@ -136,11 +139,11 @@ export class MetricsReader {
   }
 
   /** @returns the sum of all series of an external metric, in milli-units */
-  async ofOutside({ name, selector }: V2MetricIdentifier, namespace: string, signal: AbortSignal): Promise<number> {
+  async ofExternal({ name, selector }: V2MetricIdentifier, namespace: string, signal: AbortSignal): Promise<number> {
     const path = `${external}/namespaces/${namespace}/${encodeURIComponent(name)}`;
     const query = { labelSelector: textOf(selector) };
     const request = this.#client.request<{ readonly items: readonly MetricValue[] }>({ method: 'GET', path, query, signal });
-    const { items } = await told(request, 'external metrics API', `${name}.external.metrics.k8s.io`);
+    const { items } = await withFetchError(request, 'external metrics API', `${name}.external.metrics.k8s.io`);
     if (items.length === 0) throw new Error('no metrics returned from external metrics API');
     return items.reduce((sum, { value }) => sum + quantityMilliValue(value), 0);
   }
@@ -151,7 +154,7 @@ function textOf(selector: LabelSelector | undefined): string | undefined {
   return text === '' ? undefined : text;
 }
 
-async function told<T>(answer: Promise<T>, from: string, resource: string): Promise<T> {
+async function withFetchError<T>(answer: Promise<T>, from: string, resource: string): Promise<T> {
   try {
     return await answer;
   } catch (error) {

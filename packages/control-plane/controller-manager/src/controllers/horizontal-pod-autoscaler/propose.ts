@@ -123,7 +123,7 @@ export async function propose(spec: V2MetricSpec, scaled: Scaled, signal: AbortS
   if (external !== undefined) {
     const { metric, target } = external;
     const find = async () => {
-      const total = await scaled.metrics.ofOutside(metric, scaled.namespace, signal).catch((error: unknown) => {
+      const total = await scaled.metrics.ofExternal(metric, scaled.namespace, signal).catch((error: unknown) => {
         const series = metric.selector === undefined ? 'nil' : labelSelectorGoText(metric.selector);
         const what = `${scaled.namespace}/${metric.name}/${series}`;
         throw new Error(`unable to get external metric ${what}: ${errorMessage(error)}`, { cause: error });

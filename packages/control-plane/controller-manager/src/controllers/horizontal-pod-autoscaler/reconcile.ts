@@ -111,7 +111,7 @@ async function rescale(
     desired = minReplicas;
     reason = 'Current number of replicas below Spec.MinReplicas';
   } else {
-    const asked = await askMetrics(key, autoscaler, scale, conditions, deps, signal);
+    const asked = await evaluateMetrics(key, autoscaler, scale, conditions, deps, signal);
     metrics = { currentMetrics: asked.statuses };
     if (asked.replicas === undefined) return { ...metrics, currentReplicas: current };
     reason = asked.replicas > current ? `${asked.name} above target` : 'All metrics below target';
@@ -150,21 +150,21 @@ async function targetOf(
 }
 
 /** The combined proposal of all metrics. Without `replicas`, the data is insufficient to scale. */
-interface Asked {
+interface CombinedProposal {
   readonly statuses: readonly V2MetricStatus[];
   readonly replicas?: number;
   readonly name?: string;
 }
 
 /** Evaluates all metrics. The highest proposal wins. */
-async function askMetrics(
+async function evaluateMetrics(
   key: string,
   autoscaler: Persisted<Autoscaler>,
   scale: Scale,
   conditions: Conditions,
   deps: AutoscalerDeps,
   signal: AbortSignal,
-): Promise<Asked> {
+): Promise<CombinedProposal> {
   const { recorder, clock } = deps;
   const { namespace } = splitKey(key);
   const selector = scale.status?.selector ?? '';
@@ -187,7 +187,7 @@ async function askMetrics(
     .byIndex(namespaceIndex, namespace)
     .filter(({ metadata }) => matchesRequirements(requirements, metadata.labels ?? {}));
   remember(key, deps, () => ({ selector }));
-  const rivals = rivalsOf(key, pods, deps);
+  const rivals = overlappingAutoscalers(key, pods, deps);
   if (rivals.length > 0) {
     const text = `pods by selector ${selector} are controlled by multiple HPAs: [${[key, ...rivals].sort().join(' ')}]`;
     recorder.warning(autoscaler, 'AmbiguousSelector', text);
@@ -243,7 +243,7 @@ async function askMetrics(
 }
 
 /** Other autoscalers that scale some of the same pods. */
-function rivalsOf(key: string, pods: readonly Pod[], { memories }: AutoscalerDeps): readonly string[] {
+function overlappingAutoscalers(key: string, pods: readonly Pod[], { memories }: AutoscalerDeps): readonly string[] {
   return [...memories].flatMap(([other, { selector }]) => {
     if (other === key || selector === '' || splitKey(other).namespace !== splitKey(key).namespace) return [];
     const requirements = parseLabelSelector(selector);

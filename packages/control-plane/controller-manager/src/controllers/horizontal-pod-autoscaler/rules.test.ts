@@ -63,7 +63,7 @@ for (const [what, text, expected] of [
   ['a pod without metrics counts as on target when scaling down', 'r100 m', 2],
   ['ignores terminating pods', 'r1000 x1000', 2],
 ] as const) {
-  test(`desired replicas for a target of 500 per pod: ${what}`, () => {
+  test(`recommends a replica count of ${expected} for a target of 500 per pod: ${what}`, () => {
     const { pods, samples } = podsOf(text);
     const grouped = groupPods(pods, samples, true, autoscalingDefaults, nowMs);
     const ratioOf = (values: PodValues) => [...values.values()].reduce((a, b) => a + b, 0) / values.size / 500;

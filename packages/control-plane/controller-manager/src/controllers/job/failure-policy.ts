@@ -11,7 +11,7 @@ export interface FailureVerdict {
 }
 
 /** The first rule that matches decides; when none does, the failure counts. */
-export function judgeFailure(policy: PodFailurePolicy | undefined, pod: Persisted<Pod>): FailureVerdict {
+export function matchFailurePolicy(policy: PodFailurePolicy | undefined, pod: Persisted<Pod>): FailureVerdict {
   for (const [index, rule] of (policy?.rules ?? []).entries()) {
     const cause = causeOf(rule, pod);
     if (cause === undefined) continue;

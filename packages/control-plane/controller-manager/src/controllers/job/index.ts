@@ -8,7 +8,8 @@ import { orphanedPodsController } from './orphaned-pods.js';
 import { type JobDeps, reconcile } from './reconcile.js';
 
 /**
- * As in Kubernetes. The backoff starts at 1 s, because a rejected pod is rarely accepted sooner.
+ * The retry backoff of Kubernetes' Job controller. It starts at 1 s, because a rejected pod is
+ * rarely accepted sooner.
  */
 const retry = { baseMs: 1_000, maxMs: 60_000 };
 const name = 'job-controller';

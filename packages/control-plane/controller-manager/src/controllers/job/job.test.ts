@@ -133,7 +133,7 @@ test('does not write the status of a Job whose state is unchanged', async () => 
   await jobs().patch('sums', { metadata: { annotations: { seen: 'yes' } } }, { namespace, type: 'merge' });
   await jobs().create({ ...sums({}), metadata: { name: 'later', namespace } });
   await eventually('a later job has its pod', () => pods().length === 2);
-  assert.equal(writes(), before + 1); // the test's own patch
+  assert.equal(writes(), before + 1); // the only new write is the test's own patch
 });
 
 test('a Job is marked as resumed even if its pods are rejected', async () => {

@@ -1,7 +1,7 @@
 import { type Container, type Job, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import type { Random } from '@flotilla/base';
 import { podOf, randomPodName } from '../../shared/pods/pod-of.js';
-import { judgeFailure } from './failure-policy.js';
+import { matchFailurePolicy } from './failure-policy.js';
 import {
   earlierFailures,
   failureCountAnnotation,
@@ -55,7 +55,7 @@ function failureCounts({ spec }: Job, predecessor: Persisted<Pod> | undefined): 
   if (spec.backoffLimitPerIndex === undefined) return {};
   if (predecessor === undefined) return { [failureCountAnnotation]: '0' };
   const { counted, ignored } = earlierFailures(predecessor);
-  const counts = judgeFailure(spec.podFailurePolicy, predecessor).counts;
+  const counts = matchFailurePolicy(spec.podFailurePolicy, predecessor).counts;
   const ignoredNow = ignored + (counts ? 0 : 1);
   return {
     [failureCountAnnotation]: String(counted + (counts ? 1 : 0)),

@@ -1,5 +1,5 @@
 import { durationMs, type Job, type Pod, type SuccessPolicy } from '@flotilla/api';
-import { judgeFailure } from './failure-policy.js';
+import { matchFailurePolicy } from './failure-policy.js';
 import { countCommon, countIndexes, type Indexes, parseIndexes } from './indexes.js';
 import { hasFailed, isIndexed } from './job-pods.js';
 import type { JobView } from './view.js';
@@ -26,7 +26,7 @@ export const completed: Verdict = {
  * Decides whether the Job ends before reaching its completions. An existing interim condition is
  * final, and failure takes precedence over success.
  */
-export function judgeJob(view: JobView, nowMs: number): Verdict | undefined {
+export function evaluateJob(view: JobView, nowMs: number): Verdict | undefined {
   const { job, active, terminating, tracked, failed } = view;
   const { spec, status } = job;
   const decided = status?.conditions?.find(
@@ -37,7 +37,7 @@ export function judgeJob(view: JobView, nowMs: number): Verdict | undefined {
     return { type: type === 'FailureTarget' ? type : 'SuccessCriteriaMet', reason, message };
   }
   for (const pod of spec.podFailurePolicy === undefined ? [] : tracked) {
-    const { message } = hasFailed(pod, job) ? judgeFailure(spec.podFailurePolicy, pod) : {};
+    const { message } = hasFailed(pod, job) ? matchFailurePolicy(spec.podFailurePolicy, pod) : {};
     if (message !== undefined) return fail('PodFailurePolicy', message);
   }
   if (failed > (spec.backoffLimit ?? 6) || restartsTooOften(job, [...active, ...terminating])) {
@@ -46,7 +46,7 @@ export function judgeJob(view: JobView, nowMs: number): Verdict | undefined {
   if ((msUntilDeadline(job, nowMs) ?? 1) <= 0) {
     return fail('DeadlineExceeded', 'Job was active longer than specified deadline');
   }
-  return isIndexed(job) ? judgeIndexes(view) : undefined;
+  return isIndexed(job) ? evaluateIndexes(view) : undefined;
 }
 
 /** @returns undefined if there is no deadline, or the Job is suspended or has not started */
@@ -57,7 +57,7 @@ export function msUntilDeadline({ spec, status }: Job, nowMs: number): number | 
   return Date.parse(status.startTime) + durationMs(spec.activeDeadlineSeconds) - nowMs;
 }
 
-function judgeIndexes({ job, succeededIndexes, failedIndexes = [] }: JobView): Verdict | undefined {
+function evaluateIndexes({ job, succeededIndexes, failedIndexes = [] }: JobView): Verdict | undefined {
   const { completions = 0, maxFailedIndexes = Infinity, successPolicy } = job.spec;
   const failed = countIndexes(failedIndexes);
   if (failed > maxFailedIndexes) {

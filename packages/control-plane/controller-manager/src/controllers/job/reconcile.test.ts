@@ -14,7 +14,7 @@ import { type JobDeps, reconcile } from './reconcile.js';
 
 const namespace = 'default';
 
-test('a pod is not counted again when the cache shows its release in the middle of a reconcile', async (t) => {
+test('a pod is not counted again when the cache shows its finalizer removal in the middle of a reconcile', async (t) => {
   const cluster = FakeCluster.onVirtualTime();
   t.after(() => cluster.stop());
   const { storage } = cluster;

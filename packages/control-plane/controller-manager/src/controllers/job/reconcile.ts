@@ -2,13 +2,13 @@ import type { Job, Persisted, Pod } from '@flotilla/api';
 import type { Clock, Random } from '@flotilla/base';
 import { done, type EventRecorder, hasReached, type ReconcileResult } from '@flotilla/controller-kit';
 import { endOfJob } from '../../shared/job-end.js';
-import { lookAgainMs, type OwnedPods } from '../../shared/pods/owned-pods.js';
+import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { type Failures, withNewFailures } from './backoff.js';
 import type { TrackingFinalizers } from './finalizers.js';
 import { isManagedExternally, isTracked } from './job-pods.js';
 import { newJobPod } from './new-pod.js';
-import { completed, judgeJob, msUntilDeadline, type Verdict } from './outcome.js';
+import { completed, evaluateJob, msUntilDeadline, type Verdict } from './outcome.js';
 import { planJob } from './plan.js';
 import { countPods, finish, settle, withSuspension } from './status.js';
 import { type JobView, viewJob } from './view.js';
@@ -68,7 +68,7 @@ export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal)
   const step = await act(view, failures, caughtUp, deps, signal);
   const error = (await track(key, view, step, failures, deps, signal)) ?? step.error;
   if (error !== undefined) throw error;
-  const waits = [caughtUp ? undefined : lookAgainMs, step.waitMs];
+  const waits = [caughtUp ? undefined : recheckMs, step.waitMs];
   const soonest = Math.min(...waits.filter((wait) => wait !== undefined));
   return soonest === Infinity ? done : { requeueAfterMs: soonest };
 }
@@ -83,7 +83,7 @@ async function act(
   const { job, active, succeeded, predecessors } = view;
   // An outcome cannot be recorded from a stale cache, and deleting pods first could change it.
   if (!caughtUp) return { removed: [], managed: false };
-  const verdict = judgeJob(view, clock.wallMs());
+  const verdict = evaluateJob(view, clock.wallMs());
   if (verdict !== undefined) {
     // Deleted pods keep their finalizers until they are counted.
     const { removed, error } = await deletePods(pods, job, active, signal);
@@ -150,21 +150,21 @@ async function track(
   const suspended = job.spec.suspend === true;
   const settled = managed && verdict === undefined;
   const first = settled ? withSuspension(counted.status, suspended, nowMs) : counted.status;
-  const told = await write(job, first);
+  const updatedJob = await write(job, first);
   if (first !== counted.status) {
     recorder.normal(job, suspended ? 'Suspended' : 'Resumed', suspended ? 'Job suspended' : 'Job resumed');
   }
 
   const { released, error } = await finalizers.release(counted.release, signal);
   const left = tracked.map(({ metadata }) => metadata.uid).filter((uid) => !released.has(uid));
-  const after = settle(told.status ?? {}, new Set(left));
+  const after = settle(updatedJob.status ?? {}, new Set(left));
   const last = verdict === undefined || counted.full || error !== undefined ? after : finish(after, verdict, nowMs);
-  const written = await write(told, last);
-  if (verdict !== undefined && endOfJob(written) !== undefined) tellEnd(written, verdict, recorder);
+  const written = await write(updatedJob, last);
+  if (verdict !== undefined && endOfJob(written) !== undefined) recordFinishEvent(written, verdict, recorder);
   return error;
 }
 
-function tellEnd(job: Persisted<Job>, { type, reason, message }: Verdict, recorder: EventRecorder): void {
+function recordFinishEvent(job: Persisted<Job>, { type, reason, message }: Verdict, recorder: EventRecorder): void {
   if (type === 'FailureTarget') {
     recorder.warning(job, reason, message);
     return;

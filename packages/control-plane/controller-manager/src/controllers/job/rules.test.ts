@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Job, JobSpec, JobStatus, Persisted, Pod, PodFailurePolicyRule } from '@flotilla/api';
 import { msUntilRetry, withNewFailures } from './backoff.js';
-import { judgeFailure } from './failure-policy.js';
+import { matchFailurePolicy } from './failure-policy.js';
 import { countCommon, countIndexes, firstMissing, hasIndex, indexesOf, indexesText, parseIndexes, union } from './indexes.js';
 import { endedMs } from './job-pods.js';
-import { judgeJob } from './outcome.js';
+import { evaluateJob } from './outcome.js';
 import { planJob } from './plan.js';
 import { countPods } from './status.js';
 import { viewJob } from './view.js';
@@ -97,7 +97,7 @@ for (const [what, rules, expected] of [
 ] as const) {
   test(`pod failure policy: ${what}`, () => {
     const [pod] = podsOf('0f');
-    assert.deepEqual(judgeFailure({ rules }, pod!), expected);
+    assert.deepEqual(matchFailurePolicy({ rules }, pod!), expected);
   });
 }
 
@@ -105,8 +105,8 @@ test('pod failure policy: a rule matches on a pod condition', () => {
   const [pod] = podsOf('0x');
   const disrupted = { ...pod!, status: { conditions: [{ type: 'DisruptionTarget', status: 'True' }] } };
   const rule = { onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] };
-  assert.equal(judgeFailure({ rules: [{ ...rule, action: 'Ignore' }] }, disrupted).counts, false);
-  const { message } = judgeFailure({ rules: [{ ...rule, action: 'FailJob' }] }, disrupted);
+  assert.equal(matchFailurePolicy({ rules: [{ ...rule, action: 'Ignore' }] }, disrupted).counts, false);
+  const { message } = matchFailurePolicy({ rules: [{ ...rule, action: 'FailJob' }] }, disrupted);
   assert.equal(message, 'Pod d/0x/0 has condition DisruptionTarget matching FailJob rule at index 0');
 });
 
@@ -166,7 +166,8 @@ for (const [what, spec, pods, status, expected] of [
     'SuccessPolicy',
   ],
 ] as const) {
-  test(`Job outcome: ${what}`, () => assert.equal(judgeJob(view(spec, pods, status), nowMs)?.reason, expected));
+  test(`early success or failure of a Job: ${what}`, () =>
+    assert.equal(evaluateJob(view(spec, pods, status), nowMs)?.reason, expected));
 }
 
 for (const [what, spec, pods, status, expected] of [
@@ -236,12 +237,12 @@ test('a full list of uncounted pods is drained after a restart', () => {
 test('a pod that matches a FailJob rule keeps its finalizer until the failure is recorded', () => {
   const failing = view({ podFailurePolicy: { rules: [exits('FailJob', 'In', 3)] } }, '0f 0r');
   assert.equal(countPods(failing, undefined, [], nowMs).release.length, 0);
-  assert.equal(countPods(failing, judgeJob(failing, nowMs), [], nowMs).release.length, 2);
+  assert.equal(countPods(failing, evaluateJob(failing, nowMs), [], nowMs).release.length, 2);
 });
 
 test('a resumed Job is not failed by the deadline of its previous run', () => {
   const status = { startTime: creationTimestamp, conditions: [{ type: 'Suspended', status: 'True' }] };
-  assert.equal(judgeJob(view({ activeDeadlineSeconds: 60, suspend: false }, '', status), nowMs), undefined);
+  assert.equal(evaluateJob(view({ activeDeadlineSeconds: 60, suspend: false }, '', status), nowMs), undefined);
 });
 
 test('lowering parallelism deletes the pod that started last', () => {

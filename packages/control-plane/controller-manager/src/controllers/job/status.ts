@@ -1,6 +1,6 @@
 import type { Job, JobCondition, JobStatus, Persisted, Pod } from '@flotilla/api';
 import { podIsReady, timestamp } from '@flotilla/controller-kit';
-import { judgeFailure } from './failure-policy.js';
+import { matchFailurePolicy } from './failure-policy.js';
 import { countIndexes, indexesText } from './indexes.js';
 import { completionIndexOf, hasFailed, isIndexed } from './job-pods.js';
 import type { Verdict } from './outcome.js';
@@ -35,9 +35,10 @@ export function countPods(
   const release: Persisted<Pod>[] = [];
   let full = false;
   for (const pod of tracked) {
-    if (!mayGo(view, verdict, pod)) continue;
+    if (!mayRemoveFinalizer(view, verdict, pod)) continue;
     const { uid } = pod.metadata;
-    // A pod that is already listed needs no room, and only its release can shorten a full list.
+    // Release pods that are already in `uncountedTerminatedPods` even if it is full, or it would
+    // never drain.
     const hasRoom = succeeded.length + failed.length < uncountedMax || succeeded.includes(uid) || failed.includes(uid);
     if (!hasRoom || release.length >= uncountedMax) {
       full = true;
@@ -48,7 +49,7 @@ export function countPods(
       if (!isIndexed(job) && !succeeded.includes(uid)) succeeded.push(uid);
     } else if ((hasFailed(pod, job) || verdict?.type === 'FailureTarget') && !failed.includes(uid)) {
       const valid = !isIndexed(job) || completionIndexOf(pod, job) !== undefined;
-      if (valid && judgeFailure(job.spec.podFailurePolicy, pod).counts) failed.push(uid);
+      if (valid && matchFailurePolicy(job.spec.podFailurePolicy, pod).counts) failed.push(uid);
     }
   }
   const staying = active.filter((pod) => !removed.includes(pod));
@@ -113,9 +114,9 @@ export function withSuspension(status: JobStatus, suspended: boolean, nowMs: num
  * Whether a pod's tracking finalizer may be removed. With a backoff limit per index, a failed pod keeps it until its replacement
  * carries the failure count. A pod that matches a `FailJob` rule keeps it until the Job's condition is written.
  */
-function mayGo({ job, predecessors }: JobView, verdict: Verdict | undefined, pod: Persisted<Pod>): boolean {
+function mayRemoveFinalizer({ job, predecessors }: JobView, verdict: Verdict | undefined, pod: Persisted<Pod>): boolean {
   if (job.metadata.deletionTimestamp !== undefined || verdict !== undefined || pod.status?.phase === 'Succeeded') return true;
-  if (!hasFailed(pod, job) || judgeFailure(job.spec.podFailurePolicy, pod).action === 'FailJob') return false;
+  if (!hasFailed(pod, job) || matchFailurePolicy(job.spec.podFailurePolicy, pod).action === 'FailJob') return false;
   return predecessors.get(completionIndexOf(pod, job) ?? -1) !== pod;
 }
 

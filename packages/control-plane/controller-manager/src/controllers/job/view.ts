@@ -1,6 +1,6 @@
 import type { Job, Persisted, Pod } from '@flotilla/api';
 import { podIsActive, podIsTerminal } from '@flotilla/controller-kit';
-import { judgeFailure } from './failure-policy.js';
+import { matchFailurePolicy } from './failure-policy.js';
 import { countIndexes, hasIndex, type Indexes, indexesOf, parseIndexes, union } from './indexes.js';
 import { completionIndexOf, earlierFailures, endedMs, hasFailed, isIndexed, isTracked } from './job-pods.js';
 
@@ -38,7 +38,7 @@ export function viewJob(job: Persisted<Job>, pods: readonly Persisted<Pod>[], is
     (pod) => pod.status?.phase === 'Succeeded' && !uncountedSucceeded.includes(pod.metadata.uid),
   );
   const newlyFailed = valid.filter((pod) => hasFailed(pod, job) && !uncountedFailed.includes(pod.metadata.uid));
-  const counted = newlyFailed.filter((pod) => judgeFailure(spec.podFailurePolicy, pod).counts);
+  const counted = newlyFailed.filter((pod) => matchFailurePolicy(spec.podFailurePolicy, pod).counts);
 
   // The API server rejects an index in both lists, so a recorded result is final. A terminating pod
   // can be recorded as failed and then succeed.
@@ -72,7 +72,7 @@ export function indexesOfPods(job: Job, pods: readonly Pod[]): Indexes {
 function failsIndex(job: Job, pod: Persisted<Pod>): boolean {
   const { backoffLimitPerIndex, podFailurePolicy } = job.spec;
   if (backoffLimitPerIndex === undefined || !hasFailed(pod, job)) return false;
-  const { counts, action } = judgeFailure(podFailurePolicy, pod);
+  const { counts, action } = matchFailurePolicy(podFailurePolicy, pod);
   return action === 'FailIndex' || (counts && earlierFailures(pod).counted >= backoffLimitPerIndex);
 }
 

@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { matching, only, together } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { isToBeMade, isToGo } from './plan.js';
+import { needsDeletion, needsProvisioning } from './plan.js';
 import { type ProvisionerDeps, provision, remove } from './reconcile.js';
 
 const name = 'local-volume-provisioner';
@@ -26,10 +26,10 @@ export const localVolumeProvisioner: Controller = {
     };
     return together(
       newController(`${name}-claims`, { workers: 4 })
-        .for(claims, matching(isToBeMade))
+        .for(claims, matching(needsProvisioning))
         .complete((key, signal) => provision(key, deps, signal)),
       newController(`${name}-volumes`, { workers: 4 })
-        .for(volumes, only('create', 'update'), matching(isToGo))
+        .for(volumes, only('create', 'update'), matching(needsDeletion))
         .complete((key, signal) => remove(key, deps, signal)),
     );
   },

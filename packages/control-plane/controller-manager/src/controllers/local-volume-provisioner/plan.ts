@@ -3,15 +3,15 @@ import { claimReference, volumeAnnotations } from '@flotilla/controller-kit';
 
 const provisioner = 'flotilla.local/folder';
 const hostname = 'kubernetes.io/hostname';
-const onlyHere = ['ReadWriteOnce', 'ReadWriteOncePod'];
+const singleNodeAccessModes = ['ReadWriteOnce', 'ReadWriteOncePod'];
 
-export function isToBeMade({ metadata, spec }: PersistentVolumeClaim): boolean {
+export function needsProvisioning({ metadata, spec }: PersistentVolumeClaim): boolean {
   const isOurs = metadata.annotations?.[volumeAnnotations.provisioner] === provisioner;
   return isOurs && (spec.volumeName ?? '') === '' && metadata.deletionTimestamp === undefined;
 }
 
 /** Whether this provisioner must delete the volume: it is Released, with the Delete policy. */
-export function isToGo({ metadata, spec, status }: PersistentVolume): boolean {
+export function needsDeletion({ metadata, spec, status }: PersistentVolume): boolean {
   const isOurs = metadata.annotations?.[volumeAnnotations.provisionedBy] === provisioner;
   return isOurs && status?.phase === 'Released' && spec?.persistentVolumeReclaimPolicy === 'Delete';
 }
@@ -19,7 +19,7 @@ export function isToGo({ metadata, spec, status }: PersistentVolume): boolean {
 /** Why a node-local directory cannot satisfy the claim, or undefined if it can. */
 export function refusalOf({ spec }: PersistentVolumeClaim): string | undefined {
   if (spec.volumeMode === 'Block') return 'volumeMode Block is not supported; use Filesystem';
-  const others = (spec.accessModes ?? []).filter((mode) => !onlyHere.includes(mode));
+  const others = (spec.accessModes ?? []).filter((mode) => !singleNodeAccessModes.includes(mode));
   return others.length === 0
     ? undefined
     : `a node-local directory can only be ReadWriteOnce or ReadWriteOncePod, not ${others.join(', ')}`;

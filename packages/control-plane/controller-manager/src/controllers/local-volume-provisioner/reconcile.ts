@@ -10,7 +10,7 @@ import { errorMessage } from '@flotilla/base';
 import type { Informer, ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, volumeAnnotations } from '@flotilla/controller-kit';
 import { unlessGone } from '../../shared/not-found.js';
-import { isToBeMade, isToGo, planVolume, refusalOf, volumeName } from './plan.js';
+import { needsDeletion, needsProvisioning, planVolume, refusalOf, volumeName } from './plan.js';
 
 export interface ProvisionerDeps {
   readonly claims: Informer<PersistentVolumeClaim>;
@@ -33,7 +33,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   const { claims, volumes, nodes, classes, recorder, askKubelet } = deps;
   const claim = claims.get(key);
   const storageClass = claim && classes.get(storageClassOf(claim));
-  if (claim === undefined || storageClass === undefined || !isToBeMade(claim)) return done;
+  if (claim === undefined || storageClass === undefined || !needsProvisioning(claim)) return done;
   const failed = (why: string) =>
     recorder.warning(
       claim,
@@ -74,7 +74,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
 export async function remove(key: string, deps: ProvisionerDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { volumes, nodes, recorder, askKubelet } = deps;
   const volume = volumes.get(key);
-  if (volume === undefined || !isToGo(volume)) return done;
+  if (volume === undefined || !needsDeletion(volume)) return done;
   const [here] = volume.spec?.nodeAffinity?.required?.nodeSelectorTerms?.[0]?.matchExpressions ?? [];
   const node = nodes.list().find(({ metadata }) => here?.values?.includes(metadata.labels?.[here.key] ?? metadata.name));
   try {

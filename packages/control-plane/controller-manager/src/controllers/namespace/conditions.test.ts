@@ -6,11 +6,11 @@ const nothing: EmptyingReport = { undiscovered: new Map(), failures: [], remaini
 const now = '2026-01-02T00:00:00Z';
 
 describe('conditions of a terminating namespace', () => {
-  const fine = conditionsAfter([], nothing, '2026-01-01T00:00:00Z');
+  const okConditions = conditionsAfter([], nothing, '2026-01-01T00:00:00Z');
 
   test('all are False when nothing remains or failed', () => {
     assert.deepEqual(
-      fine.map(({ type, status, reason }) => `${type}=${status} ${reason}`),
+      okConditions.map(({ type, status, reason }) => `${type}=${status} ${reason}`),
       [
         'NamespaceDeletionDiscoveryFailure=False ResourcesDiscovered',
         'NamespaceDeletionGroupVersionParsingFailure=False ParsedGroupVersions',
@@ -19,7 +19,7 @@ describe('conditions of a terminating namespace', () => {
         'NamespaceFinalizersRemaining=False ContentHasNoFinalizers',
       ],
     );
-    assert.deepEqual(conditionsAfter(fine, nothing, now), fine);
+    assert.deepEqual(conditionsAfter(okConditions, nothing, now), okConditions);
   });
 
   const rows: readonly (readonly [Partial<EmptyingReport>, string, string, string])[] = [
@@ -52,14 +52,14 @@ describe('conditions of a terminating namespace', () => {
   ];
   for (const [report, type, reason, message] of rows) {
     test(`sets a condition with reason ${reason}`, () => {
-      const changed = conditionsAfter(fine, { ...nothing, ...report }, now).filter((one) => !fine.includes(one));
+      const changed = conditionsAfter(okConditions, { ...nothing, ...report }, now).filter((one) => !okConditions.includes(one));
       assert.deepEqual(changed, [{ type, status: 'True', reason, message, lastTransitionTime: now }]);
     });
   }
 
   test('a new message keeps the transition time', () => {
     const withPods = (count: number) => ({ ...nothing, remaining: new Map([['pods.', count]]) });
-    const later = conditionsAfter(conditionsAfter(fine, withPods(2), now), withPods(1), '2026-01-03T00:00:00Z');
+    const later = conditionsAfter(conditionsAfter(okConditions, withPods(2), now), withPods(1), '2026-01-03T00:00:00Z');
     assert.equal(later.find(({ type }) => type === 'NamespaceContentRemaining')?.lastTransitionTime, now);
   });
 

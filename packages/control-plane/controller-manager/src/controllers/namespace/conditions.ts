@@ -12,12 +12,12 @@ export interface EmptyingReport {
   readonly finalizers: ReadonlyMap<string, number>;
 }
 
-interface Told {
+interface ReasonAndMessage {
   readonly reason: string;
   readonly message: string;
 }
 
-const fine = {
+const okConditions = {
   NamespaceDeletionDiscoveryFailure: { reason: 'ResourcesDiscovered', message: 'All resources successfully discovered' },
   NamespaceDeletionGroupVersionParsingFailure: {
     reason: 'ParsedGroupVersions',
@@ -43,10 +43,10 @@ export function conditionsAfter(
   report: EmptyingReport,
   now: string,
 ): readonly NamespaceCondition[] {
-  const trouble = troubleOf(report);
-  const others = before.filter(({ type }) => !Object.hasOwn(fine, type));
-  const ours = Object.entries(fine).map(([type, good]) => {
-    const bad = trouble[type as keyof typeof fine]; // `type` is a key of `fine`
+  const trouble = failureConditionsOf(report);
+  const others = before.filter(({ type }) => !Object.hasOwn(okConditions, type));
+  const ours = Object.entries(okConditions).map(([type, good]) => {
+    const bad = trouble[type as keyof typeof okConditions]; // `type` is a key of `okConditions`
     const condition = { type, status: bad === undefined ? 'False' : 'True', ...(bad ?? good) };
     const old = before.find((one) => one.type === type);
     const same = old?.status === condition.status && old.reason === condition.reason && old.message === condition.message;
@@ -56,7 +56,7 @@ export function conditionsAfter(
   return [...others, ...ours];
 }
 
-function troubleOf(report: EmptyingReport): Partial<Record<keyof typeof fine, Told>> {
+function failureConditionsOf(report: EmptyingReport): Partial<Record<keyof typeof okConditions, ReasonAndMessage>> {
   const { undiscovered, failures, remaining, finalizers } = report;
   return {
     ...(undiscovered.size > 0 && {

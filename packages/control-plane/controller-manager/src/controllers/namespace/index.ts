@@ -15,7 +15,8 @@ export const namespaceController: Controller = {
     const terminatingSince = new Map<string, number>();
     namespaces.addHandler({ deleted: ({ metadata }) => void terminatingSince.delete(metadata.uid) });
     const deps = { client, namespaces, served, terminatingSince };
-    // Pods terminate gracefully; all other objects are deleted immediately.
+    // Watch pod deletions, because only pods terminate gracefully. Other objects are deleted
+    // immediately.
     return newController('namespace-controller', { workers })
       .watches(namespaces, ({ metadata }) => terminating(metadata.name))
       .watches(informers.informer(resourceTypes.pods), ({ metadata }) => terminating(metadata.namespace), only('delete'))

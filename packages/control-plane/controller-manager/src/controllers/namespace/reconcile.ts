@@ -18,7 +18,7 @@ export interface NamespaceDeps {
  * The poll interval for objects whose deletion triggers no event here, such as those with
  * finalizers.
  */
-const lookAgainMs = 5_000;
+const recheckMs = 5_000;
 /**
  * Objects can still appear after a namespace is deleted: a create may be in flight, or another API server's cache
  * may lag. Only a pass that starts this much later proves that the namespace is empty.
@@ -43,12 +43,12 @@ export async function reconcile(key: string, deps: NamespaceDeps, signal: AbortS
   const namespace = await unlessGone(deps.client.resource(resourceTypes.namespaces).get(key, { signal }));
   if (namespace?.metadata.uid !== cached.metadata.uid || !needsEmptying(namespace)) return done;
   const report = await empty(deps.client, key, discovery, signal);
-  const told = await tell(namespace, report, deps, signal);
+  const updated = await writeConditions(namespace, report, deps, signal);
   const [failure] = [...report.failures, ...report.undiscovered.values()];
   if (failure !== undefined) throw failure;
-  if (report.remaining.size > 0) return { requeueAfterMs: lookAgainMs };
+  if (report.remaining.size > 0) return { requeueAfterMs: recheckMs };
   if (nowMs < sinceMs + settleMs) return { requeueAfterMs: sinceMs + settleMs - deps.client.clock.monotonicMs() };
-  if (told !== undefined) await finalize(told, deps, signal);
+  if (updated !== undefined) await finalize(updated, deps, signal);
   return done;
 }
 
@@ -60,7 +60,7 @@ function needsEmptying({ metadata, spec }: Namespace): boolean {
  * Writes the deletion conditions. They only inform, so a rejected write does not stop the deletion.
  * @returns the last known state of the namespace, or undefined if it no longer exists
  */
-async function tell(
+async function writeConditions(
   namespace: Persisted<Namespace>,
   report: EmptyingReport,
   { client }: NamespaceDeps,

@@ -76,7 +76,8 @@ async function reconcile(name: string, deps: NodeIpamDeps, signal: AbortSignal):
       maskSize: deps.maskSize,
       taken: [...deps.serviceCidrs, ...others.flatMap(podCidrsOf), ...reserved],
       otherAddresses: others.flatMap(addressesOf),
-      // A node that joins again may have its CIDR back.
+      // Do not avoid this node's own former CIDR, so that it can get that CIDR back when it
+      // rejoins.
       released: [...deps.released].filter(([, owner]) => owner !== name).map(([cidr]) => cidr),
     });
   if (podCIDR === undefined) {

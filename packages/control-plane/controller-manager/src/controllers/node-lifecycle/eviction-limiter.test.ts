@@ -41,7 +41,7 @@ for (const [size, unhealthy, rate] of [
   });
 }
 
-test('a full disruption needs a counted node, and none that is Ready', () => {
+test('a full disruption requires at least one non-excluded node, and that no such node is Ready', () => {
   const isFull = (...nodes: Node[]) => zoneRates(nodes, defaultNodeEviction).isFullDisruption;
   assert.equal(isFull(node('a', 'False'), node('b', 'Unknown'), node('c', 'True', excluded)), true);
   assert.equal(isFull(node('a', 'False', excluded)), false);

@@ -64,7 +64,8 @@ export const nodeLifecycleController: Controller = {
       clock,
       log,
     };
-    // A write that keeps failing must not delay the node's next heartbeat check.
+    // Cap the backoff, so that a write that keeps failing does not delay the node's next heartbeat
+    // check.
     const retry = { baseMs: 5, maxMs: settings.nodeMonitorPeriodMs };
     const run = newController('node-lifecycle-controller', { workers, retry })
       .for(nodes, only('create', 'update'))

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Node, Taint } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import { Heartbeats } from './heartbeats.js';
-import { planLabels, planTaints, silentConditions } from './plan.js';
+import { planLabels, planTaints, unknownConditions } from './plan.js';
 
 const nowMs = Date.parse('2026-01-01T01:00:00Z');
 
@@ -65,14 +65,14 @@ for (const [what, given, evict, expected] of [
 }
 
 test('sets the conditions of an unresponsive node to Unknown, only once', () => {
-  const conditions = silentConditions(node('True', { pressure: 'NetworkUnavailable' }), nowMs);
+  const conditions = unknownConditions(node('True', { pressure: 'NetworkUnavailable' }), nowMs);
   assert.deepEqual(
     conditions?.map(({ type, status }) => `${type}=${status}`),
     ['Ready=Unknown', 'NetworkUnavailable=True', 'MemoryPressure=Unknown', 'DiskPressure=Unknown', 'PIDPressure=Unknown'],
   );
   const ready = conditions?.find(({ type }) => type === 'Ready');
   assert.deepEqual([ready?.lastHeartbeatTime, ready?.lastTransitionTime], ['then', '2026-01-01T01:00:00Z']);
-  assert.equal(silentConditions({ ...node('True'), status: { conditions: conditions ?? [] } }, nowMs), undefined);
+  assert.equal(unknownConditions({ ...node('True'), status: { conditions: conditions ?? [] } }, nowMs), undefined);
 });
 
 test('measures the time since the last observed heartbeat on the local clock', () => {
@@ -105,7 +105,7 @@ test('marking a node Unknown keeps the order of its conditions', () => {
   const types = ['MemoryPressure', 'DiskPressure', 'PIDPressure', 'Ready', 'KernelDeadlock'];
   const status = { conditions: types.map((type) => ({ type, status: 'False' })) };
   assert.deepEqual(
-    silentConditions({ ...node('True'), status }, nowMs)?.map(({ type }) => type),
+    unknownConditions({ ...node('True'), status }, nowMs)?.map(({ type }) => type),
     types,
   );
 });

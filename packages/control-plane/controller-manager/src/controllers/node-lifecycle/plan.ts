@@ -25,7 +25,7 @@ function conditionOf(node: Node, type: string): NodeCondition | undefined {
  * The conditions of a node whose kubelet missed its heartbeats: the ones it reports become Unknown.
  * @returns undefined if they already are
  */
-export function silentConditions(node: Node, nowMs: number): readonly NodeCondition[] | undefined {
+export function unknownConditions(node: Node, nowMs: number): readonly NodeCondition[] | undefined {
   if (reported.every((type) => conditionOf(node, type)?.status === 'Unknown')) return undefined;
   const now = timestamp(nowMs);
   const unknown = reported.map((type): NodeCondition => {

@@ -14,7 +14,7 @@ import { nodeIsReady } from '../../shared/node-is-ready.js';
 import { unlessGone } from '../../shared/not-found.js';
 import type { EvictionLimiter } from './eviction-limiter.js';
 import type { Heartbeats } from './heartbeats.js';
-import { hasPostedStatus, isEvicting, planLabels, planTaints, readyStatusOf, silentConditions } from './plan.js';
+import { hasPostedStatus, isEvicting, planLabels, planTaints, readyStatusOf, unknownConditions } from './plan.js';
 
 export interface NodeLifecycleDeps {
   readonly nodes: ObjectReader<Node>;
@@ -42,10 +42,10 @@ export async function reconcile(name: string, deps: NodeLifecycleDeps, signal: A
   const silentMs = deps.heartbeats.silentMs(name);
   const graceLeftMs = (hasPostedStatus(node) ? deps.graceMs : deps.startupGraceMs) - silentMs;
   const isSilent = graceLeftMs <= 0;
-  const conditions = isSilent ? silentConditions(node, deps.clock.wallMs()) : undefined;
+  const conditions = isSilent ? unknownConditions(node, deps.clock.wallMs()) : undefined;
   if (conditions !== undefined) {
-    if (await livesAfterAll(node, deps, signal)) return { requeueAfterMs: deps.periodMs };
-    await declareSilent(node, conditions, silentMs, deps, signal);
+    if (await hasLiveHeartbeat(node, deps, signal)) return { requeueAfterMs: deps.periodMs };
+    await markUnknown(node, conditions, silentMs, deps, signal);
     return done; // the status update requeues the node
   }
   const evictInMs = msUntilEviction(node, deps.limiter);
@@ -68,7 +68,7 @@ function msUntilEviction(node: Persisted<Node>, limiter: EvictionLimiter): numbe
 }
 
 /** Checks for a heartbeat with live reads before pods are evicted, in case the watches stalled. */
-async function livesAfterAll(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<boolean> {
+async function hasLiveHeartbeat(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<boolean> {
   const { name } = node.metadata;
   const live = await deps.nodeClient.get(name, { signal });
   const nodeMoved = deps.heartbeats.seeNode(live);
@@ -81,7 +81,7 @@ async function livesAfterAll(node: Persisted<Node>, deps: NodeLifecycleDeps, sig
   }
 }
 
-async function declareSilent(
+async function markUnknown(
   node: Persisted<Node>,
   conditions: NonNullable<NonNullable<Node['status']>['conditions']>,
   silentMs: number,

@@ -12,7 +12,9 @@ export interface ZoneRates {
 }
 
 const exclusionLabel = 'node.kubernetes.io/exclude-disruption';
-/** Fewer unhealthy nodes never make a partial disruption, whatever their share. */
+/**
+ * The minimum number of unhealthy nodes for a partial disruption, whatever their share of the zone.
+ */
 const disruptedNodesMin = 3;
 
 /** The node's region and zone. Nodes without these labels share one zone. */

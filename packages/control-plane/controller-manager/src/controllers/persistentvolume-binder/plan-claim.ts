@@ -13,7 +13,7 @@ import { isInTreePlugin, missingPluginMessage } from './in-tree-plugins.js';
 
 const defaultAnnotations = ['storageclass.kubernetes.io/is-default-class', 'storageclass.beta.kubernetes.io/is-default-class'];
 
-interface Told {
+interface ClaimEvent {
   readonly type: 'Normal' | 'Warning';
   readonly reason: string;
   readonly message: string;
@@ -25,9 +25,9 @@ export type ClaimPlan =
   /** The claim has no storage class, and gets the default one retroactively. */
   | { readonly do: 'classify'; readonly storageClassName: string }
   /** The claim stays Pending. `provisioner` names the one that must create its volume. */
-  | { readonly do: 'wait'; readonly told: Told; readonly provisioner?: string }
+  | { readonly do: 'wait'; readonly claimEvent: ClaimEvent; readonly provisioner?: string }
   /** The claim becomes Lost: its volume was deleted or is bound to another claim. */
-  | { readonly do: 'lose'; readonly told: Told };
+  | { readonly do: 'lose'; readonly claimEvent: ClaimEvent };
 
 export interface Storage {
   readonly volumes: readonly Persisted<PersistentVolume>[];
@@ -54,7 +54,7 @@ export function planClaim(claim: Persisted<PersistentVolumeClaim>, storage: Stor
 }
 
 function checkBound(claim: Persisted<PersistentVolumeClaim>, volume: Persisted<PersistentVolume> | undefined): ClaimPlan {
-  const lose = (reason: string, message: string): ClaimPlan => ({ do: 'lose', told: { type: 'Warning', reason, message } });
+  const lose = (reason: string, message: string): ClaimPlan => ({ do: 'lose', claimEvent: { type: 'Warning', reason, message } });
   if ((claim.spec.volumeName ?? '') === '') {
     return lose('ClaimLost', 'Bound claim has lost reference to PersistentVolume. Data on the volume is lost!');
   }
@@ -69,7 +69,8 @@ function findOne(claim: Persisted<PersistentVolumeClaim>, { volumes, classes, po
   const storageClass = classes.find(({ metadata }) => metadata.name === className);
   const chosen = claim.metadata.annotations?.[volumeAnnotations.selectedNode] !== undefined;
   const delayed = storageClass?.volumeBindingMode === 'WaitForFirstConsumer';
-  // Even after a node is selected, a free volume may be out of that node's reach.
+  // With WaitForFirstConsumer, bind only pre-bound volumes: any other may be unreachable from the
+  // selected node.
   const volume = findVolume(claim, volumes, delayed);
   if (volume !== undefined) return { do: 'bind', volume };
   if (delayed && !chosen) {
@@ -105,6 +106,6 @@ function defaultOf(classes: readonly Persisted<StorageClass>[]): string | undefi
   return defaults.sort((a, b) => compareText(b.creationTimestamp, a.creationTimestamp) || compareText(a.name, b.name))[0]?.name;
 }
 
-function wait(reason: string, message: string, type: Told['type']): Extract<ClaimPlan, { do: 'wait' }> {
-  return { do: 'wait', told: { type, reason, message } };
+function wait(reason: string, message: string, type: ClaimEvent['type']): Extract<ClaimPlan, { do: 'wait' }> {
+  return { do: 'wait', claimEvent: { type, reason, message } };
 }

@@ -172,12 +172,12 @@ for (const [what, asked, volumes, expected, others] of [
     'ClaimMisbound',
   ],
 ] as const) {
-  test(`claim: ${what}`, () => {
+  test(`syncing a PersistentVolumeClaim: ${what}`, () => {
     const plan = planClaim(asked, { volumes, classes, pods: [], ...others });
     if (plan.do === 'bind') return assert.equal(plan.volume.metadata.name, expected);
     if (plan.do === 'classify') return assert.equal(`classify ${plan.storageClassName}`, expected);
     const maker = plan.do === 'wait' && plan.provisioner !== undefined ? ` for ${plan.provisioner}` : '';
-    return assert.equal(`${plan.told.reason}${maker}`, expected);
+    return assert.equal(`${plan.claimEvent.reason}${maker}`, expected);
   });
 }
 
@@ -187,7 +187,7 @@ test('claim: names all pods that wait to be scheduled', () => {
     classes,
     pods: [pod, { ...pod, metadata: meta('q') }],
   });
-  assert.equal(plan.do === 'wait' && plan.told.message, 'waiting for pods p,q to be scheduled');
+  assert.equal(plan.do === 'wait' && plan.claimEvent.message, 'waiting for pods p,q to be scheduled');
 });
 
 const deleted = { claimRef: held('c'), persistentVolumeReclaimPolicy: 'Delete' } as const;
@@ -242,7 +242,7 @@ for (const [what, asked, owner, expected] of [
     'Available without uid',
   ],
 ] as const) {
-  test(`volume: ${what}`, () => {
+  test(`syncing a PersistentVolume: ${what}`, () => {
     const plan = planVolume(asked, owner);
     assert.equal(`${plan?.phase}${plan?.unbind === undefined ? '' : ` without ${plan.unbind}`}`, expected);
   });

@@ -48,7 +48,7 @@ async function reserveForUnboundClaim(): Promise<void> {
   await eventually('it reports the mismatch', () => hasEvent(/^Cannot bind PersistentVolume "disk" .* incompatible volumeMode/));
 }
 
-test('binds a claim to the volume that it names when the volume appears, also after a loss', async () => {
+test('binds a claim to the volume in volumeName when that volume appears, even if the claim is Lost', async () => {
   createClaim({ volumeName: 'disk' });
   await eventually('the claim waits', () => hasEvent(/^volume "disk" not found/));
   await probe();

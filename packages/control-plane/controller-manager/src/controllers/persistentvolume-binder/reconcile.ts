@@ -36,7 +36,10 @@ export interface BinderDeps {
 }
 
 const { bindCompleted, boundByController } = volumeAnnotations;
-/** On a volume whose file system has not been expanded yet. */
+/**
+ * The annotation with the previous capacity of a volume whose file system has not been expanded
+ * yet.
+ */
 const preResizeCapacity = 'volume.alpha.kubernetes.io/pre-resize-capacity';
 /** Events expire, so a pending claim's event is repeated at this interval. */
 const pendingResyncMs = 10 * 60_000;
@@ -59,7 +62,7 @@ export async function reconcileClaim(key: string, deps: BinderDeps, signal: Abor
   } else if (plan.do === 'classify') {
     await claims.resource.update({ ...claim, spec: { ...claim.spec, storageClassName: plan.storageClassName } }, { signal });
   } else {
-    const { type, reason, message } = plan.told;
+    const { type, reason, message } = plan.claimEvent;
     if (type === 'Normal') recorder.normal(claim, reason, message);
     else if (claim.status?.phase !== 'Lost') recorder.warning(claim, reason, message);
     const provisioner = plan.do === 'wait' ? plan.provisioner : undefined;
@@ -128,7 +131,7 @@ function capacityBeforeResize({ metadata }: Volume): { readonly storage: string 
   }
 }
 
-/** A volume's message belongs to its phase, and changes only with it. */
+/** Writes a volume's phase. The status message is updated only when the phase changes. */
 async function writePhase(
   volumes: BinderDeps['volumes'],
   volume: Volume,

@@ -8,7 +8,10 @@ type Claim = Persisted<PersistentVolumeClaim>;
 
 const name = 'persistentvolumeclaim-protection-controller';
 const finalizer = 'kubernetes.io/pvc-protection';
-/** The cache may never show a short-lived pod, so its deletion may trigger no event. */
+/**
+ * The requeue delay for a claim that an uncached pod uses. The deletion of a short-lived pod may
+ * trigger no event.
+ */
 const uncachedPodRetryMs = 5_000;
 
 /**
@@ -38,7 +41,8 @@ export const pvcProtectionController: Controller = {
         await setFinalizers(claim, [...(claim.metadata.finalizers ?? []), finalizer]);
 
       const candidates = unusedBy(pods.byIndex(namespaceIndex, namespace), all.filter(awaitsRelease));
-      // The cache may not show a pod yet that was scheduled just before the deletion.
+      // List pods from the API server: the cache may lack a pod that was scheduled just before the
+      // claim was deleted.
       const live = candidates.length === 0 ? [] : (await pods.resource.list({ namespace, signal })).items;
       const unused = unusedBy(live, candidates);
       for (const claim of unused) await setFinalizers(claim, claim.metadata.finalizers?.filter((one) => one !== finalizer) ?? []);

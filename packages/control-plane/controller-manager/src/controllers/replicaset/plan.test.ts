@@ -46,7 +46,7 @@ for (const [what, first, second] of [
   ['more restarts before fewer', { node: 'n', readySince: early, restarts: 3 }, { node: 'n', readySince: early }],
   ['newer before older', { node: 'n', readySince: early, created: late }, { node: 'n', readySince: early }],
 ] as const) {
-  test(`deletion ranks ${what}`, () => {
+  test(`a scale-down deletes pods in order: ${what}`, () => {
     const pods = [pod('second', second), pod('first', first)];
     assert.deepEqual(
       rankForDeletion(pods, [], nowMs).map(({ metadata }) => metadata.name),

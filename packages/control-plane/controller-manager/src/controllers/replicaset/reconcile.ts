@@ -10,7 +10,7 @@ import {
   type ReconcileResult,
   withoutZeroes,
 } from '@flotilla/controller-kit';
-import { lookAgainMs, type OwnedPods } from '../../shared/pods/owned-pods.js';
+import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
 import { podOf, randomPodName } from '../../shared/pods/pod-of.js';
 import { planReplicas, type Replicated } from './plan.js';
 import { observeReplicas, type ReplicaFailure, sameStatus } from './status.js';
@@ -37,14 +37,14 @@ export async function reconcile<O extends KubernetesObject & Replicated>(
   const error = managed ? await manage(owner, active, deps, signal) : undefined;
   const failure = error === undefined ? undefined : failureOf(owner, active, error);
   const { status, nextAvailableMs } = observeReplicas(owner, active, failure, clock.wallMs());
-  // A ReplicationController's status lacks the field.
+  // A ReplicationController's status has no `terminatingReplicas`.
   const terminating = deps.type.kind === 'ReplicaSet' ? { terminatingReplicas: countTerminating(owner, pods) } : {};
   if (!sameStatus(owner.status, { ...status, ...terminating })) {
     const written = { ...withoutZeroes(status), replicas: status.replicas, ...terminating };
     await pods.owners.resource.updateStatus({ ...owner, status: written }, { signal });
   }
   if (error !== undefined) throw error;
-  if (!caughtUp) return { requeueAfterMs: lookAgainMs };
+  if (!caughtUp) return { requeueAfterMs: recheckMs };
   return nextAvailableMs === undefined ? done : { requeueAfterMs: nextAvailableMs };
 }
 

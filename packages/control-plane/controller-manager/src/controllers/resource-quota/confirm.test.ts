@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { confirmCount, type Look } from './confirm.js';
+import { confirmCount, type UsageSample } from './confirm.js';
 
 type Usage = Readonly<Record<string, string>>;
 
-const rows: readonly (readonly [string, Usage, Usage, Look | undefined, Usage, boolean])[] = [
+const rows: readonly (readonly [string, Usage, Usage, UsageSample | undefined, Usage, boolean])[] = [
   ['records the first usage immediately', { pods: '2' }, {}, undefined, { pods: '2' }, false],
   ['records higher usage immediately', { pods: '2' }, { pods: '1' }, undefined, { pods: '2' }, false],
   ['defers lower usage until a second count', { pods: '1' }, { pods: '2' }, undefined, { pods: '2' }, true],

@@ -3,7 +3,7 @@ import { compareQuantities, parseQuantity, quantityText } from '@flotilla/api';
 type Usage = Readonly<Record<string, string>>;
 
 /** A quota's `status.used` at an earlier sync. */
-export interface Look {
+export interface UsageSample {
   readonly used: Usage;
 }
 
@@ -18,7 +18,7 @@ export interface Look {
 export function confirmCount(
   counted: Usage,
   current: Usage,
-  earlier: Look | undefined,
+  earlier: UsageSample | undefined,
 ): { readonly used: Usage; readonly open: boolean } {
   let open = false;
   const used = Object.entries(counted).map(([name, amount]) => {

@@ -15,7 +15,7 @@ import { type Informer, keyOf, namespaceIndex, type ServedResource } from '@flot
 import { changed, done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { unlessGone } from '../../shared/not-found.js';
-import { confirmCount, type Look } from './confirm.js';
+import { confirmCount, type UsageSample } from './confirm.js';
 
 const name = 'resourcequota-controller';
 const workers = 2;
@@ -57,7 +57,7 @@ export const resourceQuotaController: Controller = {
       const resource = { group: type.group, resource: type.plural };
       const informer = informers.informer<KubernetesObject>(type);
       const limits = ({ spec }: ResourceQuota) => quotaNamesOf(resource, Object.keys(spec?.hard ?? {})).length > 0;
-      // An update can also move unchanged usage into or out of a quota's scope.
+      // Compare scopes too: an update can move unchanged usage into or out of a quota's scope.
       const usage = (object: Persisted) => ({
         amounts: quotaUsageOf(resource, object as object, clock.wallMs()),
         inScope: quotas
@@ -75,7 +75,8 @@ export const resourceQuotaController: Controller = {
       );
       const one = { resource, informer };
       counted.add(one);
-      // An empty list causes no event, but its count of zero must be reported.
+      // Recount once the cache has synced: an empty list causes no event, but its count of zero
+      // must be reported.
       informer.synced(gone).then(
         () => enqueue(quotas.list().filter(limits)),
         () => undefined,
@@ -88,12 +89,12 @@ export const resourceQuotaController: Controller = {
       gone.addEventListener('abort', remove, { once: true });
     };
 
-    const looks = new Map<string, Look & { readonly atMs: number }>();
+    const samples = new Map<string, UsageSample & { readonly atMs: number }>();
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const quota = quotas.get(key);
       if (quota === undefined) {
-        looks.delete(key);
+        samples.delete(key);
         return done;
       }
       const { namespace = '' } = quota.metadata;
@@ -106,15 +107,16 @@ export const resourceQuotaController: Controller = {
       const counts = recountQuota(quota, objects, clock.wallMs());
       const { hard: hardBefore, used: usedBefore = {} } = quota.status ?? {};
       const nowMs = clock.monotonicMs();
-      const look = looks.get(key);
-      const settled = look !== undefined && nowMs - look.atMs >= settleMs;
-      const { used, open } = confirmCount(counts.used ?? {}, usedBefore, settled ? look : undefined);
-      // A write that fails may still have lowered the usage, which makes the earlier value invalid.
-      if (!open || settled) looks.delete(key);
+      const sample = samples.get(key);
+      const settled = sample !== undefined && nowMs - sample.atMs >= settleMs;
+      const { used, open } = confirmCount(counts.used ?? {}, usedBefore, settled ? sample : undefined);
+      // Drop the earlier usage sample before the status write, which may lower the usage even if it
+      // returns an error.
+      if (!open || settled) samples.delete(key);
       if (!equalJson({ hard: counts.hard, used }, { hard: hardBefore, used: usedBefore })) {
         await unlessGone(statuses.updateStatus({ ...quota, status: { hard: counts.hard ?? {}, used } }, { signal }));
       }
-      if (open && !looks.has(key)) looks.set(key, { atMs: nowMs, used });
+      if (open && !samples.has(key)) samples.set(key, { atMs: nowMs, used });
       return open ? { requeueAfterMs: settleMs } : done;
     };
     return async (signal) => {

@@ -61,7 +61,7 @@ test('publishes the ready nodes that are not excluded, and prefers valid externa
   await expectStatus('web', ['10.0.0.2']);
 });
 
-test('a port stays with its holder even against an older Service, and is reassigned once free', async (t) => {
+test('a Service keeps a port that an older Service requests, and the port is reassigned once it is free', async (t) => {
   const { storage, services, create, expectStatus } = await start(t);
   await create('a', 80);
   await create('b', 81);
@@ -103,7 +103,7 @@ test('omits nodes with a conflicting hostPort, or without an endpoint under poli
   await expectStatus('local', ['10.0.0.1']);
 });
 
-test('withdraws its addresses when it is turned off', async (t) => {
+test('disabling the node load balancer removes its addresses from Services', async (t) => {
   const on = await start(t);
   await on.create('web', 80);
   const { status = {} } = await on.expectStatus('web', both);

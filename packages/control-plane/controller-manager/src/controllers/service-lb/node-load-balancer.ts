@@ -13,7 +13,7 @@ import { changed, done, type ManagerContext, type Runnable, timestamp, tryEach }
 import { type Assignment, hostPortsOf, isReady, planNodeAddresses } from './plan-node-addresses.js';
 
 const name = 'node-load-balancer';
-/** Services compete for ports, so they are reconciled together. */
+/** The only work queue key. Services compete for ports, so they are reconciled together. */
 const everything = ['all'];
 const byHostPort = `${name}/host-port`;
 const byService = `${name}/service`;

@@ -51,7 +51,7 @@ export function isReady({ status }: Node): boolean {
   return status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
 }
 
-/** @param owners who has each port; the Service's new ports are added */
+/** @param owners the owner of each port; the Service's new ports are added */
 function assign(service: Persisted<Service>, owners: Map<string, string>, inputs: Inputs): Assignment {
   if (service.spec.loadBalancerIP)
     return pending('NoAddressPool', 'spec.loadBalancerIP needs an address pool; remove it to use the addresses of the nodes');
@@ -74,14 +74,18 @@ function assign(service: Persisted<Service>, owners: Map<string, string>, inputs
       if (nodes.delete(pod.spec.nodeName)) conflicts.push(`port ${port} of ${pod.spec.nodeName} is used by Pod ${keyOf(pod)}`);
 
   const addresses = ports.length === 0 ? [] : publishedAddresses(healthiest([...nodes.values()], service, inputs));
-  // With ipMode VIP, every proxy would capture these addresses, which nodes report themselves.
+  // Use ipMode Proxy. With VIP, every proxy would intercept traffic to these addresses, which nodes
+  // report themselves.
   const ingress = addresses.map((ip) => ({ ip, ipMode: 'Proxy' as const, ports }));
   if (conflicts.length === 0) return { ingress };
   const message = `${conflicts.sort().slice(0, conflictsShown).join(', ')}; free the port or choose another one`;
   return { ingress, problem: { reason: 'PortConflict', message } };
 }
 
-/** Never removes the last node, because a Service without addresses would lose its ports. */
+/**
+ * Filters out unhealthy nodes, but never all of them, because a Service without addresses would
+ * lose its ports.
+ */
 function healthiest(nodes: readonly Node[], service: Persisted<Service>, inputs: Inputs): readonly Node[] {
   const ready = nodes.some(isReady) ? nodes.filter(isReady) : nodes;
   if (service.spec.externalTrafficPolicy !== 'Local') return ready;

@@ -100,7 +100,7 @@ export const serviceAccountTokenController: Controller = {
       }
       const plan = planToken(secret, account, rootCa, sign);
       if (plan === undefined) return done;
-      // An update, because Kubernetes' role for the controller manager cannot patch Secrets.
+      // Use update, because Kubernetes' role for the controller manager cannot patch Secrets.
       const metadata = { ...secret.metadata, annotations: { ...secret.metadata.annotations, ...plan.annotations } };
       await unlessGone(secrets.resource.update({ ...secret, metadata, data: { ...secret.data, ...plan.data } }, { signal }));
       return done;

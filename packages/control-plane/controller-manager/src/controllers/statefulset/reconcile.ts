@@ -10,7 +10,7 @@ import {
 import { type Clock, defined, errorMessage } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { done, podIsActive, podIsTerminal, type ReconcileResult } from '@flotilla/controller-kit';
-import { lookAgainMs, type OwnedPods } from '../../shared/pods/owned-pods.js';
+import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
 import { type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { type ClaimDeps, claimsCaughtUp, createClaims, hasStaleClaim, ownClaims } from './claims.js';
@@ -44,13 +44,13 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
   const plan = managed ? planPods(set, pods, names, nowMs) : nothing;
   const create = plan.create.filter(({ ordinal }) => !hasStaleClaim(set, ordinal, deps.claims.claims));
   const waits = !caughtUp || create.length < plan.create.length;
-  const error = managed ? await carryOut(set, { ...plan, create }, pods, revisions.all, deps, signal) : undefined;
+  const error = managed ? await applyPlan(set, { ...plan, create }, pods, revisions.all, deps, signal) : undefined;
 
   const { status, nextAvailableMs } = observeSet(set, pods, names, revisions.collisionCount, nowMs);
   await recordStatus(deps.pods.owners.resource, set, status, signal);
   await trim(set, pods, revisions.all, [names.current, names.update], deps, signal);
   if (error !== undefined) throw error;
-  if (waits) return { requeueAfterMs: lookAgainMs };
+  if (waits) return { requeueAfterMs: recheckMs };
   return nextAvailableMs === undefined ? done : { requeueAfterMs: nextAvailableMs };
 }
 
@@ -79,7 +79,7 @@ async function recordStatus(
  * Applies the plan. A failure does not stop independent steps.
  * @returns the first error, if any
  */
-async function carryOut(
+async function applyPlan(
   set: Persisted<StatefulSet>,
   plan: SetPlan,
   pods: readonly Persisted<Pod>[],

@@ -14,9 +14,9 @@ import type { Controller } from '../../controller.js';
 import { noExecuteTaintsOf } from '../../shared/taints.js';
 import { type EvictionPlan, planEviction } from './plan.js';
 
-interface Leaving {
+interface PendingEviction {
   readonly pod: Persisted<Pod>;
-  /** In monotonic time. Undefined once the pod has been deleted. */
+  /** The eviction deadline is in monotonic time. Undefined once the pod has been deleted. */
   readonly plan: EvictionPlan | undefined;
 }
 
@@ -26,7 +26,7 @@ interface TaintEvictionDeps {
   readonly podClient: ResourceClient<Pod>;
   readonly recorder: EventRecorder;
   /** Pods whose eviction is planned or done, by key. */
-  readonly leaving: Map<string, Leaving>;
+  readonly leaving: Map<string, PendingEviction>;
   readonly clock: Clock;
 }
 
@@ -39,7 +39,7 @@ export const taintEvictionController: Controller = {
     const nodes = informers.informer(resourceTypes.nodes);
     const pods = informers.informer(resourceTypes.pods);
     pods.addIndex(nodeNameIndex, byNodeName);
-    const leaving = new Map<string, Leaving>();
+    const leaving = new Map<string, PendingEviction>();
     const isTainted = (node: Node | undefined) => node !== undefined && noExecuteTaintsOf(node).length > 0;
     const isOnTaintedNode = (pod: Pod) => isTainted(nodes.get(pod.spec.nodeName ?? ''));
     const podsOn = (node: Persisted<Node>) => pods.byIndex(nodeNameIndex, node.metadata.name).map(keyOf);

@@ -16,13 +16,21 @@ const podWith = (tolerations: readonly Toleration[]): Pod => ({
 
 for (const [what, tolerations, expected] of [
   ['is evicted at once without a toleration', [], nowMs],
-  ['stays with a toleration without limit', [{ key: 'k', operator: 'Exists' }], undefined],
-  ['gets its whole toleration, however old the taint is', [tolerate('k', 300)], nowMs + 300_000],
+  ['is not evicted if its toleration has no tolerationSeconds', [{ key: 'k', operator: 'Exists' }], undefined],
+  ['stays for its full tolerationSeconds, however old the taint is', [tolerate('k', 300)], nowMs + 300_000],
   ['stays if its first matching toleration has no limit', [{ operator: 'Exists' }, tolerate('k', 60)], undefined],
-  ['follows its first matching toleration', [tolerate('k', 90), tolerate('k', 60)], nowMs + 90_000],
-  ['does not confuse values', [{ key: 'k', value: 'other' }], nowMs],
-  ['does not confuse effects', [{ key: 'k', operator: 'Exists', effect: 'NoSchedule' }], nowMs],
-  ['is evicted at once with a negative limit', [tolerate('k', -1)], nowMs],
+  [
+    'is evicted after the tolerationSeconds of its first matching toleration',
+    [tolerate('k', 90), tolerate('k', 60)],
+    nowMs + 90_000,
+  ],
+  ['is evicted immediately if its toleration has another value', [{ key: 'k', value: 'other' }], nowMs],
+  [
+    'is evicted immediately if its toleration has another effect',
+    [{ key: 'k', operator: 'Exists', effect: 'NoSchedule' }],
+    nowMs,
+  ],
+  ['is evicted immediately if tolerationSeconds is negative', [tolerate('k', -1)], nowMs],
 ] as const) {
   test(`a pod ${what}`, () => {
     assert.equal(planEviction(podWith(tolerations), [taint('k')], undefined, nowMs)?.atMs, expected);

@@ -32,7 +32,7 @@ export interface PodOwnership<O extends KubernetesObject> {
  * The requeue delay while expectations are unmet. Pod events normally requeue the owner, but there
  * are none for a pod that was created and deleted while the watch was down.
  */
-export const lookAgainMs = 1_000;
+export const recheckMs = 1_000;
 
 /**
  * The pods of one kind of owner. Adopts and releases them, and creates and deletes them with expectations, so that neither a lost
@@ -126,8 +126,8 @@ export class OwnedPods<O extends KubernetesObject> {
       this.#expectations.creationObserved(key, name);
       if (isNamespaceTerminating(error)) return; // cannot succeed, and the owner will be deleted too
       // No event for AlreadyExists: another pod holds the name until it is deleted.
-      const isToBeTold = !signal.aborted && !hasReason(error, 'AlreadyExists');
-      if (isToBeTold) this.#recorder.warning(owner, 'FailedCreate', this.#eventText('create', name, owner, error));
+      const needsEvent = !signal.aborted && !hasReason(error, 'AlreadyExists');
+      if (needsEvent) this.#recorder.warning(owner, 'FailedCreate', this.#eventText('create', name, owner, error));
       throw error;
     }
   }
