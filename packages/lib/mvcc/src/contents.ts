@@ -14,8 +14,8 @@ export interface StoredContents {
 export function contentsOf(state: State): StoredContents {
   const { revision, bytes: changeBytes, changes } = state;
   const pages = state.backend.pages(stateStart, stateEnd);
-  // The entries other than history are few, so they are read twice. `state` tracks the size of the
-  // history.
+  // To compute the size, read the few non-history entries a second time. `state` tracks the size of
+  // the history.
   const rest = state.backend.pages(stateStart, revisionStart);
   return {
     revision,

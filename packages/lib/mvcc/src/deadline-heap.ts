@@ -21,7 +21,7 @@ export class DeadlineHeap<T extends Due> {
 
   push(item: T): void {
     this.#place(item, this.#items.length);
-    this.#rise(item);
+    this.#siftUp(item);
   }
 
   remove(item: T): void {
@@ -37,15 +37,15 @@ export class DeadlineHeap<T extends Due> {
 
   /** Restores the heap order after the item's `dueMs` has changed. */
   moved(item: T): void {
-    this.#rise(item);
-    this.#sink(item);
+    this.#siftUp(item);
+    this.#siftDown(item);
   }
 
   clear(): void {
     for (const item of this.#items.splice(0)) item.slot = -1;
   }
 
-  #rise(item: T): void {
+  #siftUp(item: T): void {
     for (;;) {
       const parent = this.#items[(item.slot - 1) >> 1];
       if (item.slot === 0 || parent === undefined || parent.dueMs <= item.dueMs) return;
@@ -53,7 +53,7 @@ export class DeadlineHeap<T extends Due> {
     }
   }
 
-  #sink(item: T): void {
+  #siftDown(item: T): void {
     for (;;) {
       const left = this.#items[2 * item.slot + 1];
       const right = this.#items[2 * item.slot + 2];

@@ -11,7 +11,7 @@ const folder = fileURLToPath(new URL('../testdata/', import.meta.url));
  * `UPDATE_GOLDEN=1` rewrites the expected output, so that it can be reviewed as a diff.
  */
 for (const name of readdirSync(folder).sort()) {
-  test(`golden script ${name}`, async () => {
+  test(`golden script ${name} produces its expected output`, async () => {
     const written = readFileSync(folder + name, 'utf8');
     const played = await play(written);
     if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(folder + name, played);

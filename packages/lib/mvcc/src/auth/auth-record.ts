@@ -26,7 +26,7 @@ export function authMetaChange({ enabled, revision }: AuthState): BackendChange 
   };
 }
 
-/** @param user undefined removes it */
+/** @param user undefined deletes the user */
 export function userChange(name: string, user: User | undefined): BackendChange {
   const key = keyOf(userKind, name);
   if (user === undefined) return { key, value: undefined };
@@ -37,7 +37,7 @@ export function userChange(name: string, user: User | undefined): BackendChange 
   return { key, value: writer.finish() };
 }
 
-/** @param role undefined removes it */
+/** @param role undefined deletes the role */
 export function roleChange(name: string, role: Role | undefined): BackendChange {
   const key = keyOf(roleKind, name);
   if (role === undefined) return { key, value: undefined };
