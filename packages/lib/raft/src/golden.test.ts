@@ -10,22 +10,22 @@ import { GoldenCluster } from './testing/golden-cluster.js';
 const folder = new URL('../testdata/', import.meta.url);
 
 for (const file of readdirSync(folder).filter((name) => name.endsWith('.txt'))) {
-  test(file, () => {
+  test(`golden script ${file} produces its expected output`, () => {
     const path = new URL(file, folder);
     const script = readFileSync(path, 'utf8');
-    const told = retell(script);
-    if (process.env['REWRITE'] === '1') writeFileSync(path, told);
-    else assert.equal(told, script);
+    const transcript = runScript(script);
+    if (process.env['REWRITE'] === '1') writeFileSync(path, transcript);
+    else assert.equal(transcript, script);
   });
 }
 
 /** Runs a script's commands and returns the script with their actual output. */
-function retell(script: string): string {
+function runScript(script: string): string {
   const cluster = new GoldenCluster();
-  const told: string[] = [];
+  const transcript: string[] = [];
   for (const line of script.trimEnd().split('\n')) {
-    if (line.startsWith('> ')) told.push(line, ...cluster.run(line.slice(2)).map((happened) => `  ${happened}`));
-    else if (line.startsWith('#') || line === '') told.push(line);
+    if (line.startsWith('> ')) transcript.push(line, ...cluster.run(line.slice(2)).map((happened) => `  ${happened}`));
+    else if (line.startsWith('#') || line === '') transcript.push(line);
   }
-  return `${told.join('\n')}\n`;
+  return `${transcript.join('\n')}\n`;
 }

@@ -35,7 +35,7 @@ export function sendDueAppends(core: Core): void {
   for (const [to, progress] of core.tracker.progress) {
     if (to === core.id) continue;
     while (sendAppend(core, to, progress.state === 'probe' && progress.sentCommit < core.log.committed));
-    tellCommit(core, to, progress);
+    sendCommit(core, to, progress);
   }
 }
 
@@ -43,7 +43,7 @@ export function sendDueAppends(core: Core): void {
  * Sends the commit index to a follower that has been sent all committed entries. Other followers
  * learn it from their next append.
  */
-function tellCommit(core: Core, to: NodeId, progress: Progress): void {
+function sendCommit(core: Core, to: NodeId, progress: Progress): void {
   const index = core.log.committed;
   if (progress.state !== 'replicate' || progress.sentCommit >= index || progress.next <= index) return;
   const indexTerm = defined(core.log.term(index), 'the committed entry has a term');

@@ -2,7 +2,7 @@ import type { ConfChangeStep, NodeId } from '../index.js';
 import { describeConf, describeEntry, GoldenMember } from './golden-member.js';
 import { type DescribedMessage, GoldenNetwork } from './golden-network.js';
 
-type Verb = (cluster: GoldenCluster, args: string[]) => void;
+type ScriptCommand = (cluster: GoldenCluster, args: string[]) => void;
 
 /** Runs the commands of a golden script against a cluster and collects the output. */
 export class GoldenCluster {
@@ -14,7 +14,7 @@ export class GoldenCluster {
   run(command: string): string[] {
     this.lines.length = 0;
     const [verb = '', ...args] = command.split(/\s+/);
-    const run = verbs[verb];
+    const run = scriptCommands[verb];
     if (run === undefined) throw new Error(`unknown command: ${command}`);
     run(this, args);
     return [...this.lines];
@@ -57,7 +57,7 @@ function list(text: string | undefined): NodeId[] {
   return (text ?? '').split(',').filter(Boolean).map(BigInt);
 }
 
-const verbs: Readonly<Record<string, Verb>> = {
+const scriptCommands: Readonly<Record<string, ScriptCommand>> = {
   /** cluster 1,2,3 [learners] */
   cluster(cluster, [voters, learners]) {
     const conf = { voters: list(voters), votersOutgoing: [], learners: list(learners), learnersNext: [] };

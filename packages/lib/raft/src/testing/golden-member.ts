@@ -113,7 +113,7 @@ export class GoldenMember {
     const messages: Message[] = [];
     if (this.#raft === undefined) return messages;
     for (let ready = this.#raft.ready(); ready !== undefined; ready = this.#raft.ready()) {
-      this.#tellRole(ready, tell);
+      this.#logRole(ready, tell);
       if (ready.write !== undefined) this.#persist(ready.write);
       this.#apply(ready, tell);
       messages.push(...ready.messages, ...(ready.write?.messages ?? []));
@@ -138,7 +138,7 @@ export class GoldenMember {
     disk.hardState = hardState;
   }
 
-  #tellRole({ softState, write }: Ready, tell: (line: string) => void): void {
+  #logRole({ softState, write }: Ready, tell: (line: string) => void): void {
     const snapshot = write?.snapshot;
     if (snapshot !== undefined) tell(`${this.id} installs the snapshot at ${snapshot.index}/${snapshot.term}`);
     if (softState === undefined) return;

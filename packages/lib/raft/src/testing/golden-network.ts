@@ -9,25 +9,25 @@ export interface DescribedMessage {
 
 /** The network of the golden tests. It holds messages until the script delivers or drops them. */
 export class GoldenNetwork {
-  #underWay: DescribedMessage[] = [];
+  #inFlight: DescribedMessage[] = [];
   readonly #isolated = new Set<NodeId>();
   #quiet: readonly string[] = [];
 
   send(message: Message, state: readonly string[], tell: (line: string) => void): void {
     const lost = this.#isolated.has(message.from) || this.#isolated.has(message.to);
     if (!this.#quiet.includes(message.type)) tell(`${describeMessage(message)}${lost ? ' (lost)' : ''}`);
-    if (!lost) this.#underWay.push({ message, state: [...state] });
+    if (!lost) this.#inFlight.push({ message, state: [...state] });
   }
 
   take(accept: (message: DescribedMessage) => boolean): DescribedMessage[] {
-    const taken = this.#underWay.filter(accept);
-    this.#underWay = this.#underWay.filter((message) => !taken.includes(message));
+    const taken = this.#inFlight.filter(accept);
+    this.#inFlight = this.#inFlight.filter((message) => !taken.includes(message));
     return taken;
   }
 
   isolate(id: NodeId): void {
     this.#isolated.add(id);
-    this.#underWay = this.#underWay.filter(({ message }) => message.from !== id && message.to !== id);
+    this.#inFlight = this.#inFlight.filter(({ message }) => message.from !== id && message.to !== id);
   }
 
   heal(): void {
