@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { StoreError } from '@flotilla/mvcc';
 import type { KeyValueStore } from '../key-value-store.js';
 import { scale } from './scale-checks.js';
-import { all, bytes, type Check, checkTimeoutMs, take, text, told, under } from './support.js';
+import { all, bytes, type Check, checkTimeoutMs, describeEvents, take, text, under } from './support.js';
 
 /** An initially empty store under test, and its teardown function. */
 export interface OpenedStore {
@@ -39,7 +39,7 @@ export function contractSuite(driver: string, open: () => Promise<OpenedStore>):
 }
 
 function readAndWrite(check: Check): void {
-  check('put, get, delete', async (kv) => {
+  check('puts, gets and deletes keys', async (kv) => {
     const first = await kv.put({ key: bytes('/a/1'), value: bytes('one') });
     const second = await kv.put({ key: bytes('/a/1'), value: bytes('two'), prevKv: true });
     assert.equal(second.revision, first.revision + 1);
@@ -57,7 +57,7 @@ function readAndWrite(check: Check): void {
     assert.deepEqual([deleted.deleted, deleted.prevKvs.length], [2, 2]);
     assert.equal((await kv.range(all)).count, 0);
   });
-  check('range options', async (kv) => {
+  check('a range applies its sort, limit, revision filter and countOnly options', async (kv) => {
     for (const [key, value] of [
       ['c', '1'],
       ['a', '2'],
@@ -98,7 +98,7 @@ function readAndWrite(check: Check): void {
 }
 
 function transactions(check: Check): void {
-  check('compare and swap: one of two wins', async (kv) => {
+  check('exactly one of two concurrent compare-and-swap transactions succeeds', async (kv) => {
     const { revision } = await kv.put({ key: bytes('a'), value: bytes('0') });
     const swap = (value: string) =>
       kv.txn({
@@ -113,7 +113,7 @@ function transactions(check: Check): void {
     assert(seen !== undefined && 'range' in seen);
     assert.equal(seen.range.kvs[0]?.modRevision, revision + 1);
   });
-  check('a nested transaction, all at one revision', async (kv) => {
+  check('a nested transaction writes all its keys at one revision', async (kv) => {
     const response = await kv.txn({
       compare: [{ key: bytes('a'), result: 'equal', target: { version: 0 } }],
       success: [
@@ -135,7 +135,7 @@ function transactions(check: Check): void {
       [2, 2],
     );
   });
-  check('a transaction that only reads', async (kv) => {
+  check('a read-only transaction does not advance the revision', async (kv) => {
     await kv.put({ key: bytes('a'), value: bytes('1') });
     const target = { value: bytes('1') };
     const request = { compare: [{ key: bytes('a'), result: 'equal' as const, target }], success: [{ range: all }], failure: [] };
@@ -207,7 +207,7 @@ function watches(check: Check): void {
     const both = [{ put: { key: bytes('/a/2'), value: bytes('2') } }, { deleteRange: { key: bytes('/a/1') } }];
     await kv.txn({ compare: [], success: both, failure: [] });
     const responses = await take(watch, 2);
-    assert.deepEqual(responses.map(told), [['put /a/1=1'], ['put /a/2=2', 'delete /a/1']]);
+    assert.deepEqual(responses.map(describeEvents), [['put /a/1=1'], ['put /a/2=2', 'delete /a/1']]);
     assert.deepEqual(
       responses.map(({ revision }) => revision),
       [3, 5],
@@ -246,7 +246,7 @@ function watches(check: Check): void {
     await watch.created;
     await kv.put({ key: bytes('a'), value: bytes('1') });
     await kv.deleteRange({ key: bytes('a') });
-    assert.deepEqual((await take(watch, 1)).map(told), [['delete a']]);
+    assert.deepEqual((await take(watch, 1)).map(describeEvents), [['delete a']]);
     watch.cancel();
   });
   check('a progress notification reports the revision of an idle watch', async (kv) => {

@@ -11,7 +11,7 @@ export interface OpenedCluster {
   close(): Promise<void>;
 }
 
-interface Scene {
+interface Fixture {
   /** The client under test. It connects to each member through a relay. */
   readonly kv: KeyValueStore;
   /** A client that connects directly, so the relays' faults do not affect it. */
@@ -50,7 +50,7 @@ export function failoverSuite(
   });
 }
 
-type Stage = (name: string, body: (scene: Scene) => Promise<void>) => void;
+type Stage = (name: string, body: (fixture: Fixture) => Promise<void>) => void;
 
 const key = bytes('a');
 const value = bytes('1');

@@ -13,7 +13,7 @@ export const all = { key: bytes('\0'), rangeEnd: bytes('\0') };
 export const under = (prefix: string) => ({ key: bytes(prefix), rangeEnd: prefixEnd(bytes(prefix)) });
 
 /** Formats each event as `type key=value`. */
-export const told = (response: WatchResponse): string[] =>
+export const describeEvents = (response: WatchResponse): string[] =>
   response.events.map(({ type, kv }) => `${type} ${text(kv.key)}${type === 'put' ? `=${text(kv.value)}` : ''}`);
 
 /** The next `count` responses. */
@@ -38,5 +38,5 @@ export async function takeRevisions(watch: WatchStream, count: number): Promise<
   return revisions;
 }
 
-/** `first, first + 1, …`, `count` of them. */
+/** Returns `count` consecutive integers, starting at `first`. */
 export const consecutive = (first: number, count: number): number[] => Array.from({ length: count }, (_, i) => first + i);

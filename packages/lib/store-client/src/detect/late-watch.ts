@@ -18,8 +18,8 @@ export class LateWatch implements WatchStream {
       return stream;
     });
     this.created = this.#stream.then(({ created }) => created);
-    // A caller that does not await `created` gets the error from the iterator.
-    // Callers need not await it: the iteration throws the same error.
+    // Avoid an unhandled rejection. A caller that does not await `created` gets the error from the
+    // iterator.
     this.created.catch(() => {});
   }
 

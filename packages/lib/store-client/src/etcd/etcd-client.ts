@@ -23,7 +23,7 @@ const asIs = (payload: Buffer): Buffer => payload;
 export class EtcdClient {
   readonly #client: Client;
   readonly #withLeader = new Metadata();
-  readonly #anyhow = new Metadata();
+  readonly #leaderOptional = new Metadata();
 
   constructor(endpoint: URL, tls: TlsMaterial | undefined) {
     const secure = endpoint.protocol === 'https:';
@@ -57,12 +57,12 @@ export class EtcdClient {
 
   /** Sets the auth token for all later calls. */
   setToken(token: string): void {
-    for (const metadata of [this.#withLeader, this.#anyhow]) metadata.set('token', token);
+    for (const metadata of [this.#withLeader, this.#leaderOptional]) metadata.set('token', token);
   }
 
   /** @param leaderless if false, a member without a leader rejects the call immediately */
   call(definition: CallDefinition, payload: Buffer, leaderless: boolean, done: Done, traceparent?: string): Ongoing {
-    const shared = leaderless ? this.#anyhow : this.#withLeader;
+    const shared = leaderless ? this.#leaderOptional : this.#withLeader;
     const metadata = traceparent === undefined ? shared : shared.clone();
     if (traceparent !== undefined) metadata.set('traceparent', traceparent);
     const { path, requestStream, responseDeserialize } = definition;

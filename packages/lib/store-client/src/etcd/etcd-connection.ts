@@ -206,8 +206,8 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
    */
   #failed(id: number, error: StoreError): void {
     // The token expired, or auth was enabled after connecting. The request was not executed.
-    const isStranger = error.code === 'unauthenticated' || error.message === 'etcdserver: user name is empty';
-    if (isStranger && this.#options.user !== undefined) {
+    const needsNewToken = error.code === 'unauthenticated' || error.message === 'etcdserver: user name is empty';
+    if (needsNewToken && this.#options.user !== undefined) {
       // The next connection gets a new token.
       this.#events.failed(id, new StoreError('unavailable', error.message));
       this.#leave(error.message);

@@ -44,7 +44,7 @@ export class ProvenProgress {
   readonly #watches = new Map<number, Watched>();
   #index: RevisionIndex | undefined;
   #call: IndexCall | undefined;
-  #asking = false;
+  #fetchingRevision = false;
 
   constructor(link: ProgressLink) {
     this.#link = link;
@@ -69,7 +69,7 @@ export class ProvenProgress {
     if (watch === undefined) return;
     watch.target ??= Number.POSITIVE_INFINITY;
     this.#cover(watch.next);
-    this.#ask();
+    this.#fetchRevision();
   }
 
   forget(id: number): void {
@@ -124,15 +124,16 @@ export class ProvenProgress {
     for (const [id, watch] of this.#watches) this.#check(id, watch);
     if (!full || this.#index === undefined) return;
     // Advance idle watches before dropping the index entries that prove their progress.
-    for (const [id, watch] of this.#watches) if (watch.target === undefined) this.#tellIfSeen(id, watch, this.#index.position);
+    for (const [id, watch] of this.#watches)
+      if (watch.target === undefined) this.#notifyIfReached(id, watch, this.#index.position);
     this.#index.drop();
   }
 
   #check(id: number, watch: Watched): void {
-    if (watch.target !== undefined) this.#tellIfSeen(id, watch, watch.target);
+    if (watch.target !== undefined) this.#notifyIfReached(id, watch, watch.target);
   }
 
-  #tellIfSeen(id: number, watch: Watched, target: number): void {
+  #notifyIfReached(id: number, watch: Watched, target: number): void {
     const index = this.#index;
     if (index === undefined || index.position < target || index.from > watch.next) return;
     if (index.changed(watch.span, watch.next, target)) return;
@@ -143,22 +144,22 @@ export class ProvenProgress {
   }
 
   /** Fetches the member's revision once for all watches that are waiting for it. */
-  #ask(): void {
-    if (this.#asking) return;
-    this.#asking = true;
+  #fetchRevision(): void {
+    if (this.#fetchingRevision) return;
+    this.#fetchingRevision = true;
     const asked = [...this.#watches].filter(([, { target }]) => target === Number.POSITIVE_INFINITY);
     this.#link.revision().then(
       (revision) => {
-        this.#asking = false;
+        this.#fetchingRevision = false;
         for (const [id, watch] of asked) {
           watch.target = revision;
           this.#check(id, watch);
         }
-        if ([...this.#watches.values()].some(({ target }) => target === Number.POSITIVE_INFINITY)) this.#ask();
+        if ([...this.#watches.values()].some(({ target }) => target === Number.POSITIVE_INFINITY)) this.#fetchRevision();
       },
       () => {
         // The connection is failing; the watch repeats its request on the next one.
-        this.#asking = false;
+        this.#fetchingRevision = false;
       },
     );
   }

@@ -81,11 +81,11 @@ export class WatchCall {
     } else if (created === true) this.#events.created(revision);
     else if (events.length === 0) {
       this.#cancelRetry?.();
-      this.#tell({ revision, events: [] });
-    } else for (const response of watchResponses(events)) this.#tell(response);
+      this.#deliver({ revision, events: [] });
+    } else for (const response of watchResponses(events)) this.#deliver(response);
   }
 
-  #tell(response: WatchResponse): void {
+  #deliver(response: WatchResponse): void {
     const bytes = responseBytes(response);
     this.#ahead += bytes;
     if (this.#ahead >= watchWindowBytes) this.#stream.pause();

@@ -114,7 +114,8 @@ export class Dialer<Connection extends Dialled> {
         this.#hooks.opened(connection);
       },
       alive: () => {
-        // Not reset on open: a member that disconnects right after the handshake has also failed.
+        // Reset the backoff on a response, not on open: a member that disconnects right after the
+        // handshake has also failed.
         this.#failures = 0;
       },
       leaving: (reason) => {

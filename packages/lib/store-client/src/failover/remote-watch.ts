@@ -42,8 +42,8 @@ export class RemoteWatch implements WatchStream, AsyncIterator<WatchResponse, un
       this.#resolveCreated = resolve;
       this.#rejectCreated = reject;
     });
-    // A caller that does not await `created` gets the error from the iterator.
-    // Callers need not await it: the iteration throws the same error.
+    // Avoid an unhandled rejection. A caller that does not await `created` gets the error from the
+    // iterator.
     this.created.catch(() => {});
   }
 

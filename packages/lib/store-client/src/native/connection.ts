@@ -46,7 +46,7 @@ export class Connection implements MemberConnection<NativeRequest> {
 
   send({ id, request: { type, payload, traceparent } }: Outgoing<NativeRequest>): void {
     if (payload.length > this.#requestBytesMax) {
-      this.#events.failed(id, storeErrors.tooLarge()); // the member would close the connection
+      this.#events.failed(id, storeErrors.tooLarge()); // sending it would make the member close the connection
       return;
     }
     if (traceparent !== undefined && this.#takesTraces) this.#send(frameTypes.trace, id, (w) => w.raw(Buffer.from(traceparent)));

@@ -55,7 +55,7 @@ export class RealEtcd {
     await serving(member.process, client);
   }
 
-  /** `kill -9`. */
+  /** Kills a member with SIGKILL. */
   async kill(index: number): Promise<void> {
     const member = this.#members[index]!;
     const { process } = member;
