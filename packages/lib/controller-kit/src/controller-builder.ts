@@ -63,7 +63,8 @@ export class ControllerBuilder<O extends KubernetesObject = never> {
    */
   watch<T extends KubernetesObject>(informer: Informer<T>, handler: Handler<T>, ...predicates: Predicates<T>): () => void {
     const keys = typeof handler === 'function' ? mapHandler(handler) : handler;
-    // A second add of a key that a worker has just taken would reconcile it twice.
+    // Deduplicate the keys: a worker may take a key between two adds, which would reconcile it
+    // twice.
     const enqueue = (all: readonly string[] = []) => {
       for (const key of all.length > 1 ? new Set(all) : all) this.queue.add(key);
     };

@@ -65,7 +65,8 @@ export async function runElectedDaemon(
   try {
     await runElected({ ...election, clock, random, log, onLeading }, (leading) => lead(client, leading, options), signal);
   } catch (error) {
-    // Not awaited: a process that has stopped leading must exit, whatever its peers do.
+    // Do not await the close: a process that has stopped leading must exit even if a connection
+    // hangs.
     close().catch((err: unknown) => log.warn({ err }, 'failed to close the connections'));
     throw error;
   }

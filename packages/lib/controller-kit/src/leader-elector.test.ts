@@ -124,7 +124,7 @@ test('a standby takes over immediately when the leader stops cleanly', async () 
 });
 
 for (const watched of [true, false]) {
-  test(`isolated leader stops before peer ${watched ? 'sees' : 'finds out without a watch that'} its lease expired`, async () => {
+  test(`a partitioned leader stops leading before a standby ${watched ? 'with' : 'without'} a Lease watch takes over`, async () => {
     const clock = new ManualClock();
     const lease = new FakeLease();
     lease.watched = watched;

@@ -8,7 +8,10 @@ import { WorkQueue, type WorkQueueObserver } from './work-queue.js';
 /** The dependencies that the controllers of one process share. */
 export interface ManagerContext {
   readonly client: ApiClient;
-  /** Their first lists are consistent reads, so that the previous leader's writes are seen. */
+  /**
+   * The shared informers. Their first lists are consistent reads, so that the previous leader's
+   * writes are seen.
+   */
   readonly informers: InformerFactory;
   readonly clock: Clock;
   readonly random: Random;
@@ -20,7 +23,7 @@ export interface ManagerContext {
 }
 
 /**
- * Create it only when leading, so that a standby holds no caches.
+ * Creates the shared context. Call it only when leading, so that a standby holds no caches.
  * @param observe records a work queue's metrics
  */
 export function managerContext(
