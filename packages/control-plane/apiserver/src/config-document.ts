@@ -12,7 +12,7 @@ export class ConfigNode {
   /** The location for error messages, such as `policy.yaml: rules[0]`. */
   readonly where: string;
   readonly #value: Readonly<Record<string, unknown>>;
-  readonly #asked = new Set<string>();
+  readonly #readFields = new Set<string>();
   readonly #children: ConfigNode[] = [];
 
   constructor(value: Readonly<Record<string, unknown>>, where: string) {
@@ -20,7 +20,7 @@ export class ConfigNode {
     this.where = where;
   }
 
-  /** For a mapping with arbitrary keys. */
+  /** Returns the field names, for reading a mapping with arbitrary keys. */
   names(): readonly string[] {
     return Object.keys(this.#value);
   }
@@ -71,13 +71,13 @@ export class ConfigNode {
   /** @throws ConfigError if this object or a descendant has a field that was never read */
   end(): void {
     for (const name of Object.keys(this.#value)) {
-      if (!this.#asked.has(name)) throw this.problem(`${name}: unknown field`);
+      if (!this.#readFields.has(name)) throw this.problem(`${name}: unknown field`);
     }
     for (const child of this.#children) child.end();
   }
 
   #take(name: string): unknown {
-    this.#asked.add(name);
+    this.#readFields.add(name);
     return this.#value[name];
   }
 

@@ -16,7 +16,10 @@ export interface EmbeddedApiServerOptions {
   readonly store: KeyValueStore;
   /** Static tokens, in the format of `--token-auth-file`. */
   readonly tokens: string;
-  /** If given, the server opens no port and needs no certificate, and passes its wire here. */
+  /**
+   * Receives the server's in-process transport. If set, the server opens no port and needs no
+   * certificate.
+   */
   readonly onWire?: ((wire: Wire) => void) | undefined;
   /** With `onWire`: also serves HTTPS, as the flags configure it. */
   readonly alsoHttps?: boolean;

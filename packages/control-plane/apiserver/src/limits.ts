@@ -1,6 +1,6 @@
 import { assert } from '@flotilla/base';
 
-/** Kubernetes' limit of a request body; above it the client gets 413. */
+/** The maximum size of a request body, as in Kubernetes. Larger bodies get 413. */
 export const bodyBytesMax = 3 * 1024 * 1024;
 /** How long a rejected body is drained, so that the client can read the response; the same as Go's HTTP server. */
 export const lingerMs = 500;
@@ -41,7 +41,7 @@ export const readsInFlightMax = 400;
 export const writesInFlightMax = 200;
 export const retryAfterSeconds = 1;
 
-/** Responses above it are compressed when the client accepts gzip: Kubernetes' threshold. */
+/** Larger responses are compressed if the client accepts gzip, as in Kubernetes. */
 export const gzipBytesMin = 128 * 1024;
 
 /** A watch without a timeout gets a random one in this range, which spreads watches across API servers. */
@@ -88,9 +88,15 @@ export const expiredAuthorityGraceMs = 5 * 60_000;
 export const apiServerLeaseRenewMs = 3_000;
 export const apiServerLeaseTtlSeconds = 10;
 export const apiServerLeaseRetryMs = 500;
-/** After its start or an outage of the store, a server gives the others this long to renew before it removes any. */
+/**
+ * After startup or a store outage, how long an API server waits for its peers to renew their leases
+ * before it removes their endpoints.
+ */
 export const apiServerRecoveryMs = 5_000;
-/** A stopping server keeps accepting connections this long after it has left the Service, until proxies have followed. */
+/**
+ * How long a stopping server accepts connections after leaving the kubernetes Service, so that
+ * Service proxies see the change first.
+ */
 export const leavePropagationMs = 500;
 assert(apiServerLeaseTtlSeconds * 1_000 > apiServerLeaseRenewMs, 'an API server renews its lease before it expires');
 
@@ -111,7 +117,10 @@ export const recentWritesMax = 1_024;
 export const watchWindowEventsMax = 4_096;
 /** Events that are kept regardless of age, as in kube-apiserver. */
 export const watchWindowEventsMin = 100;
-/** Minimum retention of the other events: enough for a client to fail over. Keeping more wastes memory under load; the store has them too. */
+/**
+ * Minimum retention of cached events beyond `watchWindowEventsMin`: enough for a client to fail
+ * over. Keeping more wastes memory under load; the store has them too.
+ */
 export const watchWindowFreshMs = 10_000;
 /** Events queued per watcher. A slower watcher gets 410 Expired and relists, so it blocks no other. */
 export const watchQueueEventsMax = 10_000;
@@ -241,12 +250,12 @@ export const kmsStatusPeriodMs = 60_000;
 export const kmsRetryMs = 10_000;
 /** How long a key is used for encryption after the last successful status poll. */
 export const kmsKeyUsableMs = 180_000;
-/** Cached seeds. Each server start and each KMS key rotation generates one. */
+/** Cached data encryption key seeds. Each server start and each KMS key rotation generates one. */
 export const kmsSeedsMax = 10_000;
 
 /** Default timeout of an authentication or authorization webhook, as in Kubernetes. */
 export const reviewTimeoutMs = 30_000;
-/** Cached responses per such webhook; the oldest is evicted. */
+/** Cached responses per authentication or authorization webhook; the oldest is evicted. */
 export const reviewCacheEntriesMax = 8_192;
 
 /** Nodes whose kubelet connections are kept; the least recently used is closed. */

@@ -29,7 +29,7 @@ import { compactPeriodically, expiredRevision } from './bootstrap/compaction.js'
 import { ensureDefaults } from './bootstrap/ensure.js';
 import { keepKubernetesService, leaveKubernetesService } from './bootstrap/kubernetes-service.js';
 import { markLegacyBehaviors } from './bootstrap/mark-legacy-behaviors.js';
-import { livingServers, MasterLeases } from './bootstrap/master-leases.js';
+import { liveApiServers, MasterLeases } from './bootstrap/master-leases.js';
 import { type Catalogue, LiveCatalogue } from './catalogue/catalogue.js';
 import { componentStatuses } from './component-statuses/component-statuses.js';
 import { componentProbes } from './component-statuses/probes.js';
@@ -252,7 +252,7 @@ function registryOf(
   },
 ): Registry {
   const { clock, random, log } = context;
-  const servers = () => livingServers(parts.store, flags.etcdPrefix);
+  const servers = () => liveApiServers(parts.store, flags.etcdPrefix);
   return createRegistry({
     ...parts,
     prefix: flags.etcdPrefix,

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { servingTls } from './serving-certificate.js';
 
-test('--cert-dir gets a self-signed certificate once, and half a key pair is an error', async (t) => {
+test('generates a self-signed certificate in --cert-dir once, and fails if only the certificate or the key exists', async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'cert-dir-'));
   t.after(() => rmSync(root, { recursive: true }));
   const certDir = join(root, 'new');

@@ -88,13 +88,13 @@ test('PodSecurity applies its defaults to namespaces without labels, and its exe
   await admit(plugin, 'default', { ...spec, runtimeClassName: 'kata' });
 });
 
-test('settings that would not be enforced are rejected', () => {
+test('rejects admission plugin settings that would not be enforced', () => {
   assert.throws(() => config(podSecurityConfig({ defaults: { enforce: 'strict' } })), /defaults\.enforce: .*must be one of/);
   assert.throws(() => config(podSecurityConfig({ defaults: { enforced: 'baseline' } })), /enforced: unknown field/);
   assert.throws(() => config({ name: 'ResourceQuota', configuration: {} }), /settings for ResourceQuota are not supported/);
 });
 
-test('dynamic resource allocation, device plugins and dual-stack warn the client', async () => {
+test('warns that dynamic resource allocation, device plugins and dual-stack are unsupported', async () => {
   const warnings = async (spec: object, more: object = {}) =>
     (await admit(unsupportedFeatures(), 'default', spec, more)).warnings.join();
   assert.equal(await warnings({}), '');
@@ -113,7 +113,7 @@ test('dynamic resource allocation, device plugins and dual-stack warn the client
   );
 });
 
-test('a network add-on warns the client if a node has the built-in runtime', async () => {
+test('creating a CNI add-on pod returns a warning if a node uses the built-in runtime', async () => {
   const warnings = async (spec: object) => (await admit(unsupportedFeatures(), 'default', spec)).warnings.join();
   const mounting = (path: string) => ({ volumes: [{ hostPath: { path } }] });
   const addOns = [

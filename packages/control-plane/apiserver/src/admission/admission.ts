@@ -32,7 +32,10 @@ export interface AdmissionRequest {
   readonly dryRun: boolean;
   /** Whether an UPDATE or CREATE comes from a PATCH request. */
   readonly isPatch?: boolean | undefined;
-  /** Whether this create was admitted before, and then lost a generated name, cluster IP or port. */
+  /**
+   * Whether this create was already admitted, and is retried after a conflict on its generated
+   * name, cluster IP or node port.
+   */
   readonly isRetry?: boolean;
   /** CreateOptions, UpdateOptions or DeleteOptions, as a webhook sees them. */
   readonly options?: object | undefined;

@@ -185,7 +185,7 @@ test("records a webhook's patch only from level Request up, and a fail-open also
       admissionReviewVersions: ['v1'],
     };
     await server.call(configurations, { method: 'POST', body: { metadata: { name: 'h' }, webhooks: [webhook] } });
-    await server.call(configurations); // waits for the cache
+    await server.call(configurations); // a list waits for the watch cache
   }
   for (const [resource, count, hasPatch] of [
     ['configmaps', 2, true],

@@ -41,7 +41,7 @@ export function openSink(backend: AuditBackend, options: BackendOptions, { clock
   };
 }
 
-interface Passing {
+interface Delivery {
   /**
    * Takes an event already encoded, because the objects in it may be mutated later.
    * @returns whether the request may proceed
@@ -55,7 +55,7 @@ function buffered(
   backend: AuditBackend,
   { batch, truncate }: BackendOptions,
   { clock, lost }: Pick<AuditTools, 'clock' | 'lost'>,
-): Passing {
+): Delivery {
   const limits = {
     bufferSize: batch.bufferSize,
     batchMax: batch.maxSize,
@@ -77,7 +77,7 @@ function buffered(
 /**
  * Delivers each event immediately. A failure rejects the request only in `blocking-strict` mode.
  */
-function blocking(backend: AuditBackend, { mode }: BackendOptions): Passing {
+function blocking(backend: AuditBackend, { mode }: BackendOptions): Delivery {
   const underWay = new Set<Promise<boolean>>();
   return {
     pass(line) {

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { LogFile } from './log-file.js';
 
-test('an event that fits only in part is reported as lost and leaves no partial line', (t) => {
+test('an event whose write hits the file size limit is reported as lost and leaves no partial line', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-audit-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const script = `

@@ -170,7 +170,7 @@ const table: readonly (readonly [Call, string, string, number, string?])[] = [
 ];
 
 for (const [who, method, path, code, message] of table) {
-  test(`access: ${who.as === nodePair ? 'node' : who.as === alicePair ? 'alice' : who === bob ? 'bob' : who === anonymous ? 'anonymous' : 'admin'} ${method} ${path} → ${code}`, async () => {
+  test(`authorization: a request by ${who.as === nodePair ? 'node' : who.as === alicePair ? 'alice' : who === bob ? 'bob' : who === anonymous ? 'anonymous' : 'admin'} to ${method} ${path} gets ${code}`, async () => {
     const reply = await server.call(path, { ...who, method });
     assert.equal(reply.code, code, reply.text.slice(0, 300));
     if (message !== undefined) assert.equal(reply.json.message, message);

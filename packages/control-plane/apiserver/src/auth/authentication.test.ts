@@ -126,7 +126,7 @@ const bootstrapTable: readonly (readonly [string, Record<string, string>, string
 ];
 
 for (const [what, stringData, token, groups] of bootstrapTable) {
-  test(`bootstrap token, ${what}`, async () => {
+  test(`a bootstrap token is ${what}`, async () => {
     const secrets = '/api/v1/namespaces/kube-system/secrets';
     const name = 'bootstrap-token-abcdef';
     await server.call(`${secrets}/${name}`, { method: 'DELETE' });
@@ -168,7 +168,7 @@ const oidcTable: readonly (readonly [string, Record<string, unknown>, object | '
   ['rejects an empty subject', { tenant: 'ours', sub: '' }, 'Unauthorized'],
 ];
 for (const [what, claims, expected] of oidcTable) {
-  test(`OIDC, ${what}`, async () => {
+  test(`OIDC authentication ${what}`, async () => {
     const who = await whoAmI(bearer(await issuer.sign(claims)));
     if (typeof expected === 'string') assert.equal(who, expected);
     else assert.deepEqual(who, { ...expected, username: `${issuer.url}${(expected as { username: string }).username}` });
@@ -519,7 +519,7 @@ test('a legacy token is rejected while it is labelled invalid or being deleted, 
       body,
       headers: method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {},
     });
-    await server.call(`${inDefault}/secrets`); // waits for the cache
+    await server.call(`${inDefault}/secrets`); // a list waits for the watch cache
     return (await reviewed(token)).error;
   };
   const label = (value: string | null) => ({ metadata: { labels: { 'kubernetes.io/legacy-token-invalid-since': value } } });
@@ -540,7 +540,7 @@ test('a TokenReview says why a service account token is rejected', async () => {
   const expired = new SignJWT({ ...decodeJwt<Loose>(token), exp: 1 }).setProtectedHeader({ alg: 'ES256' });
   assert.match((await reviewed(await expired.sign(createPrivateKey(serviceAccountKey)))).error, /token has expired/);
   await server.call(`${inDefault}/secrets/explained`, { method: 'DELETE' });
-  await server.call(`${inDefault}/secrets`); // waits for the cache
+  await server.call(`${inDefault}/secrets`); // a list waits for the watch cache
   assert.match((await reviewed(token, ['vault'])).error, /token has been invalidated/);
 });
 

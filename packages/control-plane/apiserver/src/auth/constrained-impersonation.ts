@@ -31,7 +31,8 @@ export function modesFor(requester: UserInfo, wanted: UserInfo): readonly Mode[]
   const arbitrary: Mode = { name: 'arbitrary-node', requester, targets: nodes(node) };
   const [ownNode, ...more] = requester.extra[nodeNameKey] ?? [];
   if (ownNode !== node || more.length > 0 || serviceAccountOf(requester.username) === undefined) return [arbitrary];
-  // The decision must hold for the account's pods on every node, so it names no node.
+  // The decision must hold for the service account's pods on every node, so the authorizer gets
+  // only the keys of the user's extras, not the node name.
   const extra = { 'authentication.kubernetes.io/associated-node-keys': Object.keys(requester.extra).sort() };
   return [{ name: 'associated-node', requester: { ...requester, extra }, targets: nodes('*') }, arbitrary];
 }

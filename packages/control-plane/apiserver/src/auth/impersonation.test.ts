@@ -44,13 +44,13 @@ test('constrained impersonation needs permission for both the identity and the a
   await assert.rejects(listPods(deputy, { ...alice, uid: ['7'] }, asAlice), /uids.authentication.k8s.io "7" is forbidden/);
 });
 
-test('the verb impersonate still allows every action, and is all that counts without the feature gate', async () => {
+test('the impersonate verb allows every action, and constrained verbs allow none if the feature gate is off', async () => {
   const legacy = await listPods(deputy, alice, ['impersonate users alice']);
   assert.deepEqual([legacy?.user.username, legacy?.constraint], ['alice', undefined]);
   await assert.rejects(listPods(deputy, alice, asAlice, false), /cannot impersonate resource "users"/);
 });
 
-test('no constrained mode allows system:masters or a malformed extra', async () => {
+test('constrained impersonation rejects system:masters and malformed extras', async () => {
   const cases: readonly (readonly [Record<string, string[]>, string, RegExp])[] = [
     [{ group: ['system:masters'] }, 'groups.authn system:masters', /the system:masters group is not allowed/],
     [{ group: ['a', 'b', 'c', 'system:masters'] }, 'groups.authn *', /the system:masters group is not allowed/],
@@ -63,7 +63,7 @@ test('no constrained mode allows system:masters or a malformed extra', async () 
   }
 });
 
-test('one wildcard check covers four or more groups', async () => {
+test('impersonating four or more groups needs only one wildcard authorization check', async () => {
   const allowed = await listPods(deputy, { ...alice, group: ['a', 'b', 'c', 'd'] }, [
     ...asAlice,
     'impersonate:user-info groups.authn *',
@@ -71,7 +71,7 @@ test('one wildcard check covers four or more groups', async () => {
   assert.deepEqual(allowed?.user.groups, ['a', 'b', 'c', 'd', 'system:authenticated']);
 });
 
-test('service accounts and nodes have their own modes, with fixed groups', async () => {
+test('constrained impersonation has separate modes for service accounts and nodes, with fixed groups', async () => {
   const cases = [
     ['serviceaccount', 'system:serviceaccount:ci:bot', 'serviceaccounts.authn bot', 'system:serviceaccounts'],
     ['arbitrary-node', 'system:node:n2', 'nodes.authn n2', 'system:nodes'],
@@ -85,7 +85,7 @@ test('service accounts and nodes have their own modes, with fixed groups', async
   }
 });
 
-test('associated-node allows a service account only the node of its own pod', async () => {
+test('associated-node lets a service account impersonate only the node of its own pod', async () => {
   const granted = ['impersonate:associated-node nodes.authn *', 'impersonate-on:associated-node:list pods'];
   const own = await listPods(agent, { user: ['system:node:n1'] }, granted);
   assert.deepEqual(

@@ -18,7 +18,10 @@ const extraPrefix = 'impersonate-extra-';
 
 interface Impersonation {
   readonly user: UserInfo;
-  /** The verb that allowed it, such as `impersonate:user-info`; undefined for `impersonate`. */
+  /**
+   * The verb that authorized a constrained impersonation, such as `impersonate:user-info`;
+   * undefined for the plain `impersonate` verb.
+   */
   readonly constraint: string | undefined;
 }
 

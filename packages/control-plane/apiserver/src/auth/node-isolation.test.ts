@@ -67,7 +67,7 @@ test("a node may read a CSI volume's node Secrets, but not its controller Secret
   assert.deepEqual(codes, [404, 404, 404, 403, 403]);
 });
 
-test('a mirror pod grants its node nothing, and stays a mirror pod', async () => {
+test('a mirror pod grants its node access to no objects, and cannot become a regular pod', async () => {
   assert.equal(await codeOf(`${core}/persistentvolumeclaims/foreign`), 403);
   const { json: pod } = await server.call(`${core}/pods/mirror`, { as: nodePair });
   assert.equal(
@@ -98,7 +98,7 @@ test('a node manages only its own ResourceSlices', async () => {
   assert.equal((await server.call(slices)).json.items.length, 1);
 });
 
-test('a node gets tokens only for audiences that the pod, its CSI drivers or a role name', async () => {
+test('a node gets a token only for an audience that the pod or its CSI driver requests, or that RBAC grants', async () => {
   const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: 'app', uid: podUid };
   const ask = (...audiences: readonly string[]) =>
     codeOf(`${core}/serviceaccounts/default/token`, 'POST', { spec: { audiences, boundObjectRef } });

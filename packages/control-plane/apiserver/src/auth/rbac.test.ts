@@ -181,7 +181,7 @@ const reviewTable: readonly (readonly [string, string, object, number, string | 
   ],
 ];
 for (const [what, plural, spec, code, expected] of reviewTable) {
-  test(`access review, ${what}`, async () => {
+  test(`an access review is ${what}`, async () => {
     const kind = plural === 'selfsubjectaccessreviews' ? 'SelfSubjectAccessReview' : 'SubjectAccessReview';
     const body = { apiVersion: 'authorization.k8s.io/v1', kind, spec };
     const reply = await server.call(`/apis/authorization.k8s.io/v1/${plural}`, { method: 'POST', body });

@@ -13,13 +13,13 @@ import { readAuthenticationConfig } from './authentication-config.js';
 import { staticTokenAuthenticator } from './authenticators/static-token/index.js';
 import { readPublicKeys } from './service-account-keys.js';
 
-test('a token file may have an empty or a repeated token, of which the last line counts', async () => {
+test('a token file may contain empty or duplicate tokens, and the last duplicate wins', async () => {
   const { authenticateToken } = staticTokenAuthenticator('one,ann,1\n,nobody,2\none,bob,3\n', 'tokens.csv');
   assert.equal((await authenticateToken('one', []))?.user.username, 'bob');
   assert.equal(await authenticateToken('', []), undefined);
 });
 
-test('a service account key may be on P-521', () => {
+test('accepts an ECDSA P-521 service account key', () => {
   const pem = generateKeyPairSync('ec', { namedCurve: 'P-521' }).publicKey.export({ type: 'spki', format: 'pem' });
   assert.equal(readPublicKeys(pem.toString(), 'sa.pub')[0]?.algorithm, 'ES512');
 });

@@ -8,12 +8,12 @@ import { decodeBody as decodeObject, fitToTarget } from '../requests/decode-body
 export const tokenRequestKind = { group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest' };
 
 /** A TokenRequest as the client sent it. */
-export interface AskedToken extends KubernetesObject {
+export interface SubmittedTokenRequest extends KubernetesObject {
   readonly spec?: Draft<TokenRequestSpec>;
 }
 
 /** @throws StatusError if the body is not a TokenRequest for the service account in the URL */
-export async function readTokenRequest(exchange: Exchange): Promise<AskedToken> {
+export async function readTokenRequest(exchange: Exchange): Promise<SubmittedTokenRequest> {
   const { name, namespace } = exchange.info;
   const { fieldValidation } = writeOptions(exchange);
   const { value, problems: bodyProblems } = await decodeBody(exchange, 'TokenRequest');
@@ -27,7 +27,7 @@ export async function readTokenRequest(exchange: Exchange): Promise<AskedToken> 
   draft.metadata = { ...draft.metadata, name };
   fitToTarget(draft, { namespaced: true }, { namespace, name });
   // Decoded as a TokenRequest, and its metadata is set above.
-  const { spec, metadata } = draft as AskedToken;
+  const { spec, metadata } = draft as SubmittedTokenRequest;
   const typed = { apiVersion: 'authentication.k8s.io/v1', kind: tokenRequestKind.kind, metadata };
   return { ...typed, spec: { expirationSeconds: tokenLifetimeByDefaultSeconds, ...spec } };
 }
@@ -41,7 +41,7 @@ export function completeTokenRequest(
   account: KubernetesObject,
   apiAudiences: readonly string[],
 ): void {
-  const request = draft as AskedToken; // decoded as a TokenRequest
+  const request = draft as SubmittedTokenRequest; // decoded as a TokenRequest
   checkAccount(request, account);
   const { name, namespace, uid } = account.metadata;
   const { audiences = [], expirationSeconds } = request.spec ?? {};
@@ -66,7 +66,7 @@ function lifetimeSeconds(wanted: number | bigint = tokenLifetimeByDefaultSeconds
  * Checks the request's optional UID, which guards against a service account that was recreated
  * under the same name.
  */
-function checkAccount({ metadata = {} }: AskedToken, account: KubernetesObject): void {
+function checkAccount({ metadata = {} }: SubmittedTokenRequest, account: KubernetesObject): void {
   const { uid = '', name = '' } = metadata;
   const own = account.metadata.uid ?? '';
   if (uid === '' || uid === own) return;

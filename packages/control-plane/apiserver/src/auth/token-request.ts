@@ -21,7 +21,12 @@ import { serviceAccountUserPrefix } from '../requests/user-info.js';
 import type { Bound } from './authenticators/service-account/claims.js';
 import { boundObject } from './bound-objects.js';
 import type { TokenKey } from './service-account-keys.js';
-import { type AskedToken, completeTokenRequest, readTokenRequest, tokenRequestKind } from './token-request-validation.js';
+import {
+  completeTokenRequest,
+  readTokenRequest,
+  type SubmittedTokenRequest,
+  tokenRequestKind,
+} from './token-request-validation.js';
 
 export interface TokenIssuer {
   readonly key: TokenKey;
@@ -55,7 +60,7 @@ export function tokenRequestHandler(issuer: TokenIssuer | undefined): Subresourc
     // The cast widens the kind's type.
     const accounts = kinds.serviceAccounts as unknown as Definition;
     const { object: account } = await issuer.registry.get(accounts, { ...context, name: info.name, resourceVersion: '' });
-    const request: AskedToken = await issuer.registry.admitConnection(accounts, {
+    const request: SubmittedTokenRequest = await issuer.registry.admitConnection(accounts, {
       ...context,
       notes: exchange,
       name: info.name,

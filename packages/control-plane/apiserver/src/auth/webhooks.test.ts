@@ -98,7 +98,7 @@ test('treats null fields in a review response as absent', async () => {
   await client.close();
 });
 
-test('a token webhook authenticates no user with a mistyped response, and its error is passed on', async (t) => {
+test('rejects a token if the webhook response has a field of the wrong type, and reports the webhook error', async (t) => {
   const options = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', timeoutMs: 60_000, ttlMs: () => 0 };
   const client = new ReviewClient({ ...options, server: readRemoteServer(kubeconfig), clock: new ManualClock() });
   t.after(() => client.close());

@@ -53,17 +53,22 @@ const labels = { 'kubernetes.io/bootstrapping': 'rbac-defaults' };
 /** Case, existing object, default object, and the expected result. */
 const reconcileTable: readonly (readonly [string, object, object, unknown])[] = [
   ['keeps a role with extra rules', role([get, list]), role([get]), 'keep'],
-  ['a rule is missing', role([list]), role([get, list]), { update: role([list, get]) }],
-  ['a label is missing', role([get]), role([get], { labels }), { update: role([get], { labels }) }],
-  ['a label has another value', role([get], { labels: { a: 'false' } }), role([get], { labels: { a: 'true' } }), 'keep'],
-  ['a role is aggregated', { ...role([get]), aggregationRule: {} }, role([get, list]), { update: role([get, list]) }],
+  ['adds a missing rule', role([list]), role([get, list]), { update: role([list, get]) }],
+  ['adds a missing label', role([get]), role([get], { labels }), { update: role([get], { labels }) }],
+  ['keeps a changed label value', role([get], { labels: { a: 'false' } }), role([get], { labels: { a: 'true' } }), 'keep'],
+  [
+    'removes an aggregationRule that the default lacks',
+    { ...role([get]), aggregationRule: {} },
+    role([get, list]),
+    { update: role([get, list]) },
+  ],
   [
     'keeps a role with autoupdate false',
     role([], { annotations: { 'rbac.authorization.kubernetes.io/autoupdate': 'false' } }),
     role([get]),
     'keep',
   ],
-  ['a subject is missing', binding('x', [ann!]), binding('x', [bob!]), { update: binding('x', [ann!, bob!]) }],
+  ['adds a missing subject', binding('x', [ann!]), binding('x', [bob!]), { update: binding('x', [ann!, bob!]) }],
   ['recreates a binding with a different roleRef', binding('y', [ann!]), binding('x', [ann!]), 'recreate'],
 ];
 for (const [what, existing, wanted, expected] of reconcileTable) {

@@ -8,7 +8,7 @@ const compactKey = Buffer.from('compact_rev_key');
  * Compacts the store to its revision of one interval ago, so that paginated lists and watches have
  * at least that much history. In each interval, only the API server whose compare-and-swap succeeds
  * compacts.
- * @param retentionMs keeps this much history in the store, although `expiredRevision` moves on
+ * @param retentionMs how much history the store keeps, even after continue tokens have expired
  */
 export async function compactPeriodically(
   store: KeyValueStore,
@@ -35,13 +35,16 @@ export async function compactPeriodically(
   }
 }
 
-/** Returns the revision to which the last round compacted, or would have without a retention. */
+/** Returns the revision of the last compaction, ignoring any history kept by `retentionMs`. */
 export async function expiredRevision(store: KeyValueStore): Promise<number> {
   const [claimed] = (await store.range({ key: compactKey })).kvs;
   return claimed === undefined ? 0 : Number(Buffer.from(claimed.value).toString());
 }
 
-/** Advances the version of the compaction key, unless another server has since the last round. */
+/**
+ * Claims this compaction by a compare-and-swap on the compaction key. The claim fails if another
+ * API server has written the key since the last interval.
+ */
 async function claim(
   store: KeyValueStore,
   version: number,

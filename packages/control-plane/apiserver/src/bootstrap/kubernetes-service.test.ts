@@ -73,7 +73,7 @@ test('when all leases expire together, the first server to return gives the othe
   assert.deepEqual(await listed(), [own]);
 });
 
-test('a server that cannot renew its lease sheds its watches once, when the lease ends', async (t) => {
+test('a server that cannot renew its lease calls onLeaseLost once, when the lease expires', async (t) => {
   const { clock, leases, onLeaseLost } = await start(t);
   t.mock.method(leases, 'renew', () => Promise.reject(new Error('no leader')));
   clock.advance(apiServerLeaseTtlSeconds * 1_000 - 1);

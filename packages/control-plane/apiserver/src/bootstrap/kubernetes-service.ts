@@ -44,7 +44,7 @@ export async function keepKubernetesService(options: KubernetesServiceOptions): 
   let cancelExpiry: Cancel | undefined;
   const missedRenewal = () => clock.monotonicMs() - renewedMs > 2 * apiServerLeaseRenewMs;
   while (!signal.aborted) {
-    // Counted from the start of the round, so that a slow one does not look like an outage.
+    // Measured from the start of the sync, so that a slow sync does not look like a store outage.
     let nextMs = clock.monotonicMs() + apiServerLeaseRenewMs;
     try {
       const wasHeld = await leases.renew();

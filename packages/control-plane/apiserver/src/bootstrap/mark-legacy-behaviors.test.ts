@@ -39,7 +39,7 @@ function emptyCluster(t: TestContext) {
   };
 }
 
-test('a new cluster is strict, after concurrent starts and restarts too', async (t) => {
+test('a new cluster has no legacy behaviors, even after concurrent starts and restarts', async (t) => {
   const cluster = emptyCluster(t);
   await Promise.all([cluster.start(execWithGet), cluster.start(execWithGet)]);
   await cluster.start(execWithGet);
@@ -47,7 +47,7 @@ test('a new cluster is strict, after concurrent starts and restarts too', async 
   assert.deepEqual(cluster.warnings, []);
 });
 
-test('an upgraded cluster keeps the behavior, with a warning, until the annotation is removed', async (t) => {
+test('an upgraded cluster keeps a legacy behavior, with a warning, until its annotation is removed', async (t) => {
   const cluster = emptyCluster(t);
   await cluster.start();
   await Promise.all([cluster.start(execWithGet), cluster.start(execWithGet)]);

@@ -34,7 +34,8 @@ export async function markLegacyBehaviors(
   /** @returns false after a conflict with another writer */
   async function mark(behavior: LegacyBehavior): Promise<boolean> {
     const key = keyBytes(keys.resource('legacybehaviors') + behavior.name);
-    // Read first: a server that creates the Namespace has already recorded its decisions.
+    // Read the Namespace before the decision key: an API server writes the key before it creates
+    // kube-system, so a new cluster is never mistaken for an upgraded one.
     const namespace = await objects.get(namespaceKey);
     const isDecided = (await store.range({ key, keysOnly: true })).kvs.length > 0;
     const annotation = legacyAnnotation(behavior);

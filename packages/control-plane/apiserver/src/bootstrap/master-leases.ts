@@ -57,7 +57,7 @@ export class MasterLeases {
 
   /** Returns the sorted addresses of the live API servers. */
   list(): Promise<readonly string[]> {
-    return livingServers(this.#store, this.#prefix);
+    return liveApiServers(this.#store, this.#prefix);
   }
 
   /** Revokes this server's lease, which deletes its key. Called at shutdown. */
@@ -73,7 +73,7 @@ export class MasterLeases {
  * Returns the sorted addresses of the live API servers.
  * @param prefix the store's key prefix, such as `/registry`
  */
-export async function livingServers(store: Pick<KeyValueStore, 'range'>, prefix: string): Promise<readonly string[]> {
+export async function liveApiServers(store: Pick<KeyValueStore, 'range'>, prefix: string): Promise<readonly string[]> {
   const under = Buffer.from(prefix + folder);
   const { kvs } = await store.range({ key: under, rangeEnd: prefixEnd(under), keysOnly: true });
   return kvs.map(({ key }) => Buffer.from(key).toString('utf8').slice(under.length)).sort();

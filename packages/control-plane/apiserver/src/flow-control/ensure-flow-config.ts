@@ -89,7 +89,8 @@ function autoupdates(annotations: KubernetesObject['metadata']['annotations']): 
 
 function reconcile(existing: KubernetesObject, wanted: object): Reconciled {
   const { annotations, generation } = existing.metadata;
-  // Without the annotation, as after `kubectl replace`, a spec that was ever changed is the user's.
+  // Without the autoupdate annotation, as after `kubectl replace`, keep a spec that was ever
+  // modified.
   if (!(autoupdates(annotations) ?? generation === 1)) return 'keep';
   const { spec } = wanted as { readonly spec: object }; // a default schema or level
   const now = existing as KubernetesObject & { readonly spec: object }; // both kinds have a spec

@@ -134,7 +134,7 @@ export class FlowControl {
     const sinceMs = clock.monotonicMs();
     let executed = false;
     try {
-      const seat = await this.#seatInTime(waiting.seat, exchange, flows, waitMsMax);
+      const seat = await this.#waitForSeat(waiting.seat, exchange, flows, waitMsMax);
       executed = true;
       return counted(flows, seat, seats);
     } catch (error) {
@@ -148,7 +148,7 @@ export class FlowControl {
     }
   }
 
-  #seatInTime(seat: Promise<Seat>, { signal }: Exchange, flows: Flows, waitMsMax: number): Promise<Seat> {
+  #waitForSeat(seat: Promise<Seat>, { signal }: Exchange, flows: Flows, waitMsMax: number): Promise<Seat> {
     return new Promise((resolve, fail) => {
       const aborted = () => {
         stop();

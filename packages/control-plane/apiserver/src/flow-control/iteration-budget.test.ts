@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { seatsPerIterationMax } from '../limits.js';
 import { IterationBudget } from './iteration-budget.js';
 
-test('starts a backlog in order over several iterations, and other schemas immediately', async () => {
+test('spreads the backlog of one FlowSchema over event loop iterations in order, without delaying other schemas', async () => {
   const budget = new IterationBudget();
   const started: number[] = [];
   const request = async (index: number) => {

@@ -70,7 +70,7 @@ test('a large list is charged only a small share of its level', async () => {
   assert.deepEqual([level().bounds.nominal, level().executing], [20, 3]);
 });
 
-test('a request waits for a quarter of its own timeout', async () => {
+test('a request is queued for at most a quarter of its timeout', async () => {
   const { clock, enter } = start(1);
   await enter(users);
   const queued = enter(users, '/version?timeout=4s');

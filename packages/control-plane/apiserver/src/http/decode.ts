@@ -10,11 +10,14 @@ import { decodeProtobuf } from './protobuf/decode-protobuf.js';
 import { openEnvelope } from './protobuf/envelope.js';
 import { readBody } from './read-body.js';
 
-/** A decoded body and what its parser noticed, such as duplicate fields. */
+/** A decoded request body and its parser's warnings, such as duplicate fields. */
 export interface Body {
   readonly value: unknown;
   readonly problems: readonly string[];
-  /** Only for JSON with duplicate fields, which are reported among the unknown ones in the order of the body. */
+  /**
+   * All fields in body order, used to sort the duplicate-field and unknown-field messages. Set only
+   * for JSON with duplicate fields.
+   */
   readonly fields?: readonly BodyField[] | undefined;
 }
 

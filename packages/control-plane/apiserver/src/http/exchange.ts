@@ -66,7 +66,7 @@ export class Exchange {
   /** Size of the response body before compression. Not counted for proxied responses. */
   sentBytes = 0;
   /** Time spent in the flow control queue and in webhooks. */
-  elsewhereMs = 0;
+  externalWaitMs = 0;
   /** Sent as Warning headers. */
   readonly warnings = new Set<string>();
   /** Run when the request is complete. */
@@ -111,13 +111,13 @@ export class Exchange {
     if (this.#isClientGone()) throw clientGone();
   }
 
-  /** Awaits `work` and adds the wait to `elsewhereMs`. */
+  /** Awaits `work` and adds the wait to `externalWaitMs`. */
   async elsewhere<T>(work: Promise<T>): Promise<T> {
     const startMs = this.clock.monotonicMs();
     try {
       return await work;
     } finally {
-      this.elsewhereMs += this.clock.monotonicMs() - startMs;
+      this.externalWaitMs += this.clock.monotonicMs() - startMs;
     }
   }
 

@@ -72,7 +72,7 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
   });
   server.on('request', (request: MultiplexedRequest, response: MultiplexedResponse) => {
     const { stream } = request;
-    stream.once('finish', () => throwAway(request));
+    stream.once('finish', () => discardBody(request));
     if (!request.complete) {
       stream.setTimeout(bodyStallMs, () => {
         if (stream.state.remoteClose !== 1 && !response.headersSent) response.destroy();
@@ -100,7 +100,7 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
  * 9113 §8.1), but only after a delay: an immediate reset would overtake the end of the response,
  * and Go clients would treat that as an error.
  */
-function throwAway(request: MultiplexedRequest): void {
+function discardBody(request: MultiplexedRequest): void {
   const { stream } = request;
   if (!request.complete) {
     const timer = setTimeout(() => stream.close(constants.NGHTTP2_NO_ERROR), lingerMs);

@@ -26,7 +26,7 @@ interface Answer {
   readonly code: number;
   readonly seconds: number;
   /** The part of `seconds` spent in the flow control queue or in webhooks. */
-  readonly elsewhereSeconds: number;
+  readonly externalWaitSeconds: number;
   /** The size of the response body. */
   readonly bytes: number;
   readonly dryRun: boolean;
@@ -84,14 +84,14 @@ export function requestMetrics(metrics: Metrics, inFlight: { readonly reads: num
       const found = seriesOf(info, true);
       found.running = (found.running ?? 0) + 1;
     },
-    finished(info, known, { code, seconds, elsewhereSeconds, bytes, dryRun, applies }) {
+    finished(info, known, { code, seconds, externalWaitSeconds, bytes, dryRun, applies }) {
       const found = seriesOf(info, known, applies);
       const counts = dryRun ? found.dryRun : found;
       add(counts.codes, code);
       if (known && isLongRunning(info)) found.running = (found.running ?? 0) - 1;
       else {
         counts.seconds.observe(seconds);
-        found.sliSeconds.observe(seconds - elsewhereSeconds);
+        found.sliSeconds.observe(seconds - externalWaitSeconds);
       }
       if (known && bytes > 0 && isRead.has(info.verb)) found.responseBytes.observe(bytes);
     },

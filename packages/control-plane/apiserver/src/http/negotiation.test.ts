@@ -25,7 +25,7 @@ for (const [accept, expected] of [
   ['application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io', 'json PartialObjectMetadata v1'],
   ['application/yaml;as=PartialObjectMetadata;v=v1;g=meta.k8s.io', 'yaml PartialObjectMetadata v1'],
 ] as const) {
-  test(`negotiates the response format for Accept: ${accept}`, () => {
+  test(`negotiates ${expected} for Accept: ${accept}`, () => {
     const { format, as, metaVersion } = negotiate(accept);
     assert.equal(as === undefined ? format : `${format} ${as} ${metaVersion}`, expected);
   });

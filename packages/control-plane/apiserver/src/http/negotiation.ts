@@ -31,7 +31,7 @@ export interface MediaRange {
 interface Offer {
   readonly protobuf: boolean;
   readonly tables: boolean;
-  /** Earlier results, by Accept header. */
+  /** Cached negotiation results, by Accept header. */
   readonly chosen: Map<string, Rendering>;
 }
 

@@ -106,7 +106,7 @@ function table(
   return { ...tableOf(definition, objects, Date.now(), options), apiVersion: `meta.k8s.io/${rendering.metaVersion}` };
 }
 
-/** @throws StatusError BadRequest for a value that the API does not know */
+/** @throws StatusError BadRequest for an invalid `includeObject` query parameter */
 export function includeObjectOf(exchange: Exchange): 'None' | 'Metadata' | 'Object' {
   const value = exchange.query.get('includeObject') ?? '';
   if (value === '' || value === 'Metadata') return 'Metadata';

@@ -73,7 +73,8 @@ export interface HttpServer {
  * @throws ConfigError when the port cannot be bound
  */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
-  // Bounds proxied requests, which have no deadline. Others get their 504 first.
+  // Limits stalled bodies of proxied requests, which have no deadline. Other requests time out with
+  // 504 before this limit.
   const bodyStallMs = options.requestTimeoutMs + lingerMs;
   const app = fastify({
     https: {
@@ -188,7 +189,7 @@ function secureContext({ tls, moreAuthorities, tlsPolicy }: HttpServerOptions) {
     cert,
     key,
     ...(authorities.length === 0 ? {} : { ca: authorities.flatMap(clientTrustAnchors) }),
-    // A resumed session would not show the client's certificate again.
+    // Disable TLS session tickets: a resumed session does not present the client certificate.
     secureOptions: constants.SSL_OP_NO_TICKET,
     ...tlsPolicy,
   };

@@ -8,7 +8,7 @@ import { fastify } from 'fastify';
 import type { Request, Response } from './message.js';
 import { commonAppOptions, configureApp, type HttpServer, type HttpServerOptions } from './server.js';
 
-/** Serves the same hooks and routes as `startHttpServer` on an in-process wire. */
+/** Serves the same hooks and routes as `startHttpServer` over an in-process transport. */
 export async function startWireServer(options: HttpServerOptions): Promise<HttpServer & Wire> {
   const app = fastify(commonAppOptions);
   configureApp(app, options);
@@ -65,7 +65,7 @@ class WireServerResponse extends Writable implements Response {
   headersSent = false;
   readonly #headers: Record<string, string> = {};
   readonly #decoder = new StringDecoder();
-  /** Undefined once the exchange is over for the client. */
+  /** Undefined once the client expects no more of the response. */
   #listener: WireListener | undefined;
 
   constructor(request: Request, listener: WireListener) {

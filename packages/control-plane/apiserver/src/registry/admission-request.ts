@@ -3,7 +3,7 @@ import type { AdmissionRequest } from '../admission/admission.js';
 import type { Target } from '../requests/registry.js';
 
 /** The attributes of an admission request that depend on the verb. */
-type Particulars = Pick<AdmissionRequest, 'operation' | 'kind' | 'object' | 'old' | 'dryRun' | 'options'>;
+type VerbAttributes = Pick<AdmissionRequest, 'operation' | 'kind' | 'object' | 'old' | 'dryRun' | 'options'>;
 
 /** Only a patch has a content type. */
 type ApiRequest = Target & { readonly name?: string | undefined; readonly contentType?: string | undefined };
@@ -12,7 +12,7 @@ type ApiRequest = Target & { readonly name?: string | undefined; readonly conten
 export function admissionRequest(
   definition: Definition,
   { subresource = '', namespace = '', name = '', user, signal, notes, contentType }: ApiRequest,
-  { operation, kind, object, old, dryRun, options }: Particulars,
+  { operation, kind, object, old, dryRun, options }: VerbAttributes,
 ): AdmissionRequest {
   const isPatch = contentType !== undefined;
   return {

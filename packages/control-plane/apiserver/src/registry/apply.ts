@@ -38,12 +38,12 @@ export async function applyObject(
   const config = checkedConfig(definition, applySchemaOf(definition), request.body);
   for (let attempt = 1; attempt <= updateAttemptsMax; attempt++) {
     try {
-      return await applyToPresent(context, definition, request, config);
+      return await applyAsUpdate(context, definition, request, config);
     } catch (error) {
       if (!isMissing(error, definition, request.name) || request.subresource !== undefined) throw error;
     }
     try {
-      return await applyToNothing(context, definition, request, config);
+      return await applyAsCreate(context, definition, request, config);
     } catch (error) {
       if (!hasReason(error, 'AlreadyExists')) throw error; // lost a race with another create
     }
@@ -51,7 +51,7 @@ export async function applyObject(
   throw statusErrors.serverTimeout(resourceOf(definition), 'patch', 1);
 }
 
-async function applyToPresent(
+async function applyAsUpdate(
   context: RegistryContext,
   definition: Definition,
   request: PatchRequest,
@@ -85,7 +85,7 @@ export async function appliedDraft(
   return draft;
 }
 
-async function applyToNothing(
+async function applyAsCreate(
   context: RegistryContext,
   definition: Definition,
   request: PatchRequest,

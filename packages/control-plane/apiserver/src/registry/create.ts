@@ -119,7 +119,8 @@ async function put(
 ): Promise<ObjectAnswer | StoredObject | 'companion'> {
   const key = keys.object(definition, request.namespace, object.metadata.name ?? '');
   if (request.options.dryRun) return (await objects.get(key)) ?? plainAnswer(201, object);
-  // As in Kubernetes, this comes after admission and validation, and a dry run skips it.
+  // As in Kubernetes, the resourceVersion is checked after admission and validation, and not in a
+  // dry run.
   if (Number(object.metadata.resourceVersion ?? 0) > 0) {
     throw statusErrors.badRequest('resourceVersion should not be set on objects to be created');
   }

@@ -29,8 +29,8 @@ const policies: readonly (readonly [Definition, readonly string[], DeleteOptions
 ];
 
 for (const [definition, finalizers, propagationPolicy, expected] of policies) {
-  const what = `${definition.plural} with [${finalizers}], deleted ${propagationPolicy ?? 'without a policy'}`;
-  test(`${what}, has the finalizers [${expected}]`, () => {
+  const what = `${definition.plural} with finalizers [${finalizers}] and propagationPolicy ${propagationPolicy ?? 'unset'}`;
+  test(`deleting ${what} leaves the finalizers [${expected}]`, () => {
     const plan = planDeletion(definition, given(finalizers), { dryRun: false, propagationPolicy }, nowMs);
     assert.deepEqual(plan.vanishes ? [] : plan.marked.metadata.finalizers, expected);
     if (!plan.vanishes) assert.equal(plan.marked.metadata.generation, 4);
@@ -63,7 +63,8 @@ const graces: readonly (readonly [number | undefined, number, number | undefined
 ];
 
 for (const [left, grace, asked, expected] of graces) {
-  test(`deleting a pod (${left ?? 'all'} of ${grace} s left), requested grace period ${asked ?? 'unset'}: ${expected ?? 'removed'}`, () => {
+  const effect = expected === undefined ? 'removes it' : `leaves ${expected[0]} of ${expected[1]} s`;
+  test(`deleting a pod with ${left ?? 'all'} of ${grace} s left and gracePeriodSeconds ${asked ?? 'unset'} ${effect}`, () => {
     const options = { dryRun: false, gracePeriodSeconds: asked };
     const plan = planDeletion(kinds.pods as unknown as Definition, pod(left, grace), options, nowMs);
     if (plan.vanishes || expected === undefined) {

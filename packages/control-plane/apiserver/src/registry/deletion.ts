@@ -70,7 +70,7 @@ export function planDeletion(definition: Definition, object: KubernetesObject, o
     metadata.finalizers = finalizersAfter(definition, object.metadata.finalizers ?? [], options);
   if (metadata.finalizers?.length === 0) delete metadata.finalizers;
   if (definition.storagePath === 'namespaces') markTerminating(marked);
-  return { vanishes: readyToVanish(marked), marked };
+  return { vanishes: isReadyForRemoval(marked), marked };
 }
 
 /**
@@ -90,7 +90,7 @@ function shortenGrace(metadata: Mutable<KubernetesObject['metadata']>, wanted: n
 }
 
 /** Whether the object is marked for deletion and has no finalizers or grace period left. */
-export function readyToVanish(object: KubernetesObject): boolean {
+export function isReadyForRemoval(object: KubernetesObject): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0, finalizers = [] } = object.metadata;
   if (deletionTimestamp === undefined || finalizers.length > 0 || deletionGracePeriodSeconds > 0) return false;
   return namespaceFinalizers(object).length === 0;
@@ -110,7 +110,7 @@ export function warnOfOrphans({ storagePath }: Definition, { options, notes }: P
 }
 
 /** Kinds that can have no dependents. */
-const childless: ReadonlySet<string> = new Set(['events']);
+const kindsWithoutDependents: ReadonlySet<string> = new Set(['events']);
 
 /**
  * Sets the garbage collector's finalizer from the propagationPolicy. Without a policy, keeps an
@@ -118,7 +118,7 @@ const childless: ReadonlySet<string> = new Set(['events']);
  */
 function finalizersAfter(definition: Definition, finalizers: readonly string[], { propagationPolicy }: DeleteOptions): string[] {
   const others = finalizers.filter((finalizer) => finalizer !== orphan && finalizer !== foreground);
-  if (childless.has(definition.storagePath)) return others;
+  if (kindsWithoutDependents.has(definition.storagePath)) return others;
   // A finalizer that is already set keeps its position, so that a repeated delete writes nothing.
   const withOnly = (wanted: string) => (finalizers.includes(wanted) ? [...finalizers] : [...others, wanted]);
   if (propagationPolicy === 'Orphan') return withOnly(orphan);

@@ -42,7 +42,10 @@ export function encodedList(
   };
 }
 
-/** Yields each item's JSON after `type`, which stored objects start with. Others are encoded again. */
+/**
+ * Yields each item's JSON without the prefix `type` (its kind and apiVersion). An item that lacks
+ * this prefix is re-encoded.
+ */
 function* membersAfter(
   type: Buffer,
   items: ListAnswer['items'],

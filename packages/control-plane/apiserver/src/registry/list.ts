@@ -59,7 +59,7 @@ async function readPage(
   if (freshness.kind === 'exact') {
     return pageFromStore(context, selection, selection.prefix, request.limit, freshness.revision, 'exact');
   }
-  if (!context.caches.isCached(definition)) return pageOfPresent(context, selection, freshness, request.limit);
+  if (!context.caches.isCached(definition)) return pageAtLatestRevision(context, selection, freshness, request.limit);
   // resourceVersion=0 ignores the limit, since later pages would have to be read from the store.
   const limit = freshness.kind === 'any' ? 0 : request.limit;
   return pageFromCache(await freshSnapshot(context, definition, freshness, request.signal), selection, limit, definition);
@@ -106,7 +106,7 @@ async function pageFromCache(snapshot: Snapshot, selection: Selection, limit: nu
 }
 
 /** Lists an uncached resource from the store at the latest revision. */
-export async function pageOfPresent(
+export async function pageAtLatestRevision(
   context: RegistryContext,
   selection: Selection,
   freshness: LatestFreshness,

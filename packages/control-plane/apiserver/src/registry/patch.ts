@@ -27,10 +27,10 @@ import { writeLoop } from './write-loop.js';
 export function patchObject(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer> {
   return request.contentType === applyPatchType
     ? applyObject(context, definition, request)
-    : patchPresent(context, definition, request);
+    : patchExisting(context, definition, request);
 }
 
-async function patchPresent(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer> {
+async function patchExisting(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer> {
   const type = patchType(request.contentType, definition);
   const { options } = request;
   const written = await writeLoop(context, definition, request, options.dryRun, async (old) => {
@@ -51,7 +51,7 @@ export function patched(
   old: KubernetesObject,
   request: PatchRequest,
 ) {
-  const target = namesOwners(type, request.body) ? old : withoutOwners(old);
+  const target = touchesManagedFields(type, request.body) ? old : withoutOwners(old);
   const patchedObject = applyPatch(definition, type, target, request.body);
   // A strategic merge patch cannot change apiVersion or kind.
   const own = { apiVersion: apiVersionOf(definition), kind: definition.kind };
@@ -64,15 +64,15 @@ export function patched(
 }
 
 /** Whether the patch may touch managedFields. If not, they are omitted to save a large copy. */
-function namesOwners(type: PatchType, patch: unknown): boolean {
+function touchesManagedFields(type: PatchType, patch: unknown): boolean {
   if (type === patchTypes.json)
-    return Array.isArray(patch) && patch.some((operation) => isRecord(operation) && pointsAtOwners(operation));
+    return Array.isArray(patch) && patch.some((operation) => isRecord(operation) && pointsAtManagedFields(operation));
   if (!isRecord(patch)) return false;
   const { metadata } = patch;
   return isRecord(metadata) && Object.hasOwn(metadata, 'managedFields');
 }
 
-function pointsAtOwners({ path, from }: Record<string, unknown>): boolean {
+function pointsAtManagedFields({ path, from }: Record<string, unknown>): boolean {
   return [path, from].some((pointer) => typeof pointer === 'string' && /^(\/?|\/metadata(\/managedFields.*)?)$/.test(pointer));
 }
 

@@ -18,7 +18,7 @@ export interface RegistryContext {
   readonly admission: AdmissionChain;
   /** By storage path. */
   readonly hooks: ReadonlyMap<string, WriteHook>;
-  /** See `RegistryOptions`. */
+  /** Continue tokens below this revision expire, even if the store still has their history. */
   readonly expiredRevision?: (() => Promise<number>) | undefined;
   readonly clock: Clock;
   readonly random: Random;

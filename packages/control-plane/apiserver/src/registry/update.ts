@@ -15,7 +15,7 @@ import { admissionRequest } from './admission-request.js';
 import { answer } from './answers.js';
 import { createObject } from './create.js';
 import { checkDateTimes } from './date-times.js';
-import { readyToVanish } from './deletion.js';
+import { isReadyForRemoval } from './deletion.js';
 import { isMissing } from './is-missing.js';
 import { mutateObject } from './mutate.js';
 import { writeOptionsObject } from './options-object.js';
@@ -48,7 +48,7 @@ export async function updateObject(
     const creates = definition.allowCreateOnUpdate && subresource === undefined && isMissing(error, definition, request.name);
     if (!creates) throw error;
   }
-  // A client that sends a UID means the deleted object, which must not come back.
+  // A UID in the request refers to the deleted object, so the update must not recreate it.
   checkUid(context, definition, request, sent, '');
   await request.mayCreate?.();
   try {
@@ -102,7 +102,7 @@ export async function updateStep(
   if (request.subresource === undefined) warnOfObject(definition, request, draft, old);
   if (request.admitted !== true) await context.admission.validate(admitted);
   const object = draft as KubernetesObject; // validated above
-  if (readyToVanish(object)) return { remove: object, companion: removal(context, definition, old) };
+  if (isReadyForRemoval(object)) return { remove: object, companion: removal(context, definition, old) };
   const needsOwners = owners === 'decided';
   if (companion !== undefined && companion.operations.length > 0) return { write: object, companion, needsOwners };
   return changesNothing(draft, old) ? { keep: true } : { write: object, needsOwners };

@@ -37,7 +37,7 @@ const cases: readonly [string, string, string, string | undefined][] = [
   ['a key that does not match', cert, adminPair.key, 'tls: private key does not match public key'],
 ];
 for (const [name, certificate, secret, warning] of cases) {
-  test(`checks the key pair of a TLS Secret with ${name}`, () => {
+  test(`${warning === undefined ? 'does not warn' : 'warns'} about a TLS Secret with ${name}`, () => {
     const [crt, priv] = [certificate, secret].map((text) => Buffer.from(text).toString('base64'));
     const data = { 'tls.crt': crt, 'tls.key': priv };
     assert.deepEqual(warnOfKeyPair({ type: 'kubernetes.io/tls', data }), warning === undefined ? [] : [warning]);

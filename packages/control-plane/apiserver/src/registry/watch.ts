@@ -6,7 +6,7 @@ import { selectionOf, selectorsOf } from '../storage/selection.js';
 import { asStored, type View } from '../storage/view.js';
 import type { WatchAnswer } from '../storage/watch-event.js';
 import { ConvertedWatch } from './converted-watch.js';
-import { freshSnapshot, pageOfPresent } from './list.js';
+import { freshSnapshot, pageAtLatestRevision } from './list.js';
 import type { RegistryContext } from './registry-context.js';
 import { checkWatchOptions, type LatestFreshness, parseRevision } from './resource-version.js';
 
@@ -72,7 +72,7 @@ async function watchWith(
   const freshness = startFreshness(resourceVersion, revision);
   if (!caches.isCached(definition)) {
     if (fromRevision) return caches.watchStore({ ...options, initial: [], after: revision });
-    const page = await pageOfPresent(context, options.selection, freshness, 0);
+    const page = await pageAtLatestRevision(context, options.selection, freshness, 0);
     const initial = sendInitialEvents === false ? [] : page.objects;
     return caches.watchStore({ ...options, initial, after: page.revision });
   }

@@ -63,7 +63,8 @@ export async function writeLoop(
       certain = true;
     } else if ('conflict' in result) {
       target.signal?.throwIfAborted();
-      // If the object is unchanged, a companion key had the conflict.
+      // If the object is unchanged, the conflict was on another key of the transaction, such as a
+      // cluster IP allocation.
       if (result.conflict?.modRevision === current.modRevision) stalls++;
       current = result.conflict;
       certain = true;

@@ -177,7 +177,7 @@ export interface ListAnswer {
     readonly remainingItemCount?: number;
   };
   readonly items: readonly EncodedObject[];
-  /** The items as the list's JSON text has them. */
+  /** The decoded items, with the same fields as in the list's JSON. */
   objects(): readonly object[];
   /** The JSON text of the whole list, in pieces that can be written one after the other. */
   chunks(): Generator<Uint8Array, undefined>;

@@ -94,7 +94,7 @@ function checkFamilies({ metadata, spec = {} }: Draft<Service>, old: Service | u
     family === 'IPv6' ? [invalid(`spec.ipFamilies[${index}]`, family, 'not configured on this cluster')] : [],
   );
   for (const [index, address] of clusterIPs.entries()) {
-    // An address that has an entry in `ipFamilies` is checked against that.
+    // Skip addresses with an entry in `ipFamilies`: they are validated against that entry.
     if (index < ipFamilies.length || !address.includes(':') || old?.spec.clusterIPs?.includes(address) === true) continue;
     errors.push(invalid(`spec.clusterIPs[${index}]`, clusterIPs, 'IPv6 is not configured on this cluster'));
   }

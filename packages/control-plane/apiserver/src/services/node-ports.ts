@@ -53,7 +53,7 @@ export class NodePorts {
     const ports = service.spec?.ports ?? [];
     const chosen = portsOf(service);
     // On create, the protocols of one port share a node port, as load balancers for TCP and UDP
-    // expect. Reversed, so that the first requested one wins.
+    // expect. The list is reversed so that the first requested node port wins.
     const shared = new Map(
       ports
         .filter(({ nodePort = 0 }) => nodePort !== 0)

@@ -66,7 +66,7 @@ describe('Service cluster IPs and node ports', () => {
     const metadata = { name: 'more', finalizers: ['example.com/keep'] };
     const spec = { cidrs: ['10.98.0.0/28', 'fd00::/112'] };
     await client.create(kinds.serviceCidrs, { apiVersion: 'networking.k8s.io/v1', kind: 'ServiceCIDR', metadata, spec });
-    await client.list(kinds.serviceCidrs); // waits for the cache
+    await client.list(kinds.serviceCidrs); // a list waits for the watch cache
     assert.equal((await create()).spec.clusterIP, '10.98.0.9');
     await client.delete(kinds.services, 'added');
     await client.delete(kinds.serviceCidrs, 'more');

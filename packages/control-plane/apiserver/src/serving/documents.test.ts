@@ -15,7 +15,7 @@ const aggregated = (version: string) => ({
   accept: `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList,application/json`,
 });
 
-test('discovery: groups, versions and resources', async () => {
+test('discovery lists the served groups, versions and resources', async () => {
   const api = await server.call('/api');
   assert.deepEqual([api.json.kind, api.json.versions], ['APIVersions', ['v1']]);
   const apis = await server.call('/apis');

@@ -16,7 +16,7 @@ interface Document {
   readonly hash: string;
 }
 
-interface Remembered {
+interface CachedDocument {
   /** The document's inputs. It is rebuilt when any of them changes identity. */
   readonly from: readonly unknown[];
   readonly document: Promise<Document>;
@@ -32,7 +32,7 @@ export class OpenApi {
   readonly #aggregation: Pick<Aggregation, 'versions'>;
   #known: { readonly from: Catalogue['definitions']; readonly all: readonly Documented[] } | undefined;
   #rootDocuments: Promise<ReadonlyMap<string, Document>> | undefined;
-  readonly #documents = new Map<string, Remembered>();
+  readonly #documents = new Map<string, CachedDocument>();
 
   /** @param reviews the review kinds, which are never stored */
   constructor(catalogue: Catalogue, reviews: readonly Documented[], aggregation: Pick<Aggregation, 'versions'>) {

@@ -55,7 +55,7 @@ test('a health check overtakes a backlog of requests', async (context) => {
   assert.ok(overtaken > 20, `it overtook ${overtaken} requests`);
 });
 
-describe('a request whose client disconnects before the handler runs completes', () => {
+describe('a request does not hang if its client disconnects before the handler runs', () => {
   const policy = `
 apiVersion: audit.k8s.io/v1
 kind: Policy

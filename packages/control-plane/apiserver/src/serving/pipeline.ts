@@ -72,7 +72,8 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
     await identify(exchange, options);
     if (tracer !== undefined) exchange.trace = RequestTrace.begin(tracer, exchange);
     await authorize(exchange, options);
-    // Probes never wait for the budget. Nor does an in-process wire, which may run on virtual time.
+    // Health probes bypass the event loop iteration budget. So does the in-process transport, which
+    // may run on virtual time.
     const isPaced = app.server.listening && !alwaysAllowed.test(exchange.info.path);
     await acquireCapacity(exchange, options, isPaced ? budget : undefined);
   });
@@ -138,7 +139,7 @@ function complete(exchange: Exchange, { metrics, clock }: PipelineOptions): void
   metrics.finished(info, exchange.known, {
     code: exchange.response.statusCode,
     seconds: (clock.monotonicMs() - exchange.startMs) / 1_000,
-    elsewhereSeconds: exchange.elsewhereMs / 1_000,
+    externalWaitSeconds: exchange.externalWaitMs / 1_000,
     bytes: exchange.sentBytes,
     dryRun: exchange.query.get('dryRun') === 'All',
     applies: info.verb === 'patch' && exchange.header('content-type')?.startsWith(applyPatchType) === true,

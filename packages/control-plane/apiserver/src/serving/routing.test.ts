@@ -53,7 +53,7 @@ const codes: readonly (readonly [user: string, method: string, target: string, c
 ];
 
 for (const [user, method, target, code] of codes) {
-  test(`${method} ${target} as ${user} gets ${code}`, async () => {
+  test(`${method} ${target} by the user "${user}" gets ${code}`, async () => {
     const reply = await send(user, method, target);
     assert.equal(reply.code, code, reply.text);
   });

@@ -8,7 +8,7 @@ const catalogue = new LiveCatalogue(servedDefinitions);
 const view = (text: string, gates = new Map<string, boolean>()) =>
   new RuntimeConfig(text.split(','), gates).view(catalogue, servedDefinitions);
 
-test('the most specific setting decides whether a resource is served', () => {
+test('the most specific --runtime-config entry decides whether a resource is served', () => {
   const served = view('api/all=false,v1,apps/v1=true,apps/v1/daemonsets=false');
   const groups = new Set(served.definitions.map(({ group }) => group));
   assert.deepEqual([...groups].sort(), ['', 'apiextensions.k8s.io', 'apiregistration.k8s.io', 'apps']);
@@ -28,7 +28,7 @@ test('InPlacePodVerticalScaling=false removes pods/resize', () => {
   assert.deepEqual([hasResize(true), hasResize(false)], [true, false]);
 });
 
-test('a prerelease version warns if it is enabled, and a misspelt name is an error', () => {
+test('--runtime-config warns about an enabled prerelease version and rejects a misspelled name', () => {
   const unmatched = (text: string) =>
     new RuntimeConfig(text.split(',')).unmatched(servedDefinitions).map(({ setting }) => setting);
   assert.deepEqual(unmatched('api/all,batch/v2alpha1=true,apps/v1beta1=false'), ['--runtime-config=batch/v2alpha1']);

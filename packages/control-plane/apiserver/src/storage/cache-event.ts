@@ -1,7 +1,7 @@
 import type { KubernetesObject, StatusError } from '@flotilla/api';
 import { assert } from '@flotilla/base';
 import { encodedOnce } from './encoded-once.js';
-import { StoredObject, youngTexts } from './stored-object.js';
+import { StoredObject, shortLivedSlabs } from './stored-object.js';
 import type { View } from './view.js';
 import type { EncodedObject, WatchEvent, WatchEventType } from './watch-event.js';
 
@@ -71,7 +71,7 @@ export function watchEvent(type: WatchEventType, encoded: EncodedObject): WatchE
 
 /** Creates the ERROR event that ends a failed watch. */
 export function errorEvent({ status }: StatusError): WatchEvent {
-  return watchEvent('ERROR', encodedOnce(status as KubernetesObject)); // a Status is enough for the encoders
+  return watchEvent('ERROR', encodedOnce(status as KubernetesObject)); // the encoders also accept a Status
 }
 
 class EncodedEvent implements WatchEvent {
@@ -82,14 +82,14 @@ class EncodedEvent implements WatchEvent {
    * Whether the event lives about as long as its object. If so, the object's bytes are repointed
    * into the chunk, so that only one copy exists.
    */
-  readonly #stays: boolean;
+  readonly #isLongLived: boolean;
   readonly #before: (() => EncodedObject) | undefined;
   #lineStart = 0;
 
   constructor(type: WatchEventType, encoded: EncodedObject, stays: boolean, before?: () => EncodedObject) {
     this.type = type;
     this.encoded = encoded;
-    this.#stays = stays;
+    this.#isLongLived = stays;
     this.#before = before;
   }
 
@@ -117,8 +117,8 @@ class EncodedEvent implements WatchEvent {
     const { bytes } = this.encoded;
     const size = Buffer.from(`${(lineStart.length + bytes.length + lineEnd.length).toString(16)}\r\n`);
     this.#lineStart = size.length;
-    const chunk = youngTexts.join([size, lineStart, bytes, lineEnd, chunkEnd]);
-    if (this.#stays && this.encoded instanceof StoredObject) this.encoded.liesIn(chunk, size.length + lineStart.length);
+    const chunk = shortLivedSlabs.join([size, lineStart, bytes, lineEnd, chunkEnd]);
+    if (this.#isLongLived && this.encoded instanceof StoredObject) this.encoded.repointTo(chunk, size.length + lineStart.length);
     return chunk;
   }
 }

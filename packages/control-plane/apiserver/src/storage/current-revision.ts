@@ -22,18 +22,18 @@ export class CurrentRevision {
   /** At least the revision of every write that was acknowledged before the call. */
   read(): Promise<number> {
     if (this.#running === undefined) {
-      this.#running = this.#ask();
+      this.#running = this.#fetch();
       return this.#running;
     }
     this.#next ??= this.#running.then(noop, noop).then(() => {
       this.#next = undefined;
-      this.#running = this.#ask();
+      this.#running = this.#fetch();
       return this.#running;
     });
     return this.#next;
   }
 
-  async #ask(): Promise<number> {
+  async #fetch(): Promise<number> {
     const asked = throughStore(this.#store.range({ key: this.#probe, countOnly: true }));
     try {
       return (await asked).revision;

@@ -12,7 +12,7 @@ export class EventWindow {
   #floor: number;
   /** How many of the events were already present at the last `age` call. */
   #aged = 0;
-  /** How many leading events have been settled (see `CacheEvent.settle`). */
+  /** How many leading events have had their objects copied out of the shared slabs. */
   #settled = 0;
 
   constructor(capacity: number, floor: number, onForget: (event: CacheEvent) => void = () => {}) {
@@ -26,15 +26,15 @@ export class EventWindow {
     return this.#floor;
   }
 
-  /** Whether any event is unsettled, so that `age` must be called again. */
+  /** Whether any event still uses the shared slabs, so that `age` must be called again. */
   get isFresh(): boolean {
     return this.#settled < this.#events.length;
   }
 
   /**
    * Evicts the events that were already present at the previous call, but keeps at least
-   * `watchWindowEventsMin` and settles the old ones among them. Evicted events are replayed from
-   * the store on demand.
+   * `watchWindowEventsMin` and copies the old ones among them out of the shared slabs. Evicted
+   * events are replayed from the store on demand.
    */
   age(): void {
     this.#trim(Math.min(this.#aged, this.#events.length - watchWindowEventsMin));

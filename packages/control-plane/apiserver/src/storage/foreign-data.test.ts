@@ -4,7 +4,7 @@ import { ManualClock, seededRandom } from '@flotilla/base';
 import { openLocal } from '@flotilla/store-client';
 import { refuseForeignData } from './foreign-data.js';
 
-test("kube-apiserver's data is refused, but not under another prefix or once Flotilla has served it", async () => {
+test('rejects a store prefix written by kube-apiserver, unless Flotilla has allocated a cluster IP under it', async () => {
   const store = openLocal({ clock: new ManualClock(), random: seededRandom(1) });
   const put = (key: string) => store.put({ key: Buffer.from(key), value: Buffer.from('k8s\0') });
   await put('/registry/ranges/servicenodeports/30080');

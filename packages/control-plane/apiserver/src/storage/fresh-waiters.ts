@@ -14,13 +14,13 @@ interface Waiter {
  */
 export class FreshWaiters {
   readonly #clock: Clock;
-  readonly #ask: () => void;
+  readonly #requestProgress: () => void;
   readonly #waiters = new Set<Waiter>();
   #retry: Cancel | undefined;
 
-  constructor(clock: Clock, askProgress: () => void) {
+  constructor(clock: Clock, requestProgress: () => void) {
     this.#clock = clock;
-    this.#ask = askProgress;
+    this.#requestProgress = requestProgress;
   }
 
   /** @throws StatusError Timeout when the revision is not reached in time; the signal's reason */
@@ -41,7 +41,7 @@ export class FreshWaiters {
       const cancelTimeout = this.#clock.after(freshWaitMsMax, () => end(() => reject(tooLarge(revision, current()))));
       signal.addEventListener('abort', onAbort, { once: true });
       this.#waiters.add(waiter);
-      if (this.#retry === undefined) this.#chase(progressRetryMinMs);
+      if (this.#retry === undefined) this.#pollProgress(progressRetryMinMs);
     });
   }
 
@@ -49,11 +49,11 @@ export class FreshWaiters {
     for (const waiter of this.#waiters) if (waiter.revision <= revision) waiter.resolve();
   }
 
-  #chase(delayMs: number): void {
-    this.#ask();
+  #pollProgress(delayMs: number): void {
+    this.#requestProgress();
     this.#retry = this.#clock.after(delayMs, () => {
       this.#retry = undefined;
-      if (this.#waiters.size > 0) this.#chase(Math.min(delayMs * 2, progressRetryMaxMs));
+      if (this.#waiters.size > 0) this.#pollProgress(Math.min(delayMs * 2, progressRetryMaxMs));
     });
   }
 }

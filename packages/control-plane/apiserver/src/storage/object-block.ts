@@ -77,7 +77,7 @@ export class ObjectBlock {
     for (const object of this.#objects) {
       if (end > 0) text[end++] = comma;
       object.bytes.copy(text, end);
-      end = object.liesIn(text, end);
+      end = object.repointTo(text, end);
     }
     return text;
   }

@@ -25,12 +25,12 @@ export class ObjectCounts {
     const { count, askedAtMs } = this.#byPrefix.get(prefix) ?? { count: 0, askedAtMs: Number.NEGATIVE_INFINITY };
     if (nowMs - askedAtMs >= objectCountFreshMs) {
       this.#byPrefix.set(prefix, { count, askedAtMs: nowMs });
-      void this.#ask(prefix, nowMs);
+      void this.#refresh(prefix, nowMs);
     }
     return count;
   }
 
-  async #ask(prefix: string, askedAtMs: number): Promise<void> {
+  async #refresh(prefix: string, askedAtMs: number): Promise<void> {
     const key = keyBytes(prefix);
     try {
       const { count } = await this.#store.range({ key, rangeEnd: prefixEnd(key), countOnly: true });

@@ -15,7 +15,7 @@ export class RemoteView implements View {
    * Converted objects by their original. An object already in the target version maps to itself.
    */
   readonly #converted = new WeakMap<EncodedObject, EncodedObject>();
-  readonly #underWay = new WeakMap<EncodedObject, Promise<void>>();
+  readonly #inFlight = new WeakMap<EncodedObject, Promise<void>>();
   readonly #events = new WeakMap<WatchEvent, WatchEvent>();
 
   constructor(conversion: RemoteConversion) {
@@ -71,17 +71,17 @@ export class RemoteView implements View {
 
   async #convert(given: readonly EncodedObject[]): Promise<void> {
     const missing = given.filter((each) => !this.#converted.has(each));
-    const asked = missing.filter((each) => !this.#underWay.has(each));
+    const asked = missing.filter((each) => !this.#inFlight.has(each));
     if (asked.length > 0) {
-      const work = this.#ask(asked).finally(() => {
-        for (const each of asked) this.#underWay.delete(each);
+      const work = this.#convertBatch(asked).finally(() => {
+        for (const each of asked) this.#inFlight.delete(each);
       });
-      for (const each of asked) this.#underWay.set(each, work);
+      for (const each of asked) this.#inFlight.set(each, work);
     }
-    await Promise.all(new Set(missing.map((each) => this.#underWay.get(each))));
+    await Promise.all(new Set(missing.map((each) => this.#inFlight.get(each))));
   }
 
-  async #ask(asked: readonly EncodedObject[]): Promise<void> {
+  async #convertBatch(asked: readonly EncodedObject[]): Promise<void> {
     const objects = asked.map(({ object }) => object);
     const converted = await this.#conversion.fromStorage(objects);
     for (const [i, each] of asked.entries()) {

@@ -48,7 +48,7 @@ interface SelectorTexts {
 export function selectionOf(definition: Definition, view: View, prefix: string, selectors: SelectorTexts): Selection {
   const { labels, fields, matches } = selectorsOf(definition, selectors);
   const inMetadata = fields.every(({ field }) => field.startsWith('metadata.'));
-  const text = definition.storagePath === 'events' ? certainText(fields) : undefined;
+  const text = definition.storagePath === 'events' ? requiredSubstring(fields) : undefined;
   return {
     prefix,
     filtered: labels.length > 0 || fields.length > 0,
@@ -70,7 +70,7 @@ const literalValue = /^[\w.:-]+$/;
  * A substring that the JSON of every matching Event contains. It lets the many Events about other
  * objects be skipped without decoding.
  */
-function certainText(fields: readonly FieldRequirement[]): Buffer | undefined {
+function requiredSubstring(fields: readonly FieldRequirement[]): Buffer | undefined {
   const literal = fields.filter(
     ({ field, operator, value }) => operator === '=' && literalFields.test(field) && literalValue.test(value),
   );

@@ -11,7 +11,7 @@ import { EventWindow } from './event-window.js';
 import { Keys } from './keys.js';
 import { RecentWrites } from './recent-writes.js';
 import { SortedObjects } from './sorted-objects.js';
-import { StoredObject, storable, youngTexts } from './stored-object.js';
+import { StoredObject, shortLivedSlabs, storable } from './stored-object.js';
 import { asStored } from './view.js';
 
 const object = {
@@ -143,7 +143,7 @@ test('the event window returns all events after a revision, or undefined if some
   }
 });
 
-test('aging evicts old events from the window, but keeps and settles the last 100', () => {
+test('aging evicts old events from the window, but keeps the last 100 and copies them out of shared slabs', () => {
   const window = new EventWindow(4_096, 0);
   const push = (from: number, to: number) => {
     for (let revision = from; revision <= to; revision++)
@@ -156,7 +156,7 @@ test('aging evicts old events from the window, but keeps and settles the last 10
   window.age();
   assert.equal(window.floor, 1_000);
   assert.equal(window.after(1_000)?.length, 500);
-  const shared = () => window.after(1_400)?.filter(({ object }) => youngTexts.holds(object!.bytes)).length;
+  const shared = () => window.after(1_400)?.filter(({ object }) => shortLivedSlabs.holds(object!.bytes)).length;
   assert.deepEqual([window.isFresh, shared()], [true, 100]);
   window.age();
   assert.equal(window.floor, 1_400, 'the last hundred stay, however old they are');

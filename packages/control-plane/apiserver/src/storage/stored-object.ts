@@ -9,7 +9,7 @@ const metadataStart = Buffer.from('"metadata":{');
  * The slab allocator for new objects' and events' bytes, most of which are garbage within seconds.
  * Long-lived ones are copied out by `settle`.
  */
-export const youngTexts = new Slabs();
+export const shortLivedSlabs = new Slabs();
 
 /** An object encoded for the store. */
 export interface Storable {
@@ -52,7 +52,7 @@ export class StoredObject {
     this.modRevision = modRevision;
     this.#versionStart = found + metadataStart.length;
     this.#versionEnd = this.#versionStart + version.length;
-    this.#bytes = youngTexts.join([text.subarray(0, this.#versionStart), version, text.subarray(this.#versionStart)]);
+    this.#bytes = shortLivedSlabs.join([text.subarray(0, this.#versionStart), version, text.subarray(this.#versionStart)]);
     if (decoded !== undefined) {
       this.#decoded = new WeakRef({ ...decoded, metadata: { resourceVersion: String(modRevision), ...decoded.metadata } });
     }
@@ -95,7 +95,7 @@ export class StoredObject {
 
   /** Copies a long-lived object's bytes out of the shared slab, so that they do not pin it. */
   settle(): void {
-    if (!youngTexts.holds(this.#bytes)) return;
+    if (!shortLivedSlabs.holds(this.#bytes)) return;
     const own = Buffer.allocUnsafeSlow(this.#bytes.length);
     own.set(this.#bytes);
     this.#bytes = own;
@@ -105,7 +105,7 @@ export class StoredObject {
    * Repoints the bytes to their copy at `offset` in a larger buffer.
    * @returns the end offset
    */
-  liesIn(text: Buffer, offset: number): number {
+  repointTo(text: Buffer, offset: number): number {
     const end = offset + this.#bytes.length;
     this.#bytes = text.subarray(offset, end);
     return end;

@@ -157,7 +157,7 @@ export class WatchCache {
 
   /** Closes the cache once it reaches `revision`. Its watches end after their queued events. */
   async closeAt(revision: Promise<number>): Promise<void> {
-    // Before the wait, during which a new cache may start to follow the prefix.
+    // Unregister the prefix before waiting, because a new cache may register it meanwhile.
     this.#options.recent.unfollow(this.#options.prefix);
     try {
       await this.snapshotAt(await revision, this.#stop.signal);

@@ -47,7 +47,10 @@ export interface Sample {
   readonly json: unknown;
 }
 
-/** Every pointer is non-nil, and every list and map has one item. Only the scalars differ. */
+/**
+ * Whether a sample's scalars are non-zero or zero. Either way, every pointer is non-nil, and every
+ * list and map has one item.
+ */
 export type Filling = 'set' | 'zero';
 
 /** JSON schemas are recursive; their samples end at this depth. */

@@ -35,10 +35,10 @@ export class RequestTrace {
     const startMs = tracer.nowMs() - (exchange.clock.monotonicMs() - exchange.startMs);
     const options = { kind: 'server', startMs } as const;
     const name = spanNameOf(info);
-    // Most spans are not sampled.
+    // Compute attributes only for sampled spans, which are the minority.
     const described = (span: Span) => (span.context.sampled ? span.set(attributesOf(exchange)) : span);
     const beginTrace = () => described(tracer.root(name, { ...options, sampled: trusted?.sampled }));
-    if (trusted !== undefined && !makesObject(info))
+    if (trusted !== undefined && !createsObject(info))
       return new RequestTrace(tracer, described(tracer.child(trusted, name, options)), beginTrace);
     const span = beginTrace();
     if (caller !== undefined) span.link(caller);
@@ -62,7 +62,7 @@ export class RequestTrace {
    * the object continues the trace.
    */
   uidFor({ metadata = {} }: Draft<KubernetesObject>): string {
-    const span = this.#beginning ?? this.#another();
+    const span = this.#beginning ?? this.#startObjectTrace();
     this.#beginning = undefined;
     const owners = (metadata.ownerReferences ?? []).map(({ uid }) => this.#tracer.ofObject(uid));
     for (const owner of owners) if (owner !== undefined) span.link(owner);
@@ -81,7 +81,7 @@ export class RequestTrace {
    * Starts a separate trace for an object, since a trace ID belongs to one object only. Needed when
    * the request continues its caller's trace, or retries the create.
    */
-  #another(): Span {
+  #startObjectTrace(): Span {
     const span = this.#beginTrace().link(this.#span.context);
     this.#others.push(span);
     return span;
@@ -103,7 +103,7 @@ function isTrusted({ username, groups }: UserInfo): boolean {
 }
 
 /** Every object has its own trace, which starts with the request that creates it. */
-function makesObject({ verb, subresource }: RequestInfo): boolean {
+function createsObject({ verb, subresource }: RequestInfo): boolean {
   return verb === 'create' && subresource === '';
 }
 

@@ -98,6 +98,7 @@ function retryDelayMs(error: unknown, failures: number): number | undefined {
     return retryAfterMs(error, failures) ?? (isRetriedReviewStatus(error.code) ? reviewBackoffMs(failures) : undefined);
   }
   if (!connectionLost.has((error as NodeJS.ErrnoException).code)) return undefined;
-  // The first loss is usually an idle connection that the webhook has just closed.
+  // Retry the first connection error immediately: usually the webhook has just closed an idle
+  // connection.
   return failures === 1 ? 0 : reviewBackoffMs(failures);
 }

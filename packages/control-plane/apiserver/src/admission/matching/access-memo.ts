@@ -9,7 +9,7 @@ export interface Access {
 }
 
 /** Thrown to abandon an evaluation until a pending authorization decision arrives. */
-class PendingAnswer {
+class PendingDecision {
   readonly arrival: Promise<void>;
   constructor(arrival: Promise<void>) {
     this.arrival = arrival;
@@ -38,7 +38,7 @@ export class AccessMemo {
     if (known !== undefined) return known;
     const decided = this.#access.authorize(attributesOf(question, this.#user));
     if (!(decided instanceof Promise)) return this.#remember(key, answerOf(decided));
-    throw new PendingAnswer(
+    throw new PendingDecision(
       decided.then(answerOf, failed).then((answer) => {
         this.#remember(key, answer);
       }),
@@ -51,7 +51,7 @@ export class AccessMemo {
       try {
         return evaluate();
       } catch (error) {
-        if (!(error instanceof PendingAnswer)) throw error;
+        if (!(error instanceof PendingDecision)) throw error;
         await error.arrival;
       }
     }

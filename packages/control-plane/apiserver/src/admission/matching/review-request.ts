@@ -67,7 +67,7 @@ export interface ShownObjects {
 export async function shownObjects(request: AdmissionRequest, shown: Definition): Promise<ShownObjects> {
   const show = async (object: KubernetesObject | undefined) =>
     object === undefined ? null : request.kind === undefined ? convertObject(object, request.definition, shown) : object;
-  // The draft is complete enough to convert.
+  // The cast is safe: the draft has every field that conversion needs.
   const [object, oldObject] = await Promise.all([show(request.object as KubernetesObject | undefined), show(request.old)]);
   return { object, oldObject };
 }

@@ -28,7 +28,10 @@ export class Reinvocation {
     if (reinvocationPolicy === 'IfNeeded') this.#eligible.add(id);
   }
 
-  /** Schedules the second pass, and in it the eligible ones that were invoked so far. */
+  /**
+   * Records a mutation: requests a second pass, which reinvokes the `IfNeeded` webhooks or policies
+   * called so far.
+   */
   changed(pass: MutationPass): void {
     for (const id of this.#eligible) this.#due.add(id);
     this.#eligible.clear();

@@ -31,13 +31,13 @@ export async function replaceObject(
   // `decoded` has the kind of `shown`.
   const changed = kind === undefined ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded;
   if (equalJson(changed, object)) return false;
-  replaceMembers(object, changed as Draft<KubernetesObject>); // not shared, so it may be mutated
+  replaceFields(object, changed as Draft<KubernetesObject>); // not shared, so it may be mutated
   if (kind === undefined && request.operation !== 'CONNECT') applyDefaults(definition, object);
   return true;
 }
 
 /** Replaces the fields in place, because callers hold a reference to the object. */
-function replaceMembers(target: Draft<KubernetesObject>, source: object): void {
+function replaceFields(target: Draft<KubernetesObject>, source: object): void {
   for (const key of Object.keys(target)) Reflect.deleteProperty(target, key);
   for (const [key, value] of Object.entries(source)) setMember(target as Record<string, unknown>, key, value); // a JSON object
 }

@@ -4,7 +4,7 @@ import { kinds } from '@flotilla/api';
 import { failure, type Loose, pod, Registries } from '../../testing/registries.js';
 
 /** Admission plugins for storage, ingress and runtime classes. */
-describe('classes', () => {
+describe('admission plugins for storage, ingress and runtime classes', () => {
   const registries = new Registries();
   const client = registries.at();
   before(() => client.namespace());

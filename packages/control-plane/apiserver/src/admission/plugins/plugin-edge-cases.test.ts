@@ -49,7 +49,7 @@ test('NamespaceLifecycle does not trust the cache for 30 s after it has admitted
   await admit(plugin, { object: pod('p') }, reads);
 });
 
-test('LimitRanger applies a range that its cache did not have yet, and checks for that once in 30 s', async () => {
+test('LimitRanger syncs an empty cache to find a new LimitRange, at most once in 30 s', async () => {
   const plugin = limitRanger(new ManualClock());
   const ranges: Loose[] = [];
   const range = { spec: { limits: [{ type: 'Container', default: { cpu: '1' } }] } };

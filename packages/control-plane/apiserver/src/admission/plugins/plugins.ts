@@ -176,7 +176,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
       `admission plugin ${unavailable} is not implemented; remove it, and use an admission policy or webhook instead`,
     );
   const chosen = all.filter(({ name }) => enabled.includes(name) || (onByDefault.has(name) && !disabled.includes(name)));
-  // Kubernetes does this in the CSR registry rather than in plugins, so no flag disables them.
+  // Kubernetes handles CSRs in its registry rather than in plugins, so no flag disables these.
   const certificates = [certificateSignedRequest(), issuedCertificate(), certificateConditionTimes(options.clock)];
   // Quota is charged last: a charge for a rejected request would stay until the next recount.
   const isQuota = ({ name }: AdmissionPlugin) => name === 'ResourceQuota';

@@ -164,7 +164,7 @@ test('policies run before webhooks, and those with IfNeeded run once more after 
   assert.equal(await logOf(), 'abWaW');
 });
 
-test('a policy mutates subresources, with oldObject', async () => {
+test('a policy mutates the scale and status subresources, and can read oldObject', async () => {
   await create(deployments, deployment());
   const capped = apply('Object{spec: Object.spec{replicas: oldObject.spec.replicas + 1}}');
   await install('scale', { matchConstraints: matching('deployments/scale'), mutations: [capped] });
@@ -201,7 +201,7 @@ test('a custom resource is mutated in the matched version, then pruned and defau
   assert.deepEqual([json.apiVersion, json.seen, json.spec], ['example.com/v1', 'example.com/v2', { size: 3, color: 'red' }]);
 });
 
-test('a broken policy rejects webhook configurations, but neither deletions nor policies', async () => {
+test('a failing policy blocks writes of webhook configurations, but not deletes or writes of policies', async () => {
   await create(maps, configMap('kept'));
   await install('broken', { matchConstraints: matching('*'), mutations: [apply('Object{a: object.nothing}')] });
   assert.equal((await dryRun(`${base}/validatingwebhookconfigurations`, { metadata: { name: 'w' } })).code, 403);

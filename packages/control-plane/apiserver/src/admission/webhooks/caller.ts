@@ -11,7 +11,7 @@ import { shownObjects } from '../matching/review-request.js';
 import { matchRules } from '../matching/rules.js';
 import { namespaceMatches, objectMatches } from '../matching/selectors.js';
 import type { Hook } from './hook-source.js';
-import { createReview, readVerdict, rejection, UnsupportedPatchError, type Verdict } from './review.js';
+import { type AdmissionResponse, createReview, readAdmissionResponse, rejection, UnsupportedPatchError } from './review.js';
 
 export interface WebhookTools {
   readonly client: WebhookClient;
@@ -60,14 +60,14 @@ export async function matchHook(
  * @throws StatusError if the webhook denies the request, or the call failed and `failurePolicy` is
  *   Fail
  */
-export async function askHook(
+export async function callWebhook(
   hook: Hook,
   request: AdmissionRequest,
   shown: Definition,
   reads: AdmissionReads,
   tools: WebhookTools,
   mutating: boolean,
-): Promise<Verdict | undefined> {
+): Promise<AdmissionResponse | undefined> {
   const { webhook } = hook;
   const { clock, metrics } = tools;
   const phase = mutating ? 'admit' : 'validate';
@@ -106,7 +106,7 @@ async function call(
   reads: AdmissionReads,
   { client }: WebhookTools,
   mutating: boolean,
-): Promise<Verdict> {
+): Promise<AdmissionResponse> {
   const { name, sideEffects, admissionReviewVersions, clientConfig, timeoutSeconds } = webhook;
   if (request.dryRun && sideEffects !== 'None' && sideEffects !== 'NoneOnDryRun') {
     throw statusErrors.badRequest(`admission webhook ${JSON.stringify(name)} does not support dry run`);
@@ -125,7 +125,7 @@ async function call(
     throw new CallError(`failed to call webhook: ${errorMessage(error)}`);
   }
   try {
-    return readVerdict(review, answer, mutating);
+    return readAdmissionResponse(review, answer, mutating);
   } catch (error) {
     if (error instanceof UnsupportedPatchError) throw new CallError(error.message);
     throw new CallError(`received invalid webhook response: ${errorMessage(error)}`);

@@ -5,9 +5,9 @@ import type { AdmissionPlugin, AdmissionReads, AdmissionRequest, MutationPass } 
 import { isExempt } from '../matching/rules.js';
 import { Reinvocation } from '../mutation/reinvocation.js';
 import { replaceObject } from '../mutation/replace-object.js';
-import { askHook, matchHook, type WebhookTools } from './caller.js';
+import { callWebhook, matchHook, type WebhookTools } from './caller.js';
 import { type Hook, HookSource } from './hook-source.js';
-import type { Verdict } from './review.js';
+import type { AdmissionResponse } from './review.js';
 
 /** Calls the mutating webhooks sequentially. Each receives the previous one's output. */
 export function mutatingWebhooks(tools: WebhookTools): AdmissionPlugin {
@@ -46,7 +46,7 @@ async function runHook(
   const source = { configuration, webhook: webhook.name };
   let mutated = false;
   try {
-    const asking = askHook(hook, request, shown, reads, tools, true);
+    const asking = callWebhook(hook, request, shown, reads, tools, true);
     const verdict = await (notes?.elsewhere(asking) ?? asking);
     if (verdict === undefined) {
       notes?.annotate(`failed-open.mutation.webhook.admission.k8s.io/${place}`, webhook.name);
@@ -65,7 +65,7 @@ async function runHook(
 /** @returns whether the patch changed the object */
 async function patchObject(
   { webhook }: Hook,
-  { patch }: Verdict,
+  { patch }: AdmissionResponse,
   request: AdmissionRequest,
   shown: Definition,
 ): Promise<boolean> {

@@ -37,7 +37,7 @@ export async function createReview(
 }
 
 /** A webhook's validated AdmissionResponse. */
-export interface Verdict {
+export interface AdmissionResponse {
   readonly allowed: boolean;
   readonly status: Rejection | undefined;
   /** The operations of a JSON Patch. Empty in a denial. */
@@ -55,7 +55,7 @@ interface Rejection {
 }
 
 /** @throws TypeError if the response is invalid */
-export function readVerdict(review: Review, answer: unknown, mutating: boolean): Verdict {
+export function readAdmissionResponse(review: Review, answer: unknown, mutating: boolean): AdmissionResponse {
   const { apiVersion, kind, response: sent } = isRecord(answer) ? answer : {};
   if (!isRecord(sent)) throw new TypeError('webhook response was absent');
   const response = withoutNulls(sent);

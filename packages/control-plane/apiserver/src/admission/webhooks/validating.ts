@@ -1,6 +1,6 @@
 import type { AdmissionPlugin } from '../admission.js';
 import { isExempt } from '../matching/rules.js';
-import { askHook, matchHook, type WebhookTools } from './caller.js';
+import { callWebhook, matchHook, type WebhookTools } from './caller.js';
 import { HookSource } from './hook-source.js';
 
 /** Calls the validating webhooks concurrently. The first rejection in configuration order wins. */
@@ -18,7 +18,7 @@ export function validatingWebhooks(tools: WebhookTools): AdmissionPlugin {
         if (shown === undefined) continue;
         const failedOpen = `failed-open.validating.webhook.admission.k8s.io/round_0_index_${calls.length}`;
         calls.push(async () => {
-          const verdict = await askHook(hook, request, shown, reads, tools, false);
+          const verdict = await callWebhook(hook, request, shown, reads, tools, false);
           if (verdict === undefined) request.notes?.annotate(failedOpen, hook.webhook.name);
         });
       }

@@ -516,7 +516,7 @@ describe('admission webhooks', () => {
     });
   });
 
-  test('a patch to the options of a connection is applied or rejected, never dropped', async () => {
+  test('a patch to the options of a CONNECT request is applied or rejected, never dropped', async () => {
     const path = '/api/v1/namespaces/default/pods';
     await call('POST', path, pod('connected'));
     const message = async (rest: string) => (await call('GET', `${path}/connected/${rest}`)).json.message;

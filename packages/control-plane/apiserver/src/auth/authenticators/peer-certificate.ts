@@ -89,7 +89,7 @@ function read(socket: TLSSocket): PeerCertificate | 'none' | 'invalid' {
   const uid: unknown = Reflect.get(certificate.subject, uidAttribute);
   if (uid === '' || Array.isArray(uid)) return 'invalid';
   return {
-    // As in Go, the last one counts. Active Directory puts its containers first.
+    // As in Go, the last common name wins. Active Directory lists its containers first.
     commonName: [CN].flat().at(-1) ?? '',
     uid: typeof uid === 'string' ? uid : '',
     organizations: [O].flat(),

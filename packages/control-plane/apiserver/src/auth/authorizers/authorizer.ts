@@ -51,7 +51,7 @@ export interface Authorizer {
 
 export interface RuleSet {
   readonly rules: readonly PolicyRule[];
-  /** There may be more that this authorizer allows and cannot enumerate. */
+  /** Whether the authorizer may allow more than the listed rules. */
   readonly incomplete: boolean;
   /** The evaluation error; empty if there is none. */
   readonly error: string;

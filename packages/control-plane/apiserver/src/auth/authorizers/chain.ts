@@ -13,7 +13,7 @@ export function authorizerChain(authorizers: readonly Authorizer[]): Authorizer 
     name: 'union',
     authorize(attributes: Attributes): Decision | Promise<Decision> {
       if (attributes.user.groups.includes(systemMasters)) return mastersDecision;
-      return askFrom(authorizers, 0, attributes, []);
+      return authorizeFrom(authorizers, 0, attributes, []);
     },
     rulesFor(user: UserInfo, namespace: string): RuleSet {
       const sets = authorizers.map((authorizer) => authorizer.rulesFor(user, namespace));
@@ -27,7 +27,7 @@ export function authorizerChain(authorizers: readonly Authorizer[]): Authorizer 
 }
 
 /** Stays synchronous as long as the authorizers do: most decisions need no trip through the event loop. */
-function askFrom(
+function authorizeFrom(
   authorizers: readonly Authorizer[],
   from: number,
   attributes: Attributes,
@@ -37,7 +37,7 @@ function askFrom(
     const decision = authorizers[i]?.authorize(attributes) ?? noOpinion;
     if (decision instanceof Promise) {
       return decision.then((settled) =>
-        settled.verdict === 'no-opinion' ? askFrom(authorizers, i + 1, attributes, [...remarks, settled]) : settled,
+        settled.verdict === 'no-opinion' ? authorizeFrom(authorizers, i + 1, attributes, [...remarks, settled]) : settled,
       );
     }
     if (decision.verdict !== 'no-opinion') return decision;

@@ -1,7 +1,7 @@
 import { type FieldError, invalid, isRecord, statusErrors } from '@flotilla/api';
 import type { UserInfo } from '../../requests/user-info.js';
 import type { Attributes } from '../authorizers/authorizer.js';
-import { type Asked, type Review, type ReviewContext, text, texts } from './review.js';
+import { type Review, type ReviewContext, type SubmittedReview, text, texts } from './review.js';
 import { readSelectors, selectorProblems } from './selector-attributes.js';
 
 const group = 'authorization.k8s.io';
@@ -13,7 +13,7 @@ export const selfSubjectAccessReview: Review = {
   kind: 'SelfSubjectAccessReview',
   plural: 'selfsubjectaccessreviews',
   namespaced: false,
-  answer: async (asked, context) => accessStatus(questionOf(asked, context.user, { self: true }), context),
+  answer: async (asked, context) => accessStatus(accessQueryOf(asked, context.user, { self: true }), context),
 };
 
 /** Checks the access of any user or group. */
@@ -23,7 +23,7 @@ export const subjectAccessReview: Review = {
   kind: 'SubjectAccessReview',
   plural: 'subjectaccessreviews',
   namespaced: false,
-  answer: async (asked, context) => accessStatus(questionOf(asked, subjectOf(asked.spec), { self: false }), context),
+  answer: async (asked, context) => accessStatus(accessQueryOf(asked, subjectOf(asked.spec), { self: false }), context),
 };
 
 /** A SubjectAccessReview limited to one namespace, so that it can be granted per namespace. */
@@ -34,7 +34,7 @@ export const localSubjectAccessReview: Review = {
   plural: 'localsubjectaccessreviews',
   namespaced: true,
   answer: async (asked, context) =>
-    accessStatus(questionOf(asked, subjectOf(asked.spec), { self: false, namespace: context.namespace }), context),
+    accessStatus(accessQueryOf(asked, subjectOf(asked.spec), { self: false, namespace: context.namespace }), context),
 };
 
 /** Lists the caller's permissions in a namespace, as `kubectl auth can-i --list` does. */
@@ -44,7 +44,7 @@ export const selfSubjectRulesReview: Review = {
   kind: 'SelfSubjectRulesReview',
   plural: 'selfsubjectrulesreviews',
   namespaced: false,
-  answersAnew: true,
+  returnsNewObject: true,
   async answer({ spec }, { user, authorizer }) {
     const namespace = text(spec['namespace']);
     if (namespace === '') throw statusErrors.badRequest('no namespace on request');
@@ -68,12 +68,12 @@ export const selfSubjectRulesReview: Review = {
 };
 
 /** The attributes to authorize, and messages about selectors that had to be ignored. */
-interface Question {
+interface AccessQuery {
   readonly attributes: Attributes;
   readonly ignored: readonly string[];
 }
 
-function questionOf({ metadata, spec }: Asked, user: UserInfo, scope: Scope): Question {
+function accessQueryOf({ metadata, spec }: SubmittedReview, user: UserInfo, scope: Scope): AccessQuery {
   const resource = isRecord(spec['resourceAttributes']) ? spec['resourceAttributes'] : undefined;
   const nonResource = isRecord(spec['nonResourceAttributes']) ? spec['nonResourceAttributes'] : undefined;
   const problems = [
@@ -166,7 +166,7 @@ function subjectOf(spec: Record<string, unknown>): UserInfo {
   };
 }
 
-async function accessStatus({ attributes, ignored }: Question, { authorizer }: ReviewContext): Promise<object> {
+async function accessStatus({ attributes, ignored }: AccessQuery, { authorizer }: ReviewContext): Promise<object> {
   const { verdict, reason, error } = await authorizer.authorize(attributes);
   const errors = error === undefined ? ignored : [error, ...ignored];
   return {

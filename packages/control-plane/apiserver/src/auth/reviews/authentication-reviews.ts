@@ -12,7 +12,7 @@ export const selfSubjectReview: Review = {
   kind: 'SelfSubjectReview',
   plural: 'selfsubjectreviews',
   namespaced: false,
-  answersAnew: true,
+  returnsNewObject: true,
   answer: async (_asked, { user }) => ({ userInfo: publicUser(user) }),
 };
 

@@ -23,13 +23,13 @@ export interface Review {
   readonly plural: string;
   readonly namespaced: boolean;
   /** Whether the response is a new object instead of an echo of the request's metadata and spec. */
-  readonly answersAnew?: boolean;
+  readonly returnsNewObject?: boolean;
   /** @returns the status */
-  answer(asked: Asked, context: ReviewContext): Promise<object>;
+  answer(asked: SubmittedReview, context: ReviewContext): Promise<object>;
 }
 
 /** The metadata and spec of a submitted review. Each is empty if omitted. */
-export interface Asked {
+export interface SubmittedReview {
   readonly metadata: Readonly<Record<string, unknown>>;
   readonly spec: Readonly<Record<string, unknown>>;
 }
@@ -41,9 +41,9 @@ export const reviewVerbs: readonly Verb[] = ['create'];
  * @returns the object with its status
  */
 export async function createReview(review: Review, object: Draft<KubernetesObject>, context: ReviewContext): Promise<object> {
-  const { metadata = {}, spec } = object as Partial<Asked>; // decoded as its kind
+  const { metadata = {}, spec } = object as Partial<SubmittedReview>; // decoded as its kind
   const status = await review.answer({ metadata, spec: spec ?? {} }, context);
-  const anew = review.answersAnew === true;
+  const anew = review.returnsNewObject === true;
   return {
     kind: review.kind,
     apiVersion: `${review.group}/${review.version}`,

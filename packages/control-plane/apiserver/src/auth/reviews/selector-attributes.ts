@@ -58,14 +58,14 @@ function problemsOf(
  * The selectors passed to authorizers, and messages about those that were dropped. Dropping a
  * requirement only broadens the access being checked.
  */
-export interface AskedSelectors {
+export interface ReviewSelectors {
   /** In query string syntax. */
   readonly fieldSelector: string;
   readonly labelSelector: string;
   readonly ignored: readonly string[];
 }
 
-export function readSelectors(resource: Json): AskedSelectors {
+export function readSelectors(resource: Json): ReviewSelectors {
   const fields = readRequirements(resource['fieldSelector'], parseFieldSelector, fieldRequirement);
   const labels = readRequirements(resource['labelSelector'], rawLabelSelector, labelRequirement);
   const ignored = Object.entries({ fieldSelector: fields, labelSelector: labels }).flatMap(([member, { known, complete }]) => {

@@ -92,7 +92,7 @@ export class BackendClient {
   #connector(): ReturnType<typeof connectToOrigin> {
     const { verify, ...tls } = this.#tls;
     if (verify === undefined) return connectToOrigin({ timeout: kubeletHeadersTimeoutMs, ...tls });
-    // A resumed session would not show the certificate.
+    // Disable TLS session resumption: a resumed session does not present the certificate.
     const unchecked = { rejectUnauthorized: false, checkServerIdentity: () => undefined, maxCachedSessions: 0 };
     const connect = connectToOrigin({ timeout: kubeletHeadersTimeoutMs, ...tls, ...unchecked });
     return (origin, callback) =>

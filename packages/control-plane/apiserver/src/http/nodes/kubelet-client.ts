@@ -8,7 +8,7 @@ import { verifyKubelet } from './verify-kubelet.js';
 export interface KubeletTls {
   readonly cert: string | undefined;
   readonly key: string | undefined;
-  /** Without it, kubelets' certificates are not verified. */
+  /** The CA that verifies kubelets' serving certificates. If undefined, they are not verified. */
   readonly ca: string | undefined;
 }
 
@@ -25,7 +25,7 @@ export class KubeletClient {
    * For pods and non-kubelet node ports: sends no client certificate and does not verify the
    * server.
    */
-  readonly strangers = new BackendClient({ rejectUnauthorized: false });
+  readonly unverifiedClient = new BackendClient({ rejectUnauthorized: false });
 
   readonly #material: ReloadingTls | undefined;
   readonly #ca: Buffer | undefined;
@@ -59,7 +59,7 @@ export class KubeletClient {
 
   async close(): Promise<void> {
     this.#material?.close();
-    await Promise.all([...this.#nodes.values(), this.strangers].map((client) => client.close()));
+    await Promise.all([...this.#nodes.values(), this.unverifiedClient].map((client) => client.close()));
   }
 
   #open(nodeName: string): BackendClient {

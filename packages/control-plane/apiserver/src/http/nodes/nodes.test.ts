@@ -138,7 +138,7 @@ for (const [protocols, first, text] of [
   [['binary.k8s.io'], Buffer.alloc(0), (message: Buffer) => message.toString()],
   [['other', 'base64.binary.k8s.io'], '', (message: Buffer) => Buffer.from(message.toString(), 'base64').toString()],
 ] as const)
-  test(`logs over a WebSocket, ${protocols.at(-1) ?? 'without a protocol'}`, async () => {
+  test(`streams pod logs over a WebSocket, ${protocols.at(-1) ?? 'without a protocol'}`, async () => {
     serve = (_request, response) => {
       response.write('a line\n', () => response.end('häß\n'));
     };

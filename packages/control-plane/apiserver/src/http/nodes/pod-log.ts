@@ -5,7 +5,7 @@ import type { SubresourceHandler } from '../../http/exchange.js';
 import type { Registry } from '../../requests/registry.js';
 import type { Exchange } from '../exchange.js';
 import { booleanParameter, numberParameter } from '../query-parameters.js';
-import { pour } from '../streams/forward-response.js';
+import { pipeBody } from '../streams/forward-response.js';
 import { WebSocketReader } from '../streams/web-socket-reader.js';
 import type { BackendClient } from './backend-client.js';
 import { endedLogs } from './deleted-pod-logs.js';
@@ -40,7 +40,7 @@ export function podLogHandler(registry: Registry, kubelets: KubeletClient): Subr
     response.setHeader('cache-control', 'no-cache, private');
     response.writeHead(200);
     response.flushHeaders();
-    await pour(exchange, log);
+    await pipeBody(exchange, log);
   };
 }
 

@@ -21,4 +21,5 @@ for (const [link, expected] of [
   ['//cdn.example.com/a', '//cdn.example.com/a'],
   ['/%00<script>alert(1)</script>/é', '/proxy/p:80/%00%3Cscript%3Ealert(1)%3C/script%3E/é'],
 ] as const)
-  test(`maps the proxied link ${JSON.stringify(link)}`, () => assert.equal(proxiedLink(link, place), expected));
+  test(`maps the proxied link ${JSON.stringify(link)} to ${JSON.stringify(expected)}`, () =>
+    assert.equal(proxiedLink(link, place), expected));

@@ -86,7 +86,7 @@ test('proxies to pods and Services on any port, including 80 and 443', lowPorts,
     ['services/https:s:443', 443],
     ['services/https:s:safe', 443],
   ] as const)
-    await t.test(`proxy target ${target}`, async () => {
+    await t.test(`${target} is proxied to port ${port}`, async () => {
       const reply = await server.call(`/api/v1/namespaces/default/${target}/proxy/a/b?c=d`);
       assert.deepEqual([reply.code, reply.text], [200, `${port} /a/b?c=d`]);
     });
@@ -110,7 +110,7 @@ test('proxies only to endpoints that are pods of the namespace, unless the clust
     endpoints: [{ addresses: [other] }, { addresses: [other], targetRef: { kind: 'Pod', namespace: 'default', name: 'p' } }],
   };
   await server.call('/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', { method: 'POST', body: slice });
-  // The lists wait for the caches.
+  // Each list waits until its watch cache has the preceding writes.
   await server.call(services);
   await server.call('/apis/discovery.k8s.io/v1/endpointslices');
   const proxied = () => server.call(`${services}/manual/proxy/a`);
@@ -143,7 +143,7 @@ describe('proxied pod responses', () => {
   const html = marked.replaceAll('~', '');
 
   for (const [name, headers, body] of [
-    ['as it is', {}, html],
+    ['uncompressed', {}, html],
     ['with gzip', { 'content-encoding': 'gzip' }, gzipSync(html)],
     ['with deflate', { 'content-encoding': 'deflate' }, deflateSync(html)],
   ] as const)

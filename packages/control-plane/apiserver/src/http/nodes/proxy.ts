@@ -8,7 +8,7 @@ import { endpointsOfPods, readyEndpoints } from '../../services/ready-endpoints.
 import type { Exchange } from '../exchange.js';
 import { hasBody } from '../message.js';
 import { passBack } from '../streams/forward-response.js';
-import { passOnUpgrade } from '../streams/forward-upgrade.js';
+import { forwardUpgrade } from '../streams/forward-upgrade.js';
 import { forwardedHeaders } from '../streams/forwarded-headers.js';
 import type { BackendClient } from './backend-client.js';
 import type { KubeletClient } from './kubelet-client.js';
@@ -37,7 +37,7 @@ export function proxyHandlers(
   kubelets: KubeletClient,
   random: Random,
 ): readonly (readonly [string, SubresourceHandler])[] {
-  const { strangers: client } = kubelets;
+  const { unverifiedClient: client } = kubelets;
   const locate: Record<string, Locate> = {
     'nodes/proxy': (target, _exchange, context) => nodeBackend(registry, kubelets, target, context),
     'pods/proxy': async (target, exchange, context) => ({ url: await podUrl(registry, target, exchange, context), client }),
@@ -78,7 +78,7 @@ async function nodeBackend(
   const [, host = '', ownPort] = /^https:\/\/(.*):(\d+)$/.exec(kubelet) ?? [];
   return port === '' || port === ownPort
     ? { url: kubelet, client: kubelets.of(name) }
-    : { url: `${scheme}://${host}:${portNumber(port)}`, client: kubelets.strangers };
+    : { url: `${scheme}://${host}:${portNumber(port)}`, client: kubelets.unverifiedClient };
 }
 
 /**
@@ -140,7 +140,7 @@ async function forward(exchange: Exchange, { url: backend, client }: Backend): P
   const root = info.path.endsWith(`/${info.subpath}`) ? info.path.slice(0, -1 - info.subpath.length) : info.path;
   const path = encodeURI(posix.join('/', info.subpath)).replace(/[?#]/g, encodeURIComponent);
   const target = backend + path + query;
-  if (exchange.upgrade !== undefined) return passOnUpgrade(exchange, client, target);
+  if (exchange.upgrade !== undefined) return forwardUpgrade(exchange, client, target);
   if (info.path === root && (method === 'GET' || method === 'HEAD')) {
     // Without the trailing slash, the page's relative links would resolve outside the proxy path.
     response.setHeader('location', `${root}/${query}`);
@@ -160,7 +160,7 @@ async function forward(exchange: Exchange, { url: backend, client }: Backend): P
       throw statusErrors.serviceUnavailable(`error trying to reach service: ${errorMessage(error)}`);
     });
   const place = { root, host: backend.replace(/^.*\/\//, ''), clientHost: host };
-  await passBack(exchange, await fromInside(answer, method, place));
+  await passBack(exchange, await rewriteResponse(answer, method, place));
 }
 
 type Answer = Parameters<typeof passBack>[1];
@@ -169,7 +169,11 @@ type Answer = Parameters<typeof passBack>[1];
  * Rewrites a backend response: redirects and HTML links go through the proxy, and CORS headers are
  * removed because the API server decides which origins are allowed.
  */
-async function fromInside({ statusCode, headers: sent, body }: Answer, method: string, place: ProxiedPlace): Promise<Answer> {
+async function rewriteResponse(
+  { statusCode, headers: sent, body }: Answer,
+  method: string,
+  place: ProxiedPlace,
+): Promise<Answer> {
   const headers = { ...sent };
   for (const name of ['credentials', 'headers', 'methods', 'origin']) delete headers[`access-control-allow-${name}`];
   const { location, 'content-type': type = '', 'content-encoding': encoding = '' } = headers;

@@ -62,7 +62,7 @@ function readItems(list: unknown[], reader: WireReader, of: FieldType, depth: nu
 function readEntry(map: Fields, bytes: Buffer, of: FieldType, depth: number): Fields {
   const reader = new WireReader(bytes);
   let key = '';
-  let value: unknown = null; // like JSON's null, it becomes the zero value of the type
+  let value: unknown = null; // a missing map value later becomes the type's zero value, like null in JSON
   while (reader.next()) {
     if (reader.number === 1) key = reader.text();
     else if (reader.number === 2) value = readValue(reader, of, depth);

@@ -10,7 +10,7 @@ const zeroTimeSeconds = -62_135_596_800;
 /** 10000-01-01T00:00:00Z, which RFC 3339 cannot express. */
 const endOfTimeSeconds = 253_402_300_800;
 
-/** As Go's conversion, it keeps the low 32 bits. */
+/** Reads an integer and truncates it to the low 32 bits, as Go does. */
 export function readInt32(reader: WireReader): number {
   const value = reader.safeInteger();
   return typeof value === 'number' ? value | 0 : Number(BigInt.asIntN(32, value));

@@ -19,11 +19,11 @@ export function passBack(exchange: Exchange, { statusCode = 502, headers, body }
   for (const [name, value] of Object.entries(endToEndHeaders(headers, isOwnHeader))) response.setHeader(name, value);
   response.writeHead(statusCode);
   response.flushHeaders();
-  return pour(exchange, body);
+  return pipeBody(exchange, body);
 }
 
 /** Pipes a body to the response. A client disconnect also closes the body and is not an error. */
-export async function pour(exchange: Exchange, body: Readable): Promise<void> {
+export async function pipeBody(exchange: Exchange, body: Readable): Promise<void> {
   const { response, info } = exchange;
   if (isLongRunning(info)) exchange.started();
   await pipeline(body, response).catch((error: unknown) => {

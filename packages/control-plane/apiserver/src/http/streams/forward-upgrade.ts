@@ -10,7 +10,7 @@ import { isUpgraded, join, type Upgraded } from './join.js';
 /**
  * Forwards an upgrade request to a kubelet or pod. After a 101, tunnels bytes in both directions.
  */
-export async function passOnUpgrade(exchange: Exchange, client: BackendClient, url: string): Promise<void> {
+export async function forwardUpgrade(exchange: Exchange, client: BackendClient, url: string): Promise<void> {
   const { request, method, signal } = exchange;
   const headers = { ...forwardedHeaders(request), connection: 'Upgrade', upgrade: request.headers.upgrade ?? 'websocket' };
   let answer: IncomingMessage | Upgraded;

@@ -7,7 +7,7 @@ import type { KubeletClient } from '../nodes/kubelet-client.js';
 import { kubeletUrl } from '../nodes/node-location.js';
 import { containerOf } from '../nodes/pod-container.js';
 import { booleanParameter } from '../query-parameters.js';
-import { passOnUpgrade } from './forward-upgrade.js';
+import { forwardUpgrade } from './forward-upgrade.js';
 
 /** Maps the API's stream parameters to the kubelet's. */
 const streamFlags = { stdin: 'input', stdout: 'output', stderr: 'error', tty: 'tty' } as const;
@@ -33,7 +33,7 @@ export function podStreamHandlers(
       if (node === '') throw statusErrors.badRequest(`pod ${info.name} does not have a host assigned`);
       const base = await kubeletUrl(registry, kubelets, node, { user, signal });
       if (upgrade === undefined) throw statusErrors.badRequest('Upgrade request required');
-      await passOnUpgrade(exchange, kubelets.of(node), `${base}/${verb}/${path}${query.size === 0 ? '' : `?${query}`}`);
+      await forwardUpgrade(exchange, kubelets.of(node), `${base}/${verb}/${path}${query.size === 0 ? '' : `?${query}`}`);
     };
   return [
     ['pods/exec', handler('exec', containerStreams)],

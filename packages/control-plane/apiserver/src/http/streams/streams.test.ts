@@ -229,7 +229,7 @@ for (const [path, code, message] of [
   ['unbound/attach', 400, 'pod unbound does not have a host assigned'],
   ['gone/portforward', 404, 'pods "gone" not found'],
 ] as const) {
-  test(`rejects ${path}`, async () => {
+  test(`rejects an upgrade of pods/${path} with ${code}: ${message}`, async () => {
     const { text } = await upgrade(`${pods}/${path}`);
     const status = JSON.parse(text) as { code: number; message: string };
     assert.deepEqual([status.code, status.message], [code, message]);

@@ -34,7 +34,7 @@ export async function spendDisruption(
   request: Target,
   dryRun: boolean,
 ): Promise<'allowed' | 'exempt-by-status'> {
-  if (isEnding(pod)) return 'allowed';
+  if (isTerminatingOrFinished(pod)) return 'allowed';
   if (pod.status?.phase === 'Pending') return 'exempt-by-status';
   const matching = await budgetsOf(context, pod, request);
   const [budget] = matching;
@@ -43,7 +43,7 @@ export async function spendDisruption(
     const why = 'This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.';
     throw new StatusError(500, '', why);
   }
-  if (!isReady(pod) && mayGoUnready(budget)) return 'exempt-by-status';
+  if (!isReady(pod) && allowsUnreadyEviction(budget)) return 'exempt-by-status';
   const target = { namespace: budget.metadata.namespace, name: budget.metadata.name ?? '' };
   const now = timeText(context.clock.wallMs());
   await writeLoop(context, budgets, target, dryRun, async (current) => ({
@@ -53,7 +53,7 @@ export async function spendDisruption(
 }
 
 /** Terminating and finished pods can be evicted regardless of the budget. */
-function isEnding({ metadata, status }: Pod): boolean {
+function isTerminatingOrFinished({ metadata, status }: Pod): boolean {
   return metadata.deletionTimestamp !== undefined || ['Succeeded', 'Failed'].includes(status?.phase ?? '');
 }
 
@@ -73,7 +73,7 @@ function isReady({ status }: Pod): boolean {
   return status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') ?? false;
 }
 
-function mayGoUnready({ spec, status }: PodDisruptionBudget): boolean {
+function allowsUnreadyEviction({ spec, status }: PodDisruptionBudget): boolean {
   if (spec.unhealthyPodEvictionPolicy === 'AlwaysAllow') return true;
   const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
   return desiredHealthy > 0 && currentHealthy >= desiredHealthy;

@@ -15,8 +15,9 @@ export interface Identity {
 const verbSets: readonly (readonly string[])[] = [['*'], ['get'], ['list', 'watch'], ['update', 'patch'], ['create', 'delete']];
 
 /**
- * Every set of verbs in both scopes on all resources, and as many identities with random resources and names.
- * @param prefix of the user names
+ * Returns two identities per verb set and scope (namespace or cluster): one with access to all
+ * resources, and one limited to random resources and names.
+ * @param prefix the prefix of the user names
  */
 export function randomIdentities(random: Random, prefix: string): readonly Identity[] {
   const broad = verbSets.flatMap((verbs) => [undefined, 'one'].map((namespace) => ({ verbs, namespace })));

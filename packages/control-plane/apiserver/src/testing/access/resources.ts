@@ -11,7 +11,10 @@ export interface SampleResource {
 
 export const customGroup = 'access.example.com';
 
-/** Namespaces and objects share their names, so that one that is taken for the other still exists. */
+/**
+ * Namespaces and objects use the same names, so that a router that confuses them still finds an
+ * object.
+ */
 export const existingNames: readonly string[] = ['one', 'two'];
 
 const podSpec = { nodeName: 'one', containers: [{ name: 'c', image: 'none' }] };

@@ -5,7 +5,7 @@ import { legacyAnnotation, legacyNamespace, nominateBoundPod } from '../../../re
 import { failure, type Loose, pod, Registries } from '../../../testing/registries.js';
 import { nodeDeclaredFeatureValidator } from './index.js';
 
-describe('pods and their nodes', () => {
+describe('admission of pods that are bound to a node', () => {
   const registries = new Registries();
   const client = registries.at();
   const topology = { 'topology.kubernetes.io/zone': 'a', 'topology.kubernetes.io/region': 'r' };

@@ -3,7 +3,7 @@ import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionPlugin } from '../../admission.js';
 import { forKind } from '../for-kind.js';
 import { refused } from '../rejection.js';
-import { maySigner } from './signing-request.js';
+import { isAuthorizedForSigner } from './signing-request.js';
 
 /**
  * Approving a CSR requires `approve` on its signer, besides access to the `approval` subresource.
@@ -15,7 +15,7 @@ export function certificateApproval(authorizer: Authorizer): AdmissionPlugin {
     async validate(request) {
       const { user, old } = request;
       const signer = old.spec.signerName;
-      if (await maySigner(user, 'approve', signer, authorizer)) return;
+      if (await isAuthorizedForSigner(user, 'approve', signer, authorizer)) return;
       const why = `user not permitted to approve requests with signerName ${JSON.stringify(signer)}`;
       throw refused(request, why);
     },

@@ -40,9 +40,9 @@ before(async () => {
     { apiGroups: ['certificates.k8s.io'], resources: ['signers'], resourceNames: names, verbs: [verb] },
   ];
   for (const [user, verb, names] of [
-    ['ann', 'approve', ['example.org/one']],
-    ['dom', 'approve', ['example.org/*']],
-    ['sam', 'sign', ['example.org/one']],
+    ['approver-of-one', 'approve', ['example.org/one']],
+    ['domain-approver', 'approve', ['example.org/*']],
+    ['signer-of-one', 'sign', ['example.org/one']],
   ] as const) {
     const metadata = { name: user };
     const role = { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', metadata, rules: rules(verb, names) };
@@ -52,7 +52,7 @@ before(async () => {
     assert.equal((await server.call(`${rbac}/clusterroles`, { method: 'POST', body: role })).code, 201);
     assert.equal((await server.call(`${rbac}/clusterrolebindings`, { method: 'POST', body: binding })).code, 201);
   }
-  await until(async () => (await server.call(signers, as('sam'))).code === 200);
+  await until(async () => (await server.call(signers, as('signer-of-one'))).code === 200);
 });
 after(() => server.close());
 
@@ -118,9 +118,13 @@ test('defaults the timestamps of CSR conditions and keeps lastTransitionTime whi
 });
 
 test('overwrites the username and groups of a CSR with the authenticated user', async () => {
-  const reply = await server.call(signers, { ...as('ann'), method: 'POST', body: signingRequest('mine', 'example.org/one') });
+  const reply = await server.call(signers, {
+    ...as('approver-of-one'),
+    method: 'POST',
+    body: signingRequest('mine', 'example.org/one'),
+  });
   assert.equal(reply.code, 201, reply.text);
-  assert.deepEqual([reply.json.spec.username, reply.json.spec.groups], ['ann', ['system:authenticated']]);
+  assert.deepEqual([reply.json.spec.username, reply.json.spec.groups], ['approver-of-one', ['system:authenticated']]);
 });
 
 test('rejects a kube-apiserver-client CSR for the group system:masters', async () => {
@@ -138,20 +142,20 @@ test('rejects a kube-apiserver-client CSR for the group system:masters', async (
 
 /** User, signer, subresource, new status, and the expected code and message. */
 const table: readonly (readonly [string, string, 'approval' | 'status', object, number, string?])[] = [
-  ['ann', 'example.org/one', 'approval', { conditions: [approved] }, 200],
+  ['approver-of-one', 'example.org/one', 'approval', { conditions: [approved] }, 200],
   [
-    'ann',
+    'approver-of-one',
     'example.org/two',
     'approval',
     { conditions: [approved] },
     403,
     'user not permitted to approve requests with signerName "example.org/two"',
   ],
-  ['dom', 'example.org/two', 'approval', { conditions: [approved] }, 200],
-  ['sam', 'example.org/one', 'approval', { conditions: [approved] }, 403],
-  ['sam', 'example.org/one', 'status', { conditions: [{ ...approved, type: 'Failed' }] }, 200],
+  ['domain-approver', 'example.org/two', 'approval', { conditions: [approved] }, 200],
+  ['signer-of-one', 'example.org/one', 'approval', { conditions: [approved] }, 403],
+  ['signer-of-one', 'example.org/one', 'status', { conditions: [{ ...approved, type: 'Failed' }] }, 200],
   [
-    'ann',
+    'approver-of-one',
     'example.org/one',
     'status',
     { conditions: [{ ...approved, type: 'Failed' }] },
@@ -189,7 +193,8 @@ const certificateTable: readonly (readonly [string, string, string | undefined])
   ['a truncated certificate', `${issued.slice(0, 200)}\n-----END CERTIFICATE-----\n`, 'x509: malformed certificate'],
 ];
 for (const [what, pemText, problem] of certificateTable) {
-  test(`validates status.certificate: ${what}`, () => assert.equal(certificatesProblem(pemText), problem));
+  test(`${problem === undefined ? 'accepts' : 'rejects'} a status.certificate with ${what}`, () =>
+    assert.equal(certificatesProblem(pemText), problem));
 }
 
 /** Returns a CSR whose organization has another ASN.1 string type. Its signature is invalid. */
@@ -234,11 +239,11 @@ test('a reinvoked webhook cannot change the requester', async () => {
     await server.call(configurations, { method: 'POST', body: { metadata: { name: 'rename' }, webhooks } });
     await server.call(configurations); // waits for the watch cache
     const { json } = await server.call(signers, {
-      ...as('sam'),
+      ...as('signer-of-one'),
       method: 'POST',
       body: signingRequest('renamed', 'example.org/one'),
     });
-    assert.deepEqual([json.spec.username, hook.reviews.length], ['sam', 4]);
+    assert.deepEqual([json.spec.username, hook.reviews.length], ['signer-of-one', 4]);
   } finally {
     await server.call(`${configurations}/rename`, { method: 'DELETE' });
     await hook.close();

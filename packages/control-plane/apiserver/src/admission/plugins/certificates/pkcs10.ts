@@ -49,12 +49,12 @@ export function parsePkcs10(pem: string): Pkcs10 {
   const [request, ...trailing] = elements(Buffer.from(body, 'base64'));
   if (trailing.length > 0) throw new RangeError('asn1: syntax error: trailing data');
   const [info, algorithm, signature] = elements(contentOf(request, sequence));
-  const [, subject, publicKey] = elements(contentOf(info, sequence)); // the version comes first
+  const [, subject, publicKey] = elements(contentOf(info, sequence)); // skips the version field
   if (info === undefined || publicKey === undefined) throw new RangeError('asn1: syntax error: sequence truncated');
   const organizations = attributesOf(contentOf(subject, sequence), organizationName);
   const [identifier] = elements(contentOf(algorithm, sequence));
   const digest = signatureDigests.get(contentOf(identifier, objectIdentifier).toString('hex'));
-  const signed = contentOf(signature, bitString).subarray(1); // after the number of unused bits, which is 0
+  const signed = contentOf(signature, bitString).subarray(1); // skips the unused-bits byte, which is 0
   return {
     organizations,
     commonNames: attributesOf(contentOf(subject, sequence), commonName),

@@ -7,7 +7,7 @@ const group = 'certificates.k8s.io';
  * Whether the user is authorized for `verb` on the signer, or on its domain's wildcard, such as
  * `example.org/*`.
  */
-export async function maySigner(
+export async function isAuthorizedForSigner(
   user: UserInfo,
   verb: 'approve' | 'sign',
   signer: string,

@@ -3,7 +3,7 @@ import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionPlugin } from '../../admission.js';
 import { forKind } from '../for-kind.js';
 import { refused } from '../rejection.js';
-import { maySigner } from './signing-request.js';
+import { isAuthorizedForSigner } from './signing-request.js';
 
 /** Changing the certificate or the conditions of a request needs `sign` on its signer. */
 export function certificateSigning(authorizer: Authorizer): AdmissionPlugin {
@@ -14,7 +14,7 @@ export function certificateSigning(authorizer: Authorizer): AdmissionPlugin {
       const { user, object, old } = request;
       if (sameOutcome(object, old)) return;
       const signer = old.spec.signerName;
-      if (await maySigner(user, 'sign', signer, authorizer)) return;
+      if (await isAuthorizedForSigner(user, 'sign', signer, authorizer)) return;
       const why = `user not permitted to sign requests with signerName ${JSON.stringify(signer)}`;
       throw refused(request, why);
     },

@@ -19,7 +19,7 @@ export function certificateSubjectRestriction(): AdmissionPlugin {
       const { object } = request;
       if (object.spec.signerName !== apiServerClient) return;
       const { request: pem } = object.spec;
-      // Cannot throw: CertificateSignedRequest has already parsed it.
+      // Parsing cannot throw: CertificateSignedRequest has already parsed this CSR.
       const { organizations } = parsePkcs10(Buffer.from(pem, 'base64').toString('latin1'));
       if (!organizations.includes(systemMasters)) return;
       throw refused(request, `use of ${apiServerClient} signer with ${systemMasters} group is not allowed`);

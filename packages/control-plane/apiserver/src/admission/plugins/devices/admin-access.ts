@@ -51,7 +51,7 @@ function wantedAt(object: KubernetesObject): string | undefined {
 }
 
 function grantedAt(object: KubernetesObject): string | undefined {
-  // Only claims are updated.
+  // The cast is safe: the plugin handles updates only for ResourceClaims.
   const results = (object as ResourceClaim).status?.allocation?.devices?.results ?? [];
   const index = results.findIndex(({ adminAccess }) => adminAccess === true);
   return index < 0 ? undefined : `status.allocation.devices.results[${index}].adminAccess`;

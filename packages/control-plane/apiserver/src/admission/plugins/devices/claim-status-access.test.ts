@@ -44,7 +44,7 @@ test("allocating a claim needs the request's verb on resourceclaims/binding in a
   assert.match(await failure(patch('bound', { allocation: null })), /resourceclaims\/binding/);
 });
 
-test("a device's status needs a permission for its driver, from the claim's node or from any", async () => {
+test("updating a device's status requires the associated-node or arbitrary-node permission for its driver", async () => {
   await create('reported');
   granted = ['patch binding /'];
   await patch('reported', { allocation });
@@ -64,7 +64,7 @@ test("a device's status needs a permission for its driver, from the claim's node
   await patch('reported', { devices: null });
 });
 
-test('a cluster that keeps coarse-claim-status only warns', async () => {
+test('with the coarse-claim-status legacy behavior, a missing claim status permission only causes a warning', async () => {
   await create('legacy');
   granted = [];
   const annotations = { [legacyAnnotation(coarseClaimStatus)]: 'true' };

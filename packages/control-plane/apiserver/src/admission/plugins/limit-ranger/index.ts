@@ -49,7 +49,7 @@ export function limitRanger(clock: Clock): AdmissionPlugin {
 
     async mutate(request, reads) {
       if (request.definition.storagePath !== 'pods' || request.operation !== 'CREATE') return;
-      const pod = request.object as Draft<Pod>; // checked above
+      const pod = request.object as Draft<Pod>; // the storage path is `pods`
       for (const range of await rangesOf(request, reads)) applyLimitDefaults(pod, range);
     },
 

@@ -11,7 +11,7 @@ import {
 } from '@flotilla/api';
 
 /** The requests and limits of a container, pod or PVC. */
-interface Asked {
+interface Requirements {
   readonly requests: Amounts;
   readonly limits: Amounts;
 }
@@ -46,7 +46,7 @@ export function claimLimitProblems(spec: Draft<PersistentVolumeClaimSpec>, range
   ]);
 }
 
-function itemProblems(item: LimitRangeItem, asked: Asked): readonly string[] {
+function itemProblems(item: LimitRangeItem, asked: Requirements): readonly string[] {
   return [
     ...entries(item.min).flatMap(([name, bound]) => minProblem(item.type, name, bound, asked)),
     ...entries(item.max).flatMap(([name, bound]) => maxProblem(item.type, name, bound, asked)),
@@ -63,7 +63,7 @@ function amount(amounts: Amounts, name: string): string | undefined {
   return Object.hasOwn(amounts, name) ? amounts[name] : undefined;
 }
 
-function minProblem(type: string, name: string, bound: string, { requests, limits }: Asked): readonly string[] {
+function minProblem(type: string, name: string, bound: string, { requests, limits }: Requirements): readonly string[] {
   const usage = `minimum ${name} usage per ${type} is ${bound}`;
   const request = amount(requests, name);
   const limit = amount(limits, name);
@@ -72,7 +72,7 @@ function minProblem(type: string, name: string, bound: string, { requests, limit
   return limit !== undefined && compareQuantities(limit, bound) < 0 ? [`${usage}, but limit is ${limit}`] : [];
 }
 
-function maxProblem(type: string, name: string, bound: string, { requests, limits }: Asked): readonly string[] {
+function maxProblem(type: string, name: string, bound: string, { requests, limits }: Requirements): readonly string[] {
   const usage = `maximum ${name} usage per ${type} is ${bound}`;
   const request = amount(requests, name);
   const limit = amount(limits, name);
@@ -81,7 +81,7 @@ function maxProblem(type: string, name: string, bound: string, { requests, limit
   return request !== undefined && compareQuantities(request, bound) > 0 ? [`${usage}, but request is ${request}`] : [];
 }
 
-function ratioProblem(type: string, name: string, bound: string, { requests, limits }: Asked): readonly string[] {
+function ratioProblem(type: string, name: string, bound: string, { requests, limits }: Requirements): readonly string[] {
   const ratio = `${name} max limit to request ratio per ${type} is ${bound}`;
   const nano = (text: string | undefined) => parseQuantity(text ?? '0').nano;
   const request = nano(amount(requests, name));

@@ -5,7 +5,7 @@ import { RecentNames } from '../recent-names.js';
 import { refused } from '../rejection.js';
 
 /** System namespaces that cannot be deleted. */
-const immortal: ReadonlySet<string> = new Set(['default', 'kube-system', 'kube-public']);
+const undeletable: ReadonlySet<string> = new Set(['default', 'kube-system', 'kube-public']);
 const namespaces = { group: '', plural: 'namespaces' } as const;
 
 /** Rejects creates in missing or terminating namespaces, and the deletion of system namespaces. */
@@ -21,7 +21,7 @@ export function namespaceLifecycle(clock: Clock): AdmissionPlugin {
     async mutate(request, reads) {
       const { operation, name, namespace } = request;
       if (operation === 'CREATE') return checkExists(request, reads, deleted.has(namespace));
-      if (immortal.has(name)) {
+      if (undeletable.has(name)) {
         throw statusErrors.forbidden({ group: '', resource: 'namespaces' }, name, 'this namespace may not be deleted');
       }
       deleted.add(name);

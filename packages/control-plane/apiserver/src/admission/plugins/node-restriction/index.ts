@@ -27,7 +27,7 @@ export function nodeRestriction(authorizer: Authorizer): AdmissionPlugin {
     name: 'NodeRestriction',
     handles: ({ user, operation }) => operation !== 'CONNECT' && nodeOf(user) !== undefined,
 
-    // Runs before validation, so that a forbidden write does not learn what is invalid about it.
+    // Runs before validation, so that a forbidden write gets 403 instead of validation errors.
     async mutate(request, reads) {
       const { user, definition } = request;
       const node = nodeOf(user) ?? '';

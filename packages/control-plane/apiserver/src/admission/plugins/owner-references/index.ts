@@ -33,7 +33,7 @@ export function ownerReferencesPermissionEnforcement(authorizer: Authorizer): Ad
 }
 
 function ownersOf(object: AdmissionRequest['object'] | AdmissionRequest['old']): readonly OwnerReference[] {
-  return (object?.metadata?.ownerReferences ?? []) as readonly OwnerReference[]; // validated by now
+  return (object?.metadata?.ownerReferences ?? []) as readonly OwnerReference[]; // the object has passed validation
 }
 
 /** Returns the references that newly set `blockOwnerDeletion`. */

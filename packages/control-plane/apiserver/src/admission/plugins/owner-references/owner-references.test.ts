@@ -84,7 +84,7 @@ describe('OwnerReferencesPermissionEnforcement', () => {
   }
 });
 
-test('a user who may set every finalizer may block an owner of an unknown kind', async () => {
+test('a user who may update all finalizers may set blockOwnerDeletion for an unknown kind', async () => {
   const unknown = [{ ...blocking, kind: 'NotServedYet' }];
   assert.match(await outcome(unknown, undefined, []), /cannot find RESTMapping/);
   assert.equal(await outcome(unknown, undefined, ['update */finalizers *']), await outcome([], undefined, []));

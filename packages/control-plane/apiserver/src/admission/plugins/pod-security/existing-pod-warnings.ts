@@ -27,11 +27,11 @@ export function warningsOnPods(namespace: string, level: LevelVersion, found: It
     ...(namesByReason.size === 0
       ? []
       : [`existing pods in namespace ${JSON.stringify(namespace)} violate the new PodSecurity enforce level ${shown}`]),
-    ...[...namesByReason].map(([reason, names]) => `${whoOf(names)}: ${reason}`).sort(),
+    ...[...namesByReason].map(([reason, names]) => `${describePods(names)}: ${reason}`).sort(),
   ];
 }
 
-function whoOf(names: readonly string[]): string {
+function describePods(names: readonly string[]): string {
   const [first = ''] = [...names].sort();
   if (names.length === 1) return first;
   return names.length === 2 ? `${first} (and 1 other pod)` : `${first} (and ${names.length - 1} other pods)`;

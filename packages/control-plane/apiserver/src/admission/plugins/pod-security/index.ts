@@ -112,10 +112,10 @@ async function checkPod(request: AdmissionRequest, reads: AdmissionReads, defaul
     const told = errors.map(({ field, message }) => `${field}: ${message}`).join(', ');
     notes?.annotate(`${annotationPrefix}error`, `Failed to parse policy: ${told}`);
   }
-  judge(request, policy, pod, enforces);
+  evaluatePod(request, policy, pod, enforces);
 }
 
-function judge(request: AdmissionRequest, policy: PodSecurityPolicy, pod: PodParts, enforces: boolean): void {
+function evaluatePod(request: AdmissionRequest, policy: PodSecurityPolicy, pod: PodParts, enforces: boolean): void {
   const { notes } = request;
   const known = new Map<string, readonly Violation[]>();
   const violations = (level: LevelVersion) => {

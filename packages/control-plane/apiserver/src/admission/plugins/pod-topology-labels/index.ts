@@ -15,7 +15,7 @@ export function podTopologyLabels(): AdmissionPlugin {
       operation === 'CREATE' && definition.storagePath === 'pods' && (subresource === '' || subresource === 'binding'),
 
     async mutate({ object }, reads) {
-      const draft = object as Draft<Pod> & Draft<Binding>; // handles() admits only these two
+      const draft = object as Draft<Pod> & Draft<Binding>; // handles() admits only Pods and Bindings
       const nodeName = draft.target?.kind === 'Node' ? draft.target.name : draft.spec?.nodeName;
       if (nodeName === undefined) return;
       const { labels = {} } = (await reads.cached(nodes)).get('', nodeName)?.metadata ?? {};

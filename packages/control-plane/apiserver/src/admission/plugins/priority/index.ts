@@ -26,7 +26,7 @@ export function priority(): AdmissionPlugin {
         if (!systemPriorityClasses.has(request.name)) return;
         throw refused(request, 'this is a system priority class and cannot be deleted');
       }
-      const wanted = request.object as Draft<PriorityClass>; // checked above
+      const wanted = request.object as Draft<PriorityClass>; // the request is for a PriorityClass
       if (wanted.globalDefault !== true) return;
       for (const object of (await reads.cached(priorityClasses)).list()) {
         // The queried resource determines the type.
@@ -39,7 +39,7 @@ export function priority(): AdmissionPlugin {
     async mutate(request, reads) {
       const { object, old, definition } = request;
       if (definition.storagePath !== 'pods') return;
-      const pod = object as Draft<Pod>; // checked above
+      const pod = object as Draft<Pod>; // the storage path is `pods`
       pod.spec ??= {};
       const { spec } = pod;
       if (old !== undefined) return keepPriority(spec, (old as Pod).spec);

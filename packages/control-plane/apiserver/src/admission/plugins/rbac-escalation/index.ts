@@ -6,7 +6,7 @@ import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../ad
 import { heldRules } from './held-rules.js';
 
 const group = 'rbac.authorization.k8s.io';
-/** The most missing permissions that an error lists. */
+/** The maximum number of missing permissions that an error message lists. */
 const reportedRulesMax = 1_000;
 
 interface RoleLike extends KubernetesObject {
@@ -34,7 +34,7 @@ export function rbacEscalation(authorizer: Authorizer): AdmissionPlugin {
       definition.group === group && operation !== 'DELETE' && subresource === '' && !user.groups.includes(systemMasters),
 
     async validate(request, reads) {
-      if (request.old !== undefined && onlyForDeletion(request.object, request.old)) return;
+      if (request.old !== undefined && changesOnlyGcFields(request.object, request.old)) return;
       if (request.definition.plural.endsWith('bindings')) await checkBinding(request, reads, authorizer);
       else await checkRole(request, reads, authorizer);
     },
@@ -103,7 +103,7 @@ async function may(
  * Whether an update changes only finalizers or owner references. Such updates skip the escalation
  * check, so that garbage collection can proceed.
  */
-function onlyForDeletion(draft: unknown, old: KubernetesObject): boolean {
+function changesOnlyGcFields(draft: unknown, old: KubernetesObject): boolean {
   const bare = (object: unknown) => {
     const { metadata, ...rest } = object as KubernetesObject; // every API object has metadata
     const { finalizers: _f, ownerReferences: _o, managedFields: _m, resourceVersion: _r, ...kept } = metadata;

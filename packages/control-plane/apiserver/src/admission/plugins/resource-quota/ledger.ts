@@ -13,7 +13,10 @@ import { refused } from '../rejection.js';
 import { listCached } from '../typed-reads.js';
 
 const { resourceQuotas } = resourceTypes;
-/** Bounds the memory held for deleted namespaces. A forgotten write costs at most one conflict. */
+/**
+ * Bounds the cache of written quotas, which would otherwise retain deleted namespaces. An evicted
+ * entry costs at most one conflict.
+ */
 const rememberedNamespacesMax = 100;
 
 interface Waiting {
@@ -83,7 +86,7 @@ export class QuotaLedger {
     let quotas = await this.#known(namespace, reads);
     let certain = false;
     for (let attempt = 1; attempt <= quotaAttemptsMax; attempt++) {
-      const { refusals, charged } = this.#judge(batch, quotas);
+      const { refusals, charged } = this.#evaluate(batch, quotas);
       const doubted = refusals.size > 0 && !certain;
       const written = doubted ? undefined : await this.#write(quotas, charged, reads);
       if (written === true) {
@@ -96,7 +99,7 @@ export class QuotaLedger {
     throw statusErrors.conflict({ group: '', resource: 'resourcequotas' }, quotas[0]?.metadata.name ?? '');
   }
 
-  #judge(batch: readonly Waiting[], quotas: readonly ResourceQuota[]) {
+  #evaluate(batch: readonly Waiting[], quotas: readonly ResourceQuota[]) {
     const refusals = new Map<Waiting, StatusError>();
     const nowMs = this.#clock.wallMs();
     let charged = quotas;

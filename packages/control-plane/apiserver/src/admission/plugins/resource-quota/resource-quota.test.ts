@@ -117,7 +117,7 @@ describe('ResourceQuota', () => {
     const hard = { services: '4' };
     await owner.create(kinds.resourceQuotas, { metadata: { name: 'q' }, spec: { hard } });
     await owner.patch(kinds.resourceQuotas, 'q', { status: { hard, used: { services: '0' } } }, { subresource: 'status' });
-    await owner.list(kinds.resourceQuotas); // waits for the cache
+    await owner.list(kinds.resourceQuotas); // a list waits for the watch cache
     const spec = { type: 'NodePort', ports: [{ port: 80 }] };
     await Promise.all(['a', 'b', 'c', 'd'].map((name) => owner.create(kinds.services, { metadata: { name }, spec })));
     assert.deepEqual((await owner.get(kinds.resourceQuotas, 'q')).status.used, hard);

@@ -1,7 +1,7 @@
 import { cidrAmbiguity, ipAmbiguity, isRecord } from '@flotilla/api';
 import { podSpecPath, templateHolders } from '../pod-templates.js';
 
-/** A field that is older than strict IP validation. */
+/** An IP or CIDR field that predates strict IP validation. */
 export interface AddressField {
   /** `[]` stands for every item of a list. */
   readonly path: string;

@@ -4,9 +4,12 @@ import { listCached } from '../typed-reads.js';
 
 /** Where add-ons install CNI plugins and their configuration, also below a distribution's own prefix. */
 const cniPath = /\/cni\/(net\.d|bin)(\/|$)|^\/(etc|opt)\/cni\/?$/;
-/** Add-ons without such a volume: Weave mounts all of /etc, and Calico's operator creates its DaemonSet later. */
+/**
+ * Images of network add-ons that mount no CNI directory: Weave mounts all of /etc, and Calico's
+ * operator creates its DaemonSet later.
+ */
 const addOnImage = /(^|\/)(weave-kube|tigera\/operator)([:@]|$)/;
-/** As in `nodeInfo.containerRuntimeVersion`. */
+/** Matches the `nodeInfo.containerRuntimeVersion` of runtimes that do not call CNI plugins. */
 const runtimeWithoutCni = /^(builtin|process):/;
 
 /**

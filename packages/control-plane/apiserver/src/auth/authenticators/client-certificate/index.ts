@@ -11,7 +11,7 @@ import { type Authorities, type PeerCertificate, peerCertificate } from '../peer
  * @param used called for each request with the certificate's remaining lifetime in seconds
  */
 export function clientCertificateAuthenticator(
-  isOurs: Authorities,
+  isSignedByClientCa: Authorities,
   clock: Pick<Clock, 'wallMs'>,
   used: (remainingSeconds: number) => void = () => undefined,
 ): Authenticator {
@@ -33,7 +33,7 @@ export function clientCertificateAuthenticator(
       const found = known(request.socket);
       if (found === undefined) return undefined;
       // Checked for each request: the CA may be removed from the file while the connection lasts.
-      if (!isOurs(found.certificate)) throw statusErrors.unauthorized();
+      if (!isSignedByClientCa(found.certificate)) throw statusErrors.unauthorized();
       const remainingMs = found.certificate.notAfterMs - clock.wallMs();
       used(remainingMs / 1_000);
       // A connection may outlive its certificate.

@@ -47,13 +47,13 @@ export class IssuerKeys {
     const matching = () => (this.#known?.keys ?? []).filter(({ kid }) => id === undefined || kid === id);
     if (matching().length === 0) await this.refresh();
     else if (this.#options.clock.monotonicMs() - (this.#known?.fetchedAtMs ?? 0) > oidcKeysMaxAgeMs) {
-      // In the background, so that a hanging provider delays no request.
+      // Refresh in the background, so that a hanging provider delays no request.
       this.refresh().catch(() => {}); // the known keys stay in use, and a later request retries
     }
     return matching();
   }
 
-  /** Fetches the keys, unless that was tried a moment ago. */
+  /** Fetches the keys. Calls before `#refreshAtMs` share the previous fetch. */
   refresh(): Promise<void> {
     const { clock, url, onFetch } = this.#options;
     if (clock.monotonicMs() < this.#refreshAtMs) return this.#refresh;

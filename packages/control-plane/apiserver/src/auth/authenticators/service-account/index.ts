@@ -57,7 +57,7 @@ function checkTimes({ exp, nbf, iat }: JWTPayload, nowMs: number): void {
   if (iat !== undefined && !(iat <= latest)) throw new TokenRejectedError('service account token is issued in the future');
 }
 
-/** @throws TokenRejectedError if there is none */
+/** @throws TokenRejectedError if the token has none of the wanted audiences */
 function commonAudiences(addressed: readonly string[], wanted: readonly string[]): readonly string[] {
   const common = wanted.filter((audience) => addressed.includes(audience));
   if (common.length > 0) return common;
@@ -113,7 +113,7 @@ async function verifySignature(token: string, keys: readonly TokenKey[]): Promis
       await compactVerify(token, key, { algorithms: [algorithm] });
       return decodeJwt(token);
     } catch {
-      // another key may have signed it
+      // another key may have signed the token
     }
   }
   return undefined;

@@ -12,7 +12,9 @@ const annotationPrefix = 'authentication.k8s.io/legacy-token';
 
 export interface LegacyTokenOptions {
   readonly objects: BoundObjects;
-  /** Called for each token that matches its Secret, also if it is marked invalid. */
+  /**
+   * Called for each legacy token that matches its Secret, even if the Secret is labeled invalid.
+   */
   onLegacyUse(secret: Secret): Promise<void>;
 }
 

@@ -30,15 +30,18 @@ export function describeRules(rules: readonly PolicyRule[]): readonly string[] {
   return [...new Set(compact(rules).map(ruleText))].sort();
 }
 
-/** One list of a wanted rule. The rule grants every combination of its lists' values. */
+/**
+ * One list field of a requested rule, such as `verbs`. The rule grants the Cartesian product of
+ * these lists.
+ */
 interface Axis {
-  /** Undefined if the values do not appear in the rule. */
+  /** Undefined for the placeholder that stands for an empty `resourceNames`. */
   readonly field?: keyof PolicyRule;
   readonly values: readonly string[];
   covers(owned: PolicyRule, value: string): boolean;
 }
 
-/** The axes of a rule's non-resource permissions, and those of its resource permissions. */
+/** Splits a rule into two Cartesian products: its non-resource and its resource permissions. */
 function productsOf({
   verbs,
   nonResourceURLs = [],
