@@ -29,7 +29,8 @@ export function bindingWriter(api: BindingApi, deps: { readonly clock: Clock; re
         return;
       } catch (error) {
         if (error instanceof ConnectionError && (error.sent || ambiguous)) ambiguous = true;
-        else if (ambiguous && hasReason(error, 'Conflict') && (await isOurs(api, name, namespace, uid, nodeName, signal))) return;
+        else if (ambiguous && hasReason(error, 'Conflict') && (await isBoundToNode(api, name, namespace, uid, nodeName, signal)))
+          return;
         else throw error;
       }
       await sleep(deps.clock, backoffMs(attempt, bindingBackoff, deps.random), signal);
@@ -37,7 +38,14 @@ export function bindingWriter(api: BindingApi, deps: { readonly clock: Clock; re
   };
 }
 
-async function isOurs(api: BindingApi, name: string, namespace: string, uid: string, nodeName: string, signal: AbortSignal) {
+async function isBoundToNode(
+  api: BindingApi,
+  name: string,
+  namespace: string,
+  uid: string,
+  nodeName: string,
+  signal: AbortSignal,
+) {
   const pod = await api.get(name, namespace, signal);
   return pod.metadata.uid === uid && pod.spec.nodeName === nodeName;
 }

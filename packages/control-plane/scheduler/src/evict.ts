@@ -11,7 +11,9 @@ export interface EvictDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly signal: AbortSignal;
-  /** Requeues a preemptor. A victim that could not be deleted causes no event that would. */
+  /**
+   * Requeues a preemptor whose victim could not be deleted, since no cluster event will requeue it.
+   */
   readonly retry: (uid: string) => void;
   /** Resolves to true if the victim was not bound yet and has been requeued, so that it need not be deleted. */
   readonly cancelBinding: (uid: string) => Promise<boolean>;

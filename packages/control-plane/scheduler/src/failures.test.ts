@@ -152,7 +152,7 @@ test('preemption searches beyond 100 candidates for one that violates no disrupt
   assert.deepEqual(cluster.evicted, ['on-n100']);
 });
 
-test('the preemption message names what is still missing without all victims', async (t) => {
+test('the preemption message names the resource that is insufficient even after evicting all victims', async (t) => {
   const cluster = setUp(t, ['a']);
   cluster.create(running('low', 'a', 0, '1'), running('high', 'a', 9, '3'), makePod('p', { cpu: '2', spec: { priority: 5 } }));
   await cluster.settle();

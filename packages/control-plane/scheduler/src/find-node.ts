@@ -56,7 +56,7 @@ export class NodeFinder {
     const rejectedBy = new Set([...rejections.values()].map(({ plugin }) => plugin).concat(outcome.narrowedBy));
     for (const { name } of snapshot.nodes) {
       if (rejections.has(name)) continue;
-      rejections.set(name, leftOut(outcome.narrowedBy));
+      rejections.set(name, preFilterRejection(outcome.narrowedBy));
     }
     return { rejections, error: new FitError(fitMessage(snapshot.nodes.length, rejections), rejectedBy) };
   }
@@ -66,7 +66,7 @@ export class NodeFinder {
     const state = new CycleState();
     const { rejection, nodeNames, narrowedBy } = this.#framework.preFilter(state, pod, snapshot);
     if (rejection !== undefined) return rejection;
-    return nodeNames?.has(node.name) === false ? leftOut(narrowedBy) : this.#filter(state, pod, node, snapshot);
+    return nodeNames?.has(node.name) === false ? preFilterRejection(narrowedBy) : this.#filter(state, pod, node, snapshot);
   }
 
   /** Also counts the pods of equal or higher priority that are nominated to the node. */
@@ -76,7 +76,8 @@ export class NodeFinder {
       const full = node.clone();
       for (const other of promised) full.addPod(other);
       let fullState = state;
-      // Counting the whole cluster again is expensive, so it is done only where it can matter.
+      // PreFilter scans the whole cluster, so rerun it only if a nominated pod may exclude this
+      // pod.
       if (promised.some((other) => mayExclude(other, pod))) {
         fullState = new CycleState();
         const { rejection } = this.#framework.preFilter(fullState, pod, withNode(snapshot, full));
@@ -137,7 +138,7 @@ export class NodeFinder {
   }
 }
 
-function leftOut(narrowedBy: readonly string[]): NamedRejection {
+function preFilterRejection(narrowedBy: readonly string[]): NamedRejection {
   const reasons = [`node(s) didn't satisfy plugin(s) [${narrowedBy.join(' ')}]`];
   return { reasons, unresolvable: true, plugin: narrowedBy[0] ?? '' };
 }

@@ -52,7 +52,8 @@ export const daemon = defineDaemon<Flags>({
     await runElectedDaemon({ component, flags, context, moreHeaders: tracer && (() => tracer.headers()) }, (client, signal) =>
       schedule(client, config, metrics, { ...context, tracer, hostName: hostname(), yieldTurn: () => setImmediate() }, signal),
     );
-    // Only on a clean stop: after lost leadership, a slow collector must not delay the exit.
+    // Flush traces only on a clean stop: after lost leadership, a slow collector must not delay the
+    // exit.
     await tracer?.close();
   },
 });

@@ -5,7 +5,7 @@ import type { SchedulingQueue } from './queue/scheduling-queue.js';
 const searchBuckets = exponentialBuckets(0.001, 2, 15);
 const placedBuckets = exponentialBuckets(0.01, 2, 20);
 /** Pods with at least this many attempts share one label value. */
-const attemptsTold = 15;
+const attemptsLabelMax = 15;
 
 /** Uses kube-scheduler's metric names, so that existing dashboards work. */
 export class SchedulerMetrics {
@@ -70,7 +70,7 @@ export class SchedulerMetrics {
   }
 
   placed(attempts: number, seconds: number): void {
-    const label = attempts >= attemptsTold ? `${attemptsTold}+` : String(attempts);
+    const label = attempts >= attemptsLabelMax ? `${attemptsLabelMax}+` : String(attempts);
     const buckets = this.#placed.get(label) ?? new Buckets(placedBuckets);
     this.#placed.set(label, buckets);
     buckets.observe(seconds);

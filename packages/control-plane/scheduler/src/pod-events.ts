@@ -28,10 +28,10 @@ interface Series {
   writtenMs: number;
 }
 
-/** Events waiting to be sent. */
+/** The maximum number of events waiting to be sent. */
 const pendingMax = 5_000;
 const notesLengthMax = 1_024;
-/** Events that may still be repeated. */
+/** The maximum number of recent events that are tracked to aggregate repeats into a series. */
 const seriesMax = 4_096;
 /** As in Kubernetes, a repeat after this long is a new event instead of part of the series. */
 const seriesEndsMs = 6 * 60_000;

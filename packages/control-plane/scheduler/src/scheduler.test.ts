@@ -209,7 +209,7 @@ test('preemption evicts only as many pods as needed, and none of equal priority'
   assert.match(cluster.failures.at(-1)!.message, /preemption: not eligible due to preemptionPolicy=Never\.$/);
 });
 
-test('large clusters are sampled', () => {
+test('searches for only a percentage of the nodes in clusters of more than 100', () => {
   const sizes = [3, 99, 100, 200, 1_000, 5_000, 10_000];
   assert.deepEqual(sizes.map(nodesToFind), [3, 99, 100, 100, 420, 500, 500]);
 });

@@ -68,7 +68,7 @@ export class Scheduler {
    * in flight.
    */
   readonly #waiting = new Set<Promise<void>>();
-  /** Cancels the preBind step of those bindings, by pod UID. */
+  /** Bindings that wait in PreBind and can be canceled, by pod UID. */
   readonly #cancellable = new Map<string, WaitingBinding>();
 
   constructor(deps: SchedulerDeps) {
@@ -172,7 +172,7 @@ export class Scheduler {
   }
 
   /**
-   * Takes the node from a preemption victim that still waits for its volumes.
+   * Cancels the binding of a preemption victim that still waits for its volumes.
    * @returns whether the pod is back in the queue; false if it was not waiting, or was bound after all
    */
   async cancelBinding(uid: string): Promise<boolean> {
@@ -230,7 +230,7 @@ export class Scheduler {
     }
     const nodeName = found.name;
     this.cache.assume(info, nodeName);
-    // The cache counts the pod from now on. With its nomination it would count on two nodes.
+    // Clear the nomination: the pod is now assumed, and would otherwise count on two nodes.
     this.#renominate(info, { nodeName });
     const rejection = framework.reserve(state, info, nodeName);
     if (rejection !== undefined) {
@@ -330,7 +330,7 @@ export class Scheduler {
     const nominated = result?.nominatedNodeName;
     this.#renominate(info, { promised: info, nodeName: nominated });
     if (nominated !== undefined && result?.preempted === true) {
-      // Nominees of lower priority may no longer fit there, so they look for a node again.
+      // Lower-priority pods nominated to this node may no longer fit, so clear their nominations.
       for (const other of this.#nominator.below(nominated, info)) {
         this.#renominate(other, { nodeName: undefined });
         this.queue.retry(other.uid);

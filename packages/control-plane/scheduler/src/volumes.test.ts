@@ -64,7 +64,8 @@ test('only one of two pods gets a contested volume, and failed provisioning fail
 });
 
 for (const storageClass of ['later', 'made']) {
-  test(`pods that share an unbound claim of class ${storageClass} get the same node`, async (context) => {
+  const provisioning = storageClass === 'made' ? 'dynamic' : 'static';
+  test(`pods that share an unbound claim with ${provisioning} provisioning get the same node`, async (context) => {
     const cluster = await start(context);
     cluster.scheduler.nodeAppeared(makeNode('b'));
     cluster.storage.setClaim('shared', wants(storageClass));

@@ -75,7 +75,7 @@ export class SchedulingQueue {
     item.info = podInfo(pod);
     if (taken !== undefined) return;
     if (this.#unschedulable.has(uid)) {
-      if (!mayHelp(before, pod)) return;
+      if (!affectsScheduling(before, pod)) return;
       this.#unschedulable.delete(uid);
       this.#retry(item);
     } else if (this.#active.remove(uid) !== undefined) this.#enqueue(item);
@@ -97,7 +97,7 @@ export class SchedulingQueue {
   async take(): Promise<QueuedPod | undefined> {
     while (!this.#closed) {
       const next = this.#active.pop();
-      if (next !== undefined) return this.#hand(next);
+      if (next !== undefined) return this.#beginAttempt(next);
       // One event may activate many pods. The next one is chosen only after all of them are queued.
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -199,7 +199,7 @@ export class SchedulingQueue {
     this.#wake = undefined;
   }
 
-  #hand(item: QueuedPod): QueuedPod {
+  #beginAttempt(item: QueuedPod): QueuedPod {
     item.firstQueuedMs ??= item.queuedMs;
     item.attempts++;
     this.#taken.set(item.info.uid, item);
@@ -248,7 +248,7 @@ function isBefore(a: QueuedPod, b: QueuedPod): boolean {
  * Whether the spec, labels, annotations or deletion timestamp changed. The status is ignored
  * because the scheduler writes it.
  */
-function mayHelp(before: Pod, after: Pod): boolean {
+function affectsScheduling(before: Pod, after: Pod): boolean {
   const { labels, annotations, deletionTimestamp } = after.metadata;
   return (
     !equalJson(before.spec, after.spec) ||

@@ -39,10 +39,10 @@ export class SimulatedCluster {
    * arrives.
    */
   readonly bindingFaults: ('refused' | 'lost')[] = [];
-  /** While set, bindings wait for it. */
+  /** If set, bindings block until this promise resolves. */
   bindingGate: Promise<void> | undefined;
   /** Bound pods whose informer event has not been delivered yet. */
-  readonly #untold = new Map<string, Persisted<Pod>>();
+  readonly #undelivered = new Map<string, Persisted<Pod>>();
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
 
@@ -90,7 +90,7 @@ export class SimulatedCluster {
   delete(name: string): void {
     const pod = this.pods.get(name);
     if (pod === undefined) return;
-    this.#tell(name); // events of one object keep their order
+    this.#deliverEvent(name); // events of one object keep their order
     this.pods.delete(name);
     if ((pod.spec.nodeName ?? '') === '') this.scheduler.podVanished(pod);
     else this.scheduler.placedPodVanished(pod);
@@ -122,9 +122,9 @@ export class SimulatedCluster {
     await this.#running;
   }
 
-  #tell(name: string): void {
-    const bound = this.#untold.get(name);
-    this.#untold.delete(name);
+  #deliverEvent(name: string): void {
+    const bound = this.#undelivered.get(name);
+    this.#undelivered.delete(name);
     if (bound !== undefined) this.scheduler.podPlaced(bound);
   }
 
@@ -154,8 +154,8 @@ export class SimulatedCluster {
       this.scheduler.podPlaced(bound);
       return;
     }
-    this.#untold.set(name, bound);
-    setImmediate(() => this.#tell(name));
+    this.#undelivered.set(name, bound);
+    setImmediate(() => this.#deliverEvent(name));
     throw new ConnectionError('https://api', true, new Error('socket hang up'));
   }
 }
