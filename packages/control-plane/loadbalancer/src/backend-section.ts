@@ -24,7 +24,7 @@ export interface BackendSection extends Timeouts {
 }
 
 /** HAProxy keywords that are ignored, because they are already in effect or apply only to HTTP. */
-const withoutMeaning = new Set(['mode', 'option', 'log', 'http-check']);
+const ignoredKeywords = new Set(['mode', 'option', 'log', 'http-check']);
 
 /**
  * Parses an HAProxy `backend` section: `balance`, `default-server`, `server NAME HOST:PORT …` and
@@ -42,7 +42,7 @@ export function parseBackendSection(
   for (const [i, line] of text.split('\n').entries()) {
     const [keyword = '', ...words] = line.replace(/#.*$/, '').trim().split(/\s+/);
     const where = `${path}:${i + 1}`;
-    if (keyword === '' || keyword === 'backend' || withoutMeaning.has(keyword)) continue;
+    if (keyword === '' || keyword === 'backend' || ignoredKeywords.has(keyword)) continue;
     if (keyword === 'balance') balance = readBalance(where, words[0] ?? '');
     else if (keyword === 'default-server') options = parseServerOptions(where, words, options);
     else if (keyword === 'server') {

@@ -34,7 +34,7 @@ export class Backend {
   #unreachableStreak = 0;
   #everUp = false;
   /** The backend has recovered from a failure, so its caches are cold and slow start applies. */
-  #cameBack = false;
+  #hasRecovered = false;
   #lastCheck: CheckResult | undefined;
   /** Cumulative counters. The byte counts cover only closed connections. */
   readonly totals = { connections: 0, connectFailures: 0, bytesFromClient: 0, bytesFromBackend: 0 };
@@ -61,18 +61,18 @@ export class Backend {
 
   /** The effective weight. During slow start it rises from 1 %, to protect a cold server. */
   weight(nowMs: number): number {
-    return this.options.weight * this.#warmth(nowMs);
+    return this.options.weight * this.#slowStartFactor(nowMs);
   }
 
   /** Whether the backend is below `maxconn`, which slow start also scales. */
   hasRoom(nowMs: number): boolean {
     const { maxconn } = this.options;
-    return maxconn === 0 || this.load < Math.max(1, Math.floor(maxconn * this.#warmth(nowMs)));
+    return maxconn === 0 || this.load < Math.max(1, Math.floor(maxconn * this.#slowStartFactor(nowMs)));
   }
 
-  #warmth(nowMs: number): number {
+  #slowStartFactor(nowMs: number): number {
     const { slowstartMs } = this.options;
-    if (slowstartMs === 0 || !this.#cameBack) return 1;
+    if (slowstartMs === 0 || !this.#hasRecovered) return 1;
     return Math.min(1, Math.max(0.01, (nowMs - this.#sinceMs) / slowstartMs));
   }
 
@@ -132,7 +132,7 @@ export class Backend {
     const from = this.#state;
     this.#state = to;
     if (to === 'up') {
-      this.#cameBack = this.#everUp;
+      this.#hasRecovered = this.#everUp;
       this.#everUp = true;
     }
     this.#streak = 0;

@@ -28,14 +28,14 @@ export class Balancer {
   readonly #servers: Server[] = [];
   readonly #deps: BalancerDeps;
   readonly #clients = new Set<Socket>();
-  readonly #waitingRoom: ConnectionQueue;
+  readonly #queue: ConnectionQueue;
   #drained: (() => void) | undefined;
   /** Connections accepted, refused at the connection limit, and reset for lack of a backend. */
   readonly totals = { accepted: 0, refused: 0, unserved: 0 };
 
   constructor(deps: BalancerDeps) {
     this.#deps = deps;
-    this.#waitingRoom = new ConnectionQueue(deps.clock);
+    this.#queue = new ConnectionQueue(deps.clock);
   }
 
   get active(): number {
@@ -44,12 +44,12 @@ export class Balancer {
 
   /** The number of connections waiting for a backend below `maxconn`. */
   get queued(): number {
-    return this.#waitingRoom.size;
+    return this.#queue.size;
   }
 
   /** Wakes all queued connections, after the backends or their capacity changed. */
   changed(): void {
-    this.#waitingRoom.callAll();
+    this.#queue.callAll();
   }
 
   /**
@@ -124,7 +124,7 @@ export class Balancer {
     while (!client.destroyed) {
       const asking = { client: client.remoteAddress ?? '', nowMs: clock.wallMs() };
       // A new connection must not overtake queued ones.
-      const backend = this.#waitingRoom.size > 0 && !called ? 'full' : pool.pick(tried, asking);
+      const backend = this.#queue.size > 0 && !called ? 'full' : pool.pick(tried, asking);
       if (backend === undefined) break;
       if (backend === 'full') {
         if (!(await this.#wait(client, called))) break;
@@ -143,8 +143,8 @@ export class Balancer {
     const { pool, timeouts } = this.#deps;
     const limits = pool.backends.map(({ options }) => options.maxqueue);
     const limit = limits.includes(0) ? Number.POSITIVE_INFINITY : limits.reduce((sum, one) => sum + one, 0);
-    if (!again && this.#waitingRoom.size >= limit) return false;
-    return this.#waitingRoom.wait(timeouts().queueTimeoutMs, (left) => client.once('close', left), again);
+    if (!again && this.#queue.size >= limit) return false;
+    return this.#queue.wait(timeouts().queueTimeoutMs, (left) => client.once('close', left), again);
   }
 
   /** @returns true if the backend accepted, even if the client has since disconnected */
@@ -191,7 +191,7 @@ export class Balancer {
       backend.connections.delete(closed);
       backend.totals.bytesFromClient += closed.bytesFromClient;
       backend.totals.bytesFromBackend += closed.bytesFromBackend;
-      this.#waitingRoom.callNext();
+      this.#queue.callNext();
     });
     backend.connections.add(connection);
   }

@@ -77,7 +77,8 @@ export function readConfig(options: Options, isGiven: (option: string) => boolea
       throw new ConfigError(`${flagOf(clash)} cannot be combined with ${flagOf(file)}; set it in the file`);
   }
   const proxies = readProxies(options, warn);
-  // The files may bind the default address themselves, and two processes may share one host.
+  // With haproxy.cfg or without proxies, the stats server is opt-in: the file may bind the default
+  // stats address itself, and two balancer processes may share one host.
   const hasStats = isGiven('statsAddress') || (options.haproxyConfig === undefined && proxies.proxies.length > 0);
   if (!hasStats && options.statsAuth !== undefined) throw new ConfigError('--stats-auth requires --stats-address here');
   if (!options.healthCheckPath.startsWith('/')) throw new ConfigError('--health-check-path: must start with /');

@@ -20,7 +20,7 @@ export class ConnectionQueue {
 
   /**
    * Queues a connection.
-   * @param again it was woken before but lost the slot, so it goes to the front
+   * @param again queues at the front, for a connection that was dequeued but lost its slot
    * @returns true if a slot may be free; false after `timeoutMs`, or when `left` calls back
    */
   wait(timeoutMs: number, left: (callback: () => void) => void, again: boolean): Promise<boolean> {

@@ -100,7 +100,7 @@ for (const [check, state] of [
   [{ protocol: 'https', statuses: [[200, 399]] }, 'down'],
   [{ protocol: 'https', statuses: [[401, 401]] }, 'up'],
 ] as const)
-  test(`a server that responds 401 over HTTPS is ${state} for ${JSON.stringify(check).slice(0, 50)}`, async (t) => {
+  test(`a server that responds 401 over HTTPS is ${state} with the health check ${JSON.stringify(check).slice(0, 50)}`, async (t) => {
     const { backend, checker, next, ready } = await start(t, 'nobody', check);
     ready.status = 401;
     await next(() => checker.run());

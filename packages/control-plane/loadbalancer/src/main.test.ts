@@ -71,7 +71,7 @@ test('reloads --backend-file without closing open connections', async (t) => {
   old.destroy();
 });
 
-test('haproxy.cfg: two frontends, a TCP check, statistics behind a login, and a reload', async (t) => {
+test('serves and reloads a haproxy.cfg with two frontends, a TCP check and password-protected stats', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-balancer-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const a = await startServer(t, 'a');

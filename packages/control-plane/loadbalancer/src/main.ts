@@ -95,8 +95,8 @@ async function run(options: Options, context: DaemonContext, isGiven?: (option: 
   if (virtualIp !== undefined && virtualIp.secret === undefined)
     log.warn({}, 'any host on this network can claim the virtual IP; set --virtual-ip-key-file');
   // With keepalived.conf, only its tracked scripts determine this host's health.
-  const isFit = () => options.keepalivedConfig !== undefined || proxies.areReady;
-  const floating = virtualIp && (await VirtualIp.open(virtualIp, { clock, log, isFit }));
+  const isHealthy = () => options.keepalivedConfig !== undefined || proxies.areReady;
+  const floating = virtualIp && (await VirtualIp.open(virtualIp, { clock, log, isHealthy }));
 
   await aborted(context.signal);
   follow.close();

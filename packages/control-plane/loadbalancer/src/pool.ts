@@ -2,7 +2,7 @@ import type { Backend } from './backend.js';
 import type { Balance } from './balance.js';
 
 /** The client IP, for `source` balancing, and the time, for slow start. */
-export interface Asking {
+export interface PickContext {
   readonly client: string;
   readonly nowMs: number;
 }
@@ -36,7 +36,7 @@ export class Pool {
   }
 
   /** @returns undefined if no untried backend is left; `full` if all candidates are at `maxconn` */
-  pick(tried: ReadonlySet<Backend>, asking: Asking = { client: '', nowMs: 0 }): Backend | 'full' | undefined {
+  pick(tried: ReadonlySet<Backend>, asking: PickContext = { client: '', nowMs: 0 }): Backend | 'full' | undefined {
     for (const state of ['up', 'unknown', 'down'] as const) {
       for (const backup of [false, true]) {
         const able = this.#backends.filter(
@@ -51,14 +51,14 @@ export class Pool {
     return undefined;
   }
 
-  #choose(free: readonly Backend[], { client, nowMs }: Asking): Backend | undefined {
+  #choose(free: readonly Backend[], { client, nowMs }: PickContext): Backend | undefined {
     switch (this.#balance) {
       case 'first':
         return free[0];
       case 'source':
         return byHash(free, client);
       case 'leastconn':
-        return this.#emptiest(free, nowMs);
+        return this.#leastConnections(free, nowMs);
       case 'static-rr':
         return this.#nextInTurn(free, ({ options }) => options.weight);
       case 'roundrobin':
@@ -67,7 +67,7 @@ export class Pool {
   }
 
   /** Least connections by weight. Starts after the last pick, so that equal loads alternate. */
-  #emptiest(free: readonly Backend[], nowMs: number): Backend | undefined {
+  #leastConnections(free: readonly Backend[], nowMs: number): Backend | undefined {
     let best: Backend | undefined;
     const ring = this.#backends.map((_, step) => this.#backends[(this.#next + step) % this.#backends.length]);
     const load = (backend: Backend) => backend.load / backend.weight(nowMs);

@@ -71,7 +71,7 @@ for (const [guide, lines, expected] of [
   ],
   ['no check', 'option httpchk\nserver a a:1', 'none'],
 ] as const)
-  test(`health check: ${guide}`, () => {
+  test(`parses the health check of an example configuration (${guide}) as ${expected}`, () => {
     const { protocol = '', method, path, statuses } = parse(preamble + lines).proxies[0]!.backend.servers[0]!.check!;
     assert.equal(protocol.startsWith('http') ? `${protocol} ${method} ${path} ${statuses}` : protocol, expected);
   });
@@ -107,7 +107,7 @@ listen stats
   );
 });
 
-test('a byte order mark, CRLF and tabs change nothing', () => {
+test('parses a file with a byte order mark, CRLF and tabs like one without', () => {
   const text = `${preamble}server a a:1 check\n`;
   assert.deepEqual(parse(`\uFEFF${text.replaceAll('\n', '\r\n').replaceAll(' ', '\t')}`), parse(text));
 });

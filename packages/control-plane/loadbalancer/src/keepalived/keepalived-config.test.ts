@@ -78,7 +78,7 @@ test('parses a vrrp_instance with peers, authentication and a tracked script', (
   });
 });
 
-test('a byte order mark, CRLF and tabs change nothing', () => {
+test('parses a file with a byte order mark, CRLF and tabs like one without', () => {
   assert.deepEqual(parse(`\uFEFF${text.replaceAll('\n', '\r\n').replaceAll('  ', '\t')}`), parse(text));
 });
 

@@ -12,7 +12,7 @@ export interface ElectionSettings extends RouterSettings {
 export interface ElectionEffects {
   send(packet: Buffer): void;
   change(action: Exclude<Action, 'advertise' | 'resign'>): void;
-  /** A host claims the address without having authenticated. */
+  /** Called when an unauthenticated host advertises the virtual IP. */
   distrusted(sender: string): void;
 }
 
@@ -46,7 +46,8 @@ export class Election {
     const actions = this.router.tick(nowMs);
     this.#perform(actions);
     if (actions.length === 0 || !this.#wasContested) return;
-    // The neighbours' ARP caches may point to a balancer without a key that held the address for a moment.
+    // Send gratuitous ARP again: an unauthenticated balancer may have held the virtual IP briefly,
+    // and ARP caches may still point to it.
     this.#wasContested = false;
     this.#effects.change('announce');
   }

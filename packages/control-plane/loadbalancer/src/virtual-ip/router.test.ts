@@ -24,25 +24,25 @@ class Network {
 
   run(forMs: number): void {
     for (const untilMs = this.nowMs + forMs; this.nowMs < untilMs; this.nowMs += stepMs) {
-      for (const host of this.hosts) this.#carry(host, host.act(host.router.tick(this.nowMs)));
+      for (const host of this.hosts) this.#deliver(host, host.act(host.router.tick(this.nowMs)));
       this.#measure();
     }
   }
 
   fit(index: number, fit: boolean): void {
     const host = this.hosts[index]!;
-    this.#carry(host, host.act(host.router.healthy(fit, this.nowMs)));
+    this.#deliver(host, host.act(host.router.healthy(fit, this.nowMs)));
   }
 
   holders(): readonly number[] {
     return this.hosts.flatMap((host, i) => (host.holds ? [i] : []));
   }
 
-  #carry(from: Host, adverts: readonly Advertisement[]): void {
+  #deliver(from: Host, adverts: readonly Advertisement[]): void {
     for (const advert of adverts)
       for (const host of this.hosts)
         if (host !== from && !host.cut && !from.cut && !this.#drops())
-          this.#carry(host, host.act(host.router.heard(advert, this.nowMs)));
+          this.#deliver(host, host.act(host.router.heard(advert, this.nowMs)));
   }
 
   #measure(): void {

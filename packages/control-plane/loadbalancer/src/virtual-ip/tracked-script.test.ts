@@ -22,14 +22,14 @@ const config: ScriptConfig = {
   startsFailed: false,
 };
 
-test("weights change the priority as keepalived's do", () => {
+test('the weights of tracked scripts adjust the VRRP priority as in keepalived', () => {
   const priority = (weight: number, passes: boolean | undefined) => effectivePriority(100, [{ weight, passes }]);
   assert.deepEqual([priority(2, true), priority(2, false), priority(-2, true), priority(-2, false)], [102, 100, 100, 98]);
   assert.deepEqual([priority(0, true), priority(0, false), priority(2, undefined)], [100, undefined, undefined]);
   assert.deepEqual([priority(200, true), priority(-200, false)], [254, 1]);
 });
 
-test('the first run sets the state, later changes need rise or fall runs, and a timeout is a failure', async (t) => {
+test('the first run of a script sets its state, later changes need rise or fall runs, and a timeout is a failure', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-script-'));
   const file = join(directory, 'check');
   const clock = new ManualClock();
@@ -60,7 +60,7 @@ test('the first run sets the state, later changes need rise or fall runs, and a 
   assert.equal(await run('true', next), true);
 });
 
-test('the user must exist, and enable_script_security rejects a script that others can write', (t) => {
+test('rejects an unknown script user and, with enable_script_security, a script that others can write', (t) => {
   assert.throws(() => scriptUser({ ...config, user: ['no-such-user'] }), /f:1: there is no user "no-such-user"/);
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-script-'));
   t.after(() => rmSync(directory, { recursive: true }));

@@ -36,7 +36,7 @@ async function start(context: TestContext, peers: readonly string[], ipOptions: 
       peers,
       scripts: [],
     },
-    { clock, log: silentLogger, isFit: () => true },
+    { clock, log: silentLogger, isHealthy: () => true },
   );
   context.after(async () => {
     await virtualIp.close();
@@ -49,7 +49,7 @@ async function start(context: TestContext, peers: readonly string[], ipOptions: 
     });
 }
 
-test('restores the address after it is removed, and its multicast group after the link is recreated', async (context) => {
+test('restores a removed virtual IP, and rejoins the multicast group after the link is recreated', async (context) => {
   const runUntil = await start(context, [], ['label', 'vip0:1']);
   const isHeld = () => sh('ip address show dev vip0').includes(address);
   await runUntil('the address is taken', isHeld);
@@ -60,7 +60,7 @@ test('restores the address after it is removed, and its multicast group after th
   await runUntil('both are restored', () => isHeld() && sh('ip maddress show dev vip0').includes('239.255.86.82'));
 });
 
-test('resigns if it cannot add the address', async (context) => {
+test('the master resigns if it cannot add the virtual IP', async (context) => {
   const peer = createSocket('udp4').bind(8_682, '127.0.0.1');
   context.after(() => peer.close());
   await once(peer, 'listening');

@@ -14,20 +14,21 @@ import { Election } from './election.js';
 import { effectivePriority, TrackedScript } from './tracked-script.js';
 import type { VirtualIpConfig } from './virtual-ip-config.js';
 
-export interface FloatingDeps {
+export interface VirtualIpDeps {
   readonly clock: Clock;
   readonly log: Logger;
   /** Whether this host can serve the virtual IP, independently of the tracked scripts. */
-  readonly isFit: () => boolean;
+  readonly isHealthy: () => boolean;
 }
 
-type FloatingOptions = VirtualIpConfig & FloatingDeps & { readonly networkInterface: NetworkInterface; readonly address: string };
+type VirtualIpOptions = VirtualIpConfig &
+  VirtualIpDeps & { readonly networkInterface: NetworkInterface; readonly address: string };
 
 /** An administratively scoped multicast group (RFC 2365); packets stay on the local network. */
 const group = '239.255.86.82';
 const port = 8_682;
 /** The interval at which this host's health is polled. */
-const fitnessMs = 200;
+const healthPollMs = 200;
 const warningIntervalMs = 60_000;
 /** The interval at which the master verifies that it still has its addresses. */
 const verifyIntervalMs = 1_000;
@@ -36,7 +37,7 @@ const standDownMs = 10_000;
 
 /** Runs the election, and adds or removes the virtual IPs on this host accordingly. */
 export class VirtualIp {
-  readonly #options: FloatingOptions;
+  readonly #options: VirtualIpOptions;
   readonly #election: Election;
   readonly #socket: Socket;
   readonly #scripts: readonly TrackedScript[];
@@ -51,7 +52,7 @@ export class VirtualIp {
   #work: Promise<void> = Promise.resolve();
   readonly #waiting: ('take' | 'announce' | 'leave')[] = [];
 
-  private constructor(options: FloatingOptions, socket: Socket, scripts: readonly TrackedScript[]) {
+  private constructor(options: VirtualIpOptions, socket: Socket, scripts: readonly TrackedScript[]) {
     this.#scripts = scripts;
     this.#options = options;
     this.#socket = socket;
@@ -68,11 +69,11 @@ export class VirtualIp {
     // Remove any address left behind by a killed process.
     this.#enqueue('leave');
     for (const script of scripts) script.run();
-    this.#look();
+    this.#poll();
   }
 
   /** @throws ConfigError if the interface is missing, the port is taken, or a script cannot be run */
-  static async open(config: VirtualIpConfig, deps: FloatingDeps): Promise<VirtualIp> {
+  static async open(config: VirtualIpConfig, deps: VirtualIpDeps): Promise<VirtualIp> {
     const { interfaceName, where, addresses, peers } = config;
     const networkInterface = findInterface(addresses[0].address, interfaceName);
     if (networkInterface === undefined)
@@ -113,16 +114,21 @@ export class VirtualIp {
     return this.#options.clock.monotonicMs();
   }
 
-  #look(): void {
-    const { clock, isFit } = this.#options;
+  #poll(): void {
+    const { clock, isHealthy } = this.#options;
     const priority = effectivePriority(this.#options.priority, this.#scripts);
     if (priority !== undefined) this.#election.router.priority = priority;
-    this.#election.tick(priority !== undefined && this.#nowMs >= this.#standDownUntilMs && isFit(), this.#nowMs);
+    this.#election.tick(priority !== undefined && this.#nowMs >= this.#standDownUntilMs && isHealthy(), this.#nowMs);
     if (this.#nowMs >= this.#verifyAtMs) this.#verify();
-    this.#cancel = clock.after(Math.max(1, Math.min(fitnessMs, this.#election.router.dueMs - this.#nowMs)), () => this.#look());
+    this.#cancel = clock.after(Math.max(1, Math.min(healthPollMs, this.#election.router.dueMs - this.#nowMs)), () =>
+      this.#poll(),
+    );
   }
 
-  /** Repairs what a reconfiguration of the network removed. */
+  /**
+   * Restores the virtual IPs and the multicast membership if a network reconfiguration removed
+   * them.
+   */
   #verify(): void {
     const { networkInterface, addresses, log } = this.#options;
     this.#verifyAtMs = this.#nowMs + verifyIntervalMs;
@@ -144,7 +150,7 @@ export class VirtualIp {
       this.#socket.setMulticastInterface(address);
       this.#socket.addMembership(group, address);
     } catch (error) {
-      // The address is not back yet, or the socket is still a member.
+      // The interface has no address yet, or the socket is still in the multicast group.
       log.debug({ reason: errorMessage(error) }, 'did not rejoin the multicast group');
     }
   }
