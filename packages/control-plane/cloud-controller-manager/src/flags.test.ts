@@ -10,7 +10,7 @@ async function read(...args: readonly string[]) {
   return { ...settingsOf(command.opts<Flags>()), ignored: ignored.map(({ setting }) => setting) };
 }
 
-test('routes need pod CIDRs, and upstream flags work, warn or are rejected', async () => {
+test('--cluster-cidr applies only with --allocate-node-cidrs, and unsupported upstream flags warn or are rejected', async () => {
   assert.equal((await read('--cluster-cidr=10.244.0.0/16')).clusterCidr, undefined);
   const { clusterCidr, ignored } = await read(
     '--v=2',
