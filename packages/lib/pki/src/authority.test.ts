@@ -134,3 +134,19 @@ describe('SigningRequest', () => {
     await assert.rejects(SigningRequest.parse(forged), RangeError);
   });
 });
+
+test('issued certificates verify against a CA whose key identifier is not a SHA-1 hash, also after its renewal', async () => {
+  const keyFile = join(folder, 'foreign.key');
+  openssl('genpkey', '-algorithm', 'ed25519', '-out', keyFile);
+  const extensions = ['-addext', 'subjectKeyIdentifier=0102030405', '-addext', 'authorityKeyIdentifier=none'];
+  const cert = openssl('req', '-x509', '-new', '-key', keyFile, '-subj', '/CN=foreign', '-days', '1', ...extensions);
+  const authority = await CertificateAuthority.load({ cert, key: readFileSync(keyFile, 'utf8') });
+  const nowMs = Date.now();
+  const request = await SigningRequest.parse(openssl('req', '-new', '-key', keyFile, '-subj', '/CN=node'));
+  const signed = await authority.sign(request, { usages: ['client auth'], notBeforeMs: nowMs, notAfterMs: nowMs + 60_000 });
+  const issued = await authority.issue({ commonName: 'admin', usages: ['client'], validDays: 1 }, nowMs);
+  const renewed = await authority.renew(2, nowMs);
+  for (const ca of [cert, renewed.pair.cert]) {
+    for (const leaf of [signed, issued.cert]) assert.ok(new X509Certificate(leaf).checkIssued(new X509Certificate(ca)));
+  }
+});

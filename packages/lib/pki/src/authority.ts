@@ -81,7 +81,7 @@ export class CertificateAuthority {
       signingAlgorithm: { ...this.#key.algorithm, hash: 'SHA-256' },
       publicKey,
       signingKey: this.#key,
-      extensions: await authorityExtensions(publicKey),
+      extensions: await authorityExtensions(publicKey, keyIdOf(this.#cert)),
     });
     return { authority: new CertificateAuthority(cert, this.#key), pair: { cert: pem(cert), key: await exportKey(this.#key) } };
   }
@@ -115,7 +115,7 @@ export class CertificateAuthority {
         new x509.BasicConstraintsExtension(false, undefined, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment, true),
         new x509.ExtendedKeyUsageExtension(usages),
-        await x509.AuthorityKeyIdentifierExtension.create(this.#cert),
+        await authorityKeyIdentifier(this.#cert),
         ...(hosts.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(hosts.map(generalName))]),
       ],
     });
@@ -141,7 +141,7 @@ export class CertificateAuthority {
       extensions: [
         new x509.BasicConstraintsExtension(false, undefined, true),
         ...usageExtensions(policy.usages),
-        await x509.AuthorityKeyIdentifierExtension.create(this.#cert),
+        await authorityKeyIdentifier(this.#cert),
         ...(names === undefined ? [] : [names]),
       ],
     });
@@ -183,12 +183,29 @@ export async function createSigningKey(): Promise<{ readonly privateKey: string;
   return { privateKey: await exportKey(keys.privateKey), publicKey: `${x509.PemConverter.encode(spki, 'PUBLIC KEY')}\n` };
 }
 
-async function authorityExtensions(publicKey: x509.PublicKey | webcrypto.CryptoKey): Promise<x509.Extension[]> {
+function keyIdOf(cert: x509.X509Certificate): string | undefined {
+  return cert.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
+}
+
+/**
+ * Copies the issuer's subject key identifier. Tools derive it from the key in different ways, and
+ * OpenSSL rejects a chain whose identifiers differ.
+ */
+async function authorityKeyIdentifier(issuer: x509.X509Certificate): Promise<x509.Extension> {
+  const keyId = keyIdOf(issuer);
+  if (keyId === undefined) return x509.AuthorityKeyIdentifierExtension.create(issuer);
+  return new x509.AuthorityKeyIdentifierExtension(keyId);
+}
+
+/** @param keyId the subject key identifier to keep, in hexadecimal */
+async function authorityExtensions(publicKey: x509.PublicKey | webcrypto.CryptoKey, keyId?: string): Promise<x509.Extension[]> {
   const usages = x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment;
   return [
     new x509.BasicConstraintsExtension(true, undefined, true),
     new x509.KeyUsagesExtension(usages, true),
-    await x509.SubjectKeyIdentifierExtension.create(publicKey),
+    keyId === undefined
+      ? await x509.SubjectKeyIdentifierExtension.create(publicKey)
+      : new x509.SubjectKeyIdentifierExtension(keyId),
   ];
 }
 

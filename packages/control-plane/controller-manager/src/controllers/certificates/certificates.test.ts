@@ -13,7 +13,7 @@ import { certificateApprovingController } from './approving.js';
 import { isOutdated } from './cleaner.js';
 import type { Request } from './requests.js';
 import { apiServerClient, kubeletClient, kubeletServing, type ParsedCsr, signerRules } from './signer-rules.js';
-import { certificateSigningController, validity } from './signing.js';
+import { certificateSigningController, readKeyPair, validity } from './signing.js';
 
 const { after, afterEach, before, beforeEach, describe, test } = fileRequires(program('openssl'));
 
@@ -165,4 +165,14 @@ describe('CertificateSigningRequests', () => {
     assert.deepEqual([reason, message], ['SignerValidationFailure', 'invalid usage for client certificate: server auth']);
     assert.deepEqual([await certificateOf('server'), await certificateOf('others')], [undefined, undefined]);
   });
+});
+
+test('the signer rejects a key that does not belong to its CA certificate', async () => {
+  const certFile = join(folder, 'replaced.crt');
+  const keyFile = join(folder, 'replaced.key');
+  const newCa = ['req', '-x509', '-newkey', 'ed25519', '-nodes', '-subj', '/CN=ca', '-keyout', keyFile, '-out', certFile];
+  execFileSync('openssl', newCa, { stdio: 'pipe' });
+  await readKeyPair({ certFile, keyFile, durationMs: 1 });
+  execFileSync('openssl', ['genpkey', '-algorithm', 'ed25519', '-out', keyFile], { stdio: 'pipe' });
+  await assert.rejects(readKeyPair({ certFile, keyFile, durationMs: 1 }), /is not the key of/);
 });

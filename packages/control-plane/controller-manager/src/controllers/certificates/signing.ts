@@ -1,3 +1,4 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
@@ -60,8 +61,7 @@ async function sign(key: string, deps: SigningDeps, signal: AbortSignal): Promis
     return done;
   }
   // Read for every request, so that a replaced CA takes effect without a restart.
-  const [cert, signingKey] = await Promise.all([readFile(signing.certFile, 'utf8'), readFile(signing.keyFile, 'utf8')]);
-  const authority = await CertificateAuthority.load({ cert, key: signingKey });
+  const authority = await CertificateAuthority.load(await readKeyPair(signing));
   if (authority.validToMs <= nowMs)
     throw new Error(`cannot sign csr "${key}": the CA has expired; replace --cluster-signing-cert-file and its key`);
   const issued = await authority.sign(asked, { usages, ...validity(expirationSeconds, signing.durationMs, nowMs) });
@@ -84,4 +84,12 @@ export function validity(
 
 async function updateStatus(client: ApiClient, request: Request, signal: AbortSignal): Promise<void> {
   await unlessGone(client.resource(resourceTypes.certificateSigningRequests).updateStatus(request, { signal }));
+}
+
+/** @throws if the files do not match, as when only one of them has been replaced so far */
+export async function readKeyPair({ certFile, keyFile }: SigningSettings): Promise<{ cert: string; key: string }> {
+  const [cert, key] = await Promise.all([readFile(certFile, 'utf8'), readFile(keyFile, 'utf8')]);
+  if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
+    throw new Error(`cannot sign: ${keyFile} is not the key of ${certFile}; replace both files`);
+  return { cert, key };
 }
