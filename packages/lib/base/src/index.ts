@@ -48,6 +48,7 @@ export {
   randomInt,
   randomSuffix,
   seededRandom,
+  shuffled,
 } from './random.js';
 export { isRetriedReviewStatus, retry, reviewBackoffMs } from './retry.js';
 export {

@@ -41,3 +41,14 @@ export function randomSuffix(random: Random, length: number): string {
   for (let i = 0; i < length; i++) suffix += suffixAlphabet.charAt(randomInt(random, 0, suffixAlphabet.length));
   return suffix;
 }
+
+/** Returns the items in random order. */
+export function shuffled<T>(items: readonly T[], random: Random): readonly T[] {
+  if (items.length < 2) return items;
+  const order = [...items];
+  for (let left = order.length - 1; left > 0; left--) {
+    const other = randomInt(random, 0, left + 1);
+    [order[left], order[other]] = [order[other] as T, order[left] as T]; // both indexes are in range
+  }
+  return order;
+}

@@ -1,4 +1,4 @@
-import { type Random, randomInt } from '@flotilla/base';
+import { type Random, shuffled } from '@flotilla/base';
 import { type Answer, failure, success } from '../wire/answer.js';
 import { classInternet, type Question, type ResourceRecord, rcode, recordType } from '../wire/message.js';
 import { isWithin, labelOf, labelsOf, lowerCase, type Name, parentOf } from '../wire/name.js';
@@ -143,14 +143,4 @@ export class ClusterZone {
     const ttl = type === recordType.txt ? schemaVersion.ttlSeconds : this.#options.ttlSeconds;
     return { name, type, class: classInternet, ttl, data };
   }
-}
-
-function shuffled<T>(items: readonly T[], random: Random): readonly T[] {
-  if (items.length < 2) return items;
-  const order = [...items];
-  for (let left = order.length - 1; left > 0; left--) {
-    const other = randomInt(random, 0, left + 1);
-    [order[left], order[other]] = [order[other] as T, order[left] as T]; // both indexes are in range
-  }
-  return order;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type DaemonSet, type DaemonSetUpdateStrategy, kinds, type Persisted, type Pod } from '@flotilla/api';
+import { type DaemonSet, type DaemonSetUpdateStrategy, kinds, type Persisted, type Pod, statusErrors } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import { runPods } from '../../testing/run-pods.js';
 import { startControllers } from '../../testing/running-controllers.js';
@@ -66,4 +66,20 @@ test('recreates the current ControllerRevision after it is deleted', async (t) =
   await eventually('the controller is idle', () => client.clock.monotonicMs() >= idleAtMs);
   await client.resource(kinds.controllerRevisions).delete(revisions()[0]?.metadata.name ?? '', { namespace });
   await eventually('a new revision', () => revisions().length === 1);
+});
+
+test('a pod that is rejected for one node does not block the other nodes', async (t) => {
+  const { cluster, client, stop } = await startControllers([daemonSetController]);
+  t.after(stop);
+  cluster.admit = (object) => {
+    if (object.kind !== 'Pod' || nodeOf(object as Pod) !== 'a') return;
+    throw statusErrors.forbidden({ group: '', resource: 'pods' }, 'lamp', 'this node is reserved');
+  };
+  for (const name of ['a', 'b', 'c']) {
+    await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {} });
+  }
+  await client.resource(kinds.daemonSets).create(lamp('one'));
+  await cluster.sleep(1_200_000);
+  const pods = cluster.storage.list(kinds.pods, namespace) as readonly Persisted<Pod>[];
+  assert.deepEqual(pods.map(nodeOf).sort(), ['b', 'c']);
 });

@@ -25,7 +25,9 @@ export const daemonSetController: Controller = {
     const revisions = informers.informer(resourceTypes.controllerRevisions);
     revisions.addIndex(orphanIndex, byOrphanNamespace);
     const nodes = informers.informer(resourceTypes.nodes);
+    const controller = newController(name, { workers });
     const deps = {
+      queue: controller.queue,
       pods,
       nodes,
       recorder,
@@ -34,7 +36,7 @@ export const daemonSetController: Controller = {
       backoff: new FailureBackoff(clock),
       history: { type: resourceTypes.daemonSets, hashLabel, owners: client.resource(resourceTypes.daemonSets), revisions },
     };
-    return newController(name, { workers })
+    return controller
       .for(pods.owners)
       .owns(pods.informer, ownership.selectorOf)
       .owns(revisions, ownership.selectorOf)

@@ -1,7 +1,7 @@
 import type { DaemonSet, Node, Persisted, Pod } from '@flotilla/api';
-import type { Clock, Random } from '@flotilla/base';
+import { type Clock, type Random, shuffled } from '@flotilla/base';
 import type { ObjectReader } from '@flotilla/client';
-import { done, type EventRecorder, type ReconcileResult } from '@flotilla/controller-kit';
+import { done, type EventRecorder, type ReconcileResult, type WorkQueue } from '@flotilla/controller-kit';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
 import { type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
 import { writeStatus } from '../../shared/write-status.js';
@@ -18,6 +18,7 @@ export interface DaemonSetDeps {
   readonly history: RevisionDeps<DaemonSet>;
   readonly backoff: FailureBackoff;
   readonly recorder: EventRecorder;
+  readonly queue: WorkQueue;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -34,7 +35,9 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
   const { update, all, collisionCount } = await reviseHistory(set, history, signal);
   const hash = update.metadata.labels?.[hashLabel] ?? '';
   const owned = await pods.claim(set, signal);
-  const { nodes, lost } = surveyNodes(set, deps.nodes.list(), owned);
+  // Slow start and rolling updates stop at a rejected pod, so a retry varies the node order.
+  const ordered = deps.queue.failures(key) > 0 ? shuffled(deps.nodes.list(), deps.random) : deps.nodes.list();
+  const { nodes, lost } = surveyNodes(set, ordered, owned);
   const nowMs = clock.wallMs();
 
   const outcome = caughtUp ? await applyPlan(set, nodes, lost, hash, deps, signal) : undefined;
@@ -44,13 +47,15 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
     ...(observedGeneration !== undefined && { observedGeneration }),
   };
   const { status, nextAvailableMs } = observeDaemons(set, nodes, hash, counted, nowMs);
+  // Set before an error is thrown, so that the retry backoff does not delay availability.
+  if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
   await writeStatus(pods.owners.resource, set, status, signal);
   if (outcome?.error !== undefined) throw outcome.error;
 
   const live = new Set([hash, ...owned.map(({ metadata }) => metadata.labels?.[hashLabel])]);
   const isLive = ({ metadata }: { metadata: Pod['metadata'] }) => live.has(metadata.labels?.[hashLabel]);
   await trimHistory(all, isLive, set.spec.revisionHistoryLimit ?? 10, history.revisions.resource, signal);
-  const waits = [caughtUp ? undefined : recheckMs, outcome?.waitMs, nextAvailableMs].filter((wait) => wait !== undefined);
+  const waits = [caughtUp ? undefined : recheckMs, outcome?.waitMs].filter((wait) => wait !== undefined);
   return waits.length === 0 ? done : { requeueAfterMs: Math.min(...waits) };
 }
 

@@ -26,8 +26,9 @@ export function replicaController<O extends KubernetesObject & Replicated>({
     start(context) {
       const pods = new OwnedPods(ownership, context, context.recorder(component));
       const { clock, random, newController } = context;
-      const deps = { pods, type: ownership.type, clock, random };
-      return newController(name, { workers })
+      const controller = newController(name, { workers });
+      const deps = { pods, queue: controller.queue, type: ownership.type, clock, random };
+      return controller
         .for(pods.owners)
         .owns(pods.informer, ownership.selectorOf)
         .complete((key, signal) => reconcile(key, deps, signal));

@@ -8,6 +8,7 @@ import {
   podIsActive,
   podIsTerminal,
   type ReconcileResult,
+  type WorkQueue,
   withoutZeroes,
 } from '@flotilla/controller-kit';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
@@ -18,6 +19,7 @@ import { observeReplicas, type ReplicaFailure, sameStatus } from './status.js';
 export interface ReplicaDeps<O extends KubernetesObject & Replicated> {
   readonly pods: OwnedPods<O>;
   readonly type: GroupVersionKind;
+  readonly queue: WorkQueue;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -37,6 +39,8 @@ export async function reconcile<O extends KubernetesObject & Replicated>(
   const error = managed ? await manage(owner, active, deps, signal) : undefined;
   const failure = error === undefined ? undefined : failureOf(owner, active, error);
   const { status, nextAvailableMs } = observeReplicas(owner, active, failure, clock.wallMs());
+  // Set before an error is thrown, so that the retry backoff does not delay availability.
+  if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
   // A ReplicationController's status has no `terminatingReplicas`.
   const terminating = deps.type.kind === 'ReplicaSet' ? { terminatingReplicas: countTerminating(owner, pods) } : {};
   if (!sameStatus(owner.status, { ...status, ...terminating })) {
@@ -44,8 +48,7 @@ export async function reconcile<O extends KubernetesObject & Replicated>(
     await pods.owners.resource.updateStatus({ ...owner, status: written }, { signal });
   }
   if (error !== undefined) throw error;
-  if (!caughtUp) return { requeueAfterMs: recheckMs };
-  return nextAvailableMs === undefined ? done : { requeueAfterMs: nextAvailableMs };
+  return caughtUp ? done : { requeueAfterMs: recheckMs };
 }
 
 /**

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Definition, type Deployment, kinds, statusErrors } from '@flotilla/api';
+import { timestamp } from '@flotilla/controller-kit';
 import { eventually } from '@flotilla/testing';
+import { runPods } from '../../testing/run-pods.js';
 import { startControllers } from '../../testing/running-controllers.js';
 import { deploymentController } from '../deployment/index.js';
 import { replicaSetController } from './index.js';
@@ -55,4 +57,21 @@ test('retries rejected pods with backoff, and reports the failure once', { timeo
   refusing = false;
   await eventually('a pod', () => cluster.storage.list(kinds.pods, namespace).length === 1);
   await eventually('nothing to tell', () => failure(kinds.deployments as unknown as Definition) === undefined);
+});
+
+test('a pod becomes available after minReadySeconds while other pods are rejected', async (t) => {
+  const { cluster, client, stop } = await startControllers([replicaSetController]);
+  t.after(stop);
+  const lastTransitionTime = timestamp(cluster.clock.wallMs());
+  t.after(runPods(cluster, () => ({ phase: 'Running', conditions: [{ type: 'Ready', status: 'True', lastTransitionTime }] })));
+  cluster.admit = ({ kind }) => {
+    if (kind !== 'Pod' || cluster.storage.list(kinds.pods, namespace).length === 0) return;
+    throw statusErrors.forbidden({ group: '', resource: 'pods' }, 'unpaid', 'exceeded quota');
+  };
+  const replicaSets = client.resource(kinds.replicaSets);
+  const { selector, template } = deployment.spec;
+  const spec = { selector, template, replicas: 2, minReadySeconds: 100 };
+  await replicaSets.create({ apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata: deployment.metadata, spec });
+  await cluster.sleep(102_000);
+  assert.equal((await replicaSets.get('unpaid', { namespace })).status?.availableReplicas, 1);
 });
