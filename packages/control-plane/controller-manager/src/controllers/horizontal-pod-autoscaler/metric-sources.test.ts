@@ -56,6 +56,8 @@ async function autoscale(
   await cluster.sleep(400_000); // longer than the scale-down stabilization window
   const { status } = await autoscalers.get('web', { namespace });
   return {
+    cluster,
+    status,
     replicas: async () => (await deployments.get('web', { namespace })).spec.replicas,
     message: status?.conditions?.find(({ type }) => type === 'ScalingActive')?.message ?? '',
   };
@@ -106,4 +108,25 @@ test('with pod-level requests, a container may lack its request, and the overhea
   const metric = { type: 'Resource', resource: { name: 'memory', target: half } };
   const { replicas } = await autoscale(t, metric, { [podMetrics]: usage('200') }, [pod]);
   assert.equal(await replicas(), 2);
+});
+
+test('keeps the sync period while status writes fail', async (t) => {
+  const metric = { type: 'External', external: { metric: { name: 'orders' }, target: perPod } };
+  const path = '/apis/external.metrics.k8s.io/v1beta1/namespaces/default/orders';
+  const responses: Record<string, object> = { [path]: values('10') };
+  const { cluster, replicas } = await autoscale(t, metric, responses);
+  const statusWrite = 'PUT /apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers/web/status';
+  responses[statusWrite] = new StatusError(403, 'Forbidden', 'denied');
+  responses[path] = values('90');
+  for (const expected of [4, 8, 9]) {
+    await cluster.sleep(15_000);
+    assert.equal(await replicas(), expected);
+  }
+});
+
+test('skips pod metrics whose container list is null, and reports memory in binary units', async (t) => {
+  const items = [...usage('2Ki').items, { metadata: { name: 'web-1' }, timestamp, window: '15s', containers: null }];
+  const metric = { type: 'Resource', resource: { name: 'memory', target: half } };
+  const { status } = await autoscale(t, metric, { [podMetrics]: { metadata: {}, items } });
+  assert.equal(status?.currentMetrics?.[0]?.resource?.current.averageValue, '2Ki');
 });

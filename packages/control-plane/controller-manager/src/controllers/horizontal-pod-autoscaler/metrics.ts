@@ -16,7 +16,7 @@ import type { Sample } from './replicas.js';
 interface PodMetrics extends KubernetesObject {
   readonly timestamp: string;
   readonly window: string;
-  readonly containers: readonly { readonly name: string; readonly usage: Readonly<Record<string, string>> }[];
+  readonly containers: readonly { readonly name: string; readonly usage: Readonly<Record<string, string>> }[] | null;
 }
 
 interface MetricValue {
@@ -64,7 +64,7 @@ export class MetricsReader {
     if (items.length === 0) throw new Error(`no metrics returned from ${from}`);
     return new Map(
       items.flatMap(({ metadata, timestamp, window, containers }): [string, Sample][] => {
-        const counted = containers.filter(({ name }) => container === undefined || name === container);
+        const counted = (containers ?? []).filter(({ name }) => container === undefined || name === container);
         const usages = counted.map(({ usage }) => usage[resource]).filter((usage) => usage !== undefined);
         if (counted.length === 0 || usages.length < counted.length) return []; // skip a pod with incomplete metrics
         const milli = usages.reduce((sum, usage) => sum + quantityMilliValue(usage), 0);

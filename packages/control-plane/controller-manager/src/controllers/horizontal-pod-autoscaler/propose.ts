@@ -93,7 +93,7 @@ export async function propose(spec: V2MetricSpec, scaled: Scaled, signal: AbortS
   if (containerResource !== undefined) {
     const { name, container, target } = containerResource;
     const find = () => ofResource(name, container, target, scaled, signal);
-    return attempt('FailedGetContainerResourceMetric', `${name} container`, find, {
+    return attempt('FailedGetContainerResourceMetric', `${container} container`, find, {
       containerResource: { name, container, current: {} },
     });
   }
@@ -163,7 +163,7 @@ async function findOfResource(
     throw new Error(`unable to get metrics for resource ${resource}: ${errorMessage(error)}`, { cause: error });
   });
   const name = `${resource} ${container === undefined ? '' : 'container '}resource`;
-  if (target.averageValue !== undefined) return ofAverage(samples, name, target.averageValue, resource === 'cpu', scaled);
+  if (target.averageValue !== undefined) return ofAverage(samples, name, target.averageValue, resource, scaled);
   const { averageUtilization } = target;
   if (averageUtilization === undefined) {
     throw new Error(
@@ -184,7 +184,7 @@ async function findOfResource(
   return {
     replicas: replicasFor(specReplicas, grouped, usage, scaled.tolerance),
     name: `${name} utilization (percentage of request)`,
-    current: { averageUtilization: utilizationOf(grouped.values), averageValue: milliText(averageOf(grouped.values)) },
+    current: { averageUtilization: utilizationOf(grouped.values), averageValue: milliText(averageOf(grouped.values), resource) },
   };
 }
 
@@ -198,15 +198,21 @@ async function ofPods(
   const samples = await metrics.ofPods(metric, namespace, selector, signal).catch((error: unknown) => {
     throw new Error(`unable to get metric ${metric.name}: ${errorMessage(error)}`, { cause: error });
   });
-  return ofAverage(samples, `pods metric ${metric.name}`, averageValue, false, scaled);
+  return ofAverage(samples, `pods metric ${metric.name}`, averageValue, undefined, scaled);
 }
 
-function ofAverage(samples: ReadonlyMap<string, Sample>, name: string, target: string, ofCpu: boolean, scaled: Scaled): Found {
-  const grouped = group(samples, ofCpu, scaled);
+function ofAverage(
+  samples: ReadonlyMap<string, Sample>,
+  name: string,
+  target: string,
+  resource: string | undefined,
+  scaled: Scaled,
+): Found {
+  const grouped = group(samples, resource === 'cpu', scaled);
   const wanted = quantityMilliValue(target);
   const usage = { ratioOf: (values: PodValues) => averageOf(values) / wanted, assumed: () => wanted };
   const replicas = replicasFor(scaled.specReplicas, grouped, usage, scaled.tolerance);
-  return { replicas, name, current: { averageValue: milliText(averageOf(grouped.values)) } };
+  return { replicas, name, current: { averageValue: milliText(averageOf(grouped.values), resource) } };
 }
 
 function ofTotal(total: number, name: string, { type, value, averageValue }: V2MetricTarget, scaled: Scaled): Found {
@@ -265,6 +271,6 @@ function averageOf(values: PodValues): number {
   return Math.trunc(sumOf(values) / values.size);
 }
 
-function milliText(milli: number): string {
-  return quantityText({ nano: BigInt(Math.round(milli)) * 1_000_000n, format: 'DecimalSI' });
+function milliText(milli: number, resource?: string): string {
+  return quantityText({ nano: BigInt(Math.round(milli)) * 1_000_000n, format: resource === 'memory' ? 'BinarySI' : 'DecimalSI' });
 }

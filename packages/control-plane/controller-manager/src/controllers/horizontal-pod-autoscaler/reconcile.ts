@@ -1,4 +1,5 @@
 import {
+  hasReason,
   matchesRequirements,
   type Persisted,
   type Pod,
@@ -69,7 +70,13 @@ export async function reconcile(key: string, deps: AutoscalerDeps, signal: Abort
   const conditions = new Conditions(autoscaler.status?.conditions, timestamp(clock.wallMs()));
   const found = await rescale(key, autoscaler, conditions, deps, signal);
   const status = { desiredReplicas: 0, ...autoscaler.status, ...found, conditions: conditions.list };
-  await writeStatus(autoscalers.resource, autoscaler, status, signal);
+  try {
+    await writeStatus(autoscalers.resource, autoscaler, status, signal);
+  } catch (error) {
+    if (signal.aborted) throw error;
+    // Wait for the next period: an immediate retry would scale again by the same metrics.
+    if (!hasReason(error, 'Conflict', 'NotFound')) deps.recorder.warning(autoscaler, 'FailedUpdateStatus', errorMessage(error));
+  }
   return { requeueAfterMs: settings.syncPeriodMs };
 }
 
