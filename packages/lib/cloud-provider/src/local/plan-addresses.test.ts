@@ -47,3 +47,10 @@ test('Services with different ports share an address, and keep it', () => {
     },
   );
 });
+
+test('clears the address of a terminating Service, because another Service may get it', () => {
+  const old = service('old', [80], {}, '192.0.2.1');
+  const terminating = { ...old, metadata: { ...old.metadata, deletionTimestamp: '2026-01-02T00:00:00Z' } };
+  assert.deepEqual(plan(terminating, service('new', [80])), { old: 'removed', new: '192.0.2.1' });
+  assert.deepEqual(plan({ ...terminating, spec: { ...old.spec, loadBalancerClass: 'x/y' } }), {});
+});

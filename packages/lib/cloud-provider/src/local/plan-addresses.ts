@@ -23,8 +23,8 @@ export function planAddresses(services: readonly Persisted<Service>[], pool: rea
   for (const service of [...services].sort((a, b) => (age(a) < age(b) ? -1 : 1))) {
     const address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';
     if (!isServed(service)) {
-      // Clears the status of a former LoadBalancer Service. Other classes have their own controllers.
-      if (service.spec.type !== 'LoadBalancer' && pool.includes(address)) changes.set(keyOf(service), { ingress: [] });
+      // Clears the status of a former or terminating LoadBalancer Service, unless it has a class.
+      if (service.spec.loadBalancerClass === undefined && pool.includes(address)) changes.set(keyOf(service), { ingress: [] });
     } else if (pool.includes(address) && isWanted(address, service) && isFree(address, service)) take(address, service);
     else without.push(service);
   }
