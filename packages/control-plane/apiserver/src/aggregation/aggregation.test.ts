@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, request as httpsRequest, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
+import { text as readText } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { until } from '@flotilla/testing';
@@ -17,9 +18,11 @@ const flunders = '/apis/wardle.example.com/v1alpha1';
 const flunderRef = { $ref: '#/definitions/Flunder' };
 
 /** The requests that the extension API server received, oldest first. */
-const asked: { url: string; headers: IncomingMessage['headers']; client: string; body: string }[] = [];
+const requests: { url: string; headers: IncomingMessage['headers']; client: string; body: string }[] = [];
 /** Discovery responses are delayed until this promise resolves. */
 let discoveryGate: Promise<void> = Promise.resolve();
+let lastWatch: ServerResponse | undefined;
+let servesOpenApiV3 = true;
 let extension: Server;
 let server: TestServer;
 
@@ -37,6 +40,8 @@ async function startExtension(): Promise<Server> {
   const resources = [
     { name: 'flunders', singularName: 'flunder', namespaced: true, kind: 'Flunder', verbs: ['get', 'list'] },
     { name: 'pods/load', singularName: '', namespaced: true, kind: 'MetricValueList', verbs: ['get'] },
+    { name: 'consoles', verbs: ['get'] },
+    { name: 'sizes', group: 'autoscaling', version: 'v1', kind: 'Scale', verbs: ['get'] },
   ];
   const list = { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: 'wardle.example.com/v1alpha1', resources };
   const answers: Record<string, object> = {
@@ -57,10 +62,11 @@ async function startExtension(): Promise<Server> {
     request.on('end', async () => {
       const { url = '', headers } = request;
       const client = (request.socket as TLSSocket).getPeerCertificate().subject?.CN;
-      asked.push({ url, headers, client: String(client), body: Buffer.concat(chunks).toString() });
+      requests.push({ url, headers, client: String(client), body: Buffer.concat(chunks).toString() });
       if (url.includes('watch=true')) {
         response.writeHead(200, { 'content-type': 'application/json' });
         response.write('{"type":"ADDED"}\n');
+        lastWatch = response;
         return; // the watch stays open
       }
       const path = url.split('?')[0] ?? '';
@@ -68,6 +74,8 @@ async function startExtension(): Promise<Server> {
       usedSockets.add(request.socket);
       if (path === flunders) await discoveryGate;
       if (path.endsWith('/moved')) return void response.writeHead(307, { location: '/elsewhere' }).end();
+      if (path.startsWith('/openapi/v3') && !servesOpenApiV3) return void response.writeHead(404).end();
+      response.setHeader('access-control-allow-origin', '*');
       response.setHeader('etag', '"1"');
       response.writeHead(headers['if-none-match'] === '"1"' ? 304 : 200, { 'content-type': 'application/json', 'x-own': 'yes' });
       response.end(JSON.stringify(answers[path] ?? { kind: 'Flunder', path }));
@@ -176,12 +184,12 @@ test("merges an extension's OpenAPI v2 document, and refetches it with If-None-M
   const accept = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
   assert.match((await server.call('/openapi/v2', { headers: { accept } })).text, /of the extension/);
   const path = `${services}/v1alpha1.wardle.example.com`;
-  const asks = () => asked.filter(({ url }) => url === '/openapi/v2').map(({ headers }) => headers['if-none-match']);
-  assert.deepEqual(asks(), [undefined]);
+  const sentEtags = () => requests.filter(({ url }) => url === '/openapi/v2').map(({ headers }) => headers['if-none-match']);
+  assert.deepEqual(sentEtags(), [undefined]);
   const headers = { 'content-type': 'application/merge-patch+json' };
   await server.call(path, { method: 'PATCH', headers, body: '{"spec":{"versionPriority":201}}' });
-  await until(async () => asks().length > 1);
-  assert.deepEqual(asks(), [undefined, '"1"']);
+  await until(async () => sentEtags().length > 1);
+  assert.deepEqual(sentEtags(), [undefined, '"1"']);
   await until(async () => (await available())?.status === 'True');
   assert.equal((await server.call('/openapi/v2')).json.definitions.Flunder.description, 'of the extension');
 });
@@ -190,7 +198,7 @@ test('uses a rotated proxy client certificate from the next request on', async (
   const before = server.proxyIdentity.pair;
   const clientOf = async () => {
     assert.equal((await server.call(`${flunders}/namespaces/default/flunders/a`)).code, 200);
-    return asked.at(-1)?.client;
+    return requests.at(-1)?.client;
   };
   assert.equal(await clientOf(), 'front-proxy-client');
   server.proxyIdentity.pair = rotatedProxyPair;
@@ -204,7 +212,7 @@ test("forwards requests with identity headers and without the client's credentia
   const headers = { authorization: 'Bearer x', 'x-remote-user': 'root', 'x-other': 'kept' };
   const reply = await server.call(path, { method: 'POST', body: { a: 1 }, headers });
   assert.deepEqual([reply.code, reply.headers['x-own'], reply.json.kind], [200, 'yes', 'Flunder']);
-  const last = asked.at(-1);
+  const last = requests.at(-1);
   assert.equal(last?.client, 'front-proxy-client');
   assert.deepEqual([last?.url, last?.body], [path, '{"a":1}']);
   assert.deepEqual([last?.headers['x-remote-user'], last?.headers['x-other']], ['kubernetes-admin', 'kept']);
@@ -221,13 +229,13 @@ test('forwards the audit ID, and the identity as UTF-8', async () => {
     'impersonate-group': 'system:masters',
   };
   assert.equal((await server.call(`${flunders}/namespaces/default/flunders/a`, { headers })).code, 200);
-  const received = asked.at(-1)?.headers ?? {};
+  const received = requests.at(-1)?.headers ?? {};
   assert.equal(received['audit-id'], 'traced');
   assert.equal(Buffer.from(String(received['x-remote-user']), 'latin1').toString('utf8'), 'zoë');
 });
 
 test('keeps forwarding while a changed APIService is checked again', async () => {
-  const checks = () => asked.filter(({ url }) => url === flunders).length;
+  const checks = () => requests.filter(({ url }) => url === flunders).length;
   const checksBefore = checks();
   let release = () => {};
   discoveryGate = new Promise((resolve) => (release = resolve));
@@ -241,6 +249,63 @@ test('keeps forwarding while a changed APIService is checked again', async () =>
   const { code } = await server.call(`${flunders}/namespaces/default/flunders/a`);
   release();
   assert.equal(code, 200);
+});
+
+test('a proxied watch survives an edit of its APIService, and its connection closes afterwards', async () => {
+  const url = `${server.url}${flunders}/flunders?watch=true`;
+  const [response] = await once(httpsRequest(url, { ...tlsOf(adminPair), agent: false }).end(), 'response');
+  const events = readText(response);
+  const socket = lastWatch?.socket;
+  const requestsBefore = requests.length;
+  await mergePatch(`${services}/v1alpha1.wardle.example.com`, { spec: { caBundle: btoa(`${testCa}\n`) } });
+  await until(async () => requests.slice(requestsBefore).some(({ url }) => url === flunders));
+  lastWatch?.end('{"type":"DELETED"}\n');
+  assert.equal(await events, '{"type":"ADDED"}\n{"type":"DELETED"}\n');
+  await until(async () => socket?.destroyed === true);
+});
+
+test("overwrites a client's X-Forwarded headers, and removes the extension's CORS headers", async () => {
+  const headers = { 'x-forwarded-uri': '/other', 'x-forwarded-proto': 'http', 'x-forwarded-host': 'other' };
+  const path = `${flunders}/flunders`;
+  const reply = await server.call(`${path}?limit=1`, { headers });
+  const received = requests.find(({ url }) => url === `${path}?limit=1`)?.headers ?? {};
+  assert.deepEqual(
+    Object.keys(headers).map((name) => received[name]),
+    [path, 'https', received.host],
+  );
+  assert.equal(reply.headers['access-control-allow-origin'], undefined);
+});
+
+test('serves OpenAPI v3 for an extension that publishes only v2', async () => {
+  servesOpenApiV3 = false;
+  await mergePatch(`${services}/v1alpha1.wardle.example.com`, { spec: { versionPriority: 203 } });
+  const url = async () => (await server.call('/openapi/v3')).json.paths[flunders.slice(1)].serverRelativeURL;
+  await until(async () => !(await url()).endsWith('hash=ABC'));
+  assert.equal((await server.call(await url())).json.components.schemas.Flunder.description, 'of the extension');
+  servesOpenApiV3 = true;
+});
+
+test('corrects a wrong Available condition before the next periodic check', { timeout: 25_000 }, async () => {
+  const status = { conditions: [{ type: 'Available', status: 'False' }] };
+  await mergePatch(`${services}/v1alpha1.wardle.example.com/status`, { status });
+  await until(async () => (await available()).status === 'True');
+});
+
+test('an APIService for apiregistration.k8s.io/v1 is not proxied, so it can still be deleted', async () => {
+  const name = 'v1.apiregistration.k8s.io';
+  const body = { ...apiService({ group: 'apiregistration.k8s.io', version: 'v1' }), metadata: { name } };
+  assert.equal((await server.call(services, { method: 'POST', body })).code, 201);
+  await until(async () => (await server.call(`${services}/${name}`)).json.status?.conditions?.[0].reason === 'ServedLocally');
+  assert.equal((await server.call(`${services}/${name}`, { method: 'DELETE' })).code, 200);
+});
+
+test('aggregated discovery lists resources without a kind, or with a kind of another group', async () => {
+  const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+  const { json } = await server.call('/apis', { headers: { accept } });
+  const { resources } = json.items.find(({ metadata }: Loose) => metadata.name === 'wardle.example.com').versions[0];
+  const kindOf = (name: string) => resources.find(({ resource }: Loose) => resource === name).responseKind;
+  assert.equal(kindOf('consoles').kind, '');
+  assert.deepEqual(kindOf('sizes'), { group: 'autoscaling', version: 'v1', kind: 'Scale' });
 });
 
 test('does not forward a path that the extension could resolve to another target', async () => {
@@ -312,7 +377,7 @@ test('forwards requests although another EndpointSlice of the Service has no end
 
 test('tunnels an upgraded connection to the extension', async () => {
   const headers = { connection: 'Upgrade', upgrade: 'echo' };
-  const said = await new Promise<string>((resolve, reject) => {
+  const echoed = await new Promise<string>((resolve, reject) => {
     const request = httpsRequest(`${server.url}${flunders}/namespaces/default/flunders/x/echo`, {
       ...tlsOf(adminPair),
       agent: false,
@@ -328,7 +393,7 @@ test('tunnels an upgraded connection to the extension', async () => {
     });
     request.end();
   });
-  assert.equal(said, 'you said hello');
+  assert.equal(echoed, 'you said hello');
 });
 
 test('rejects a serving certificate from an untrusted CA unless insecureSkipTLSVerify is set', async () => {
@@ -376,7 +441,7 @@ test("reverts an edit of a CRD's APIService, unless its automanaged label is rem
   assert.deepEqual(await spec(), original);
   const labels = { 'kube-aggregator.kubernetes.io/automanaged': null };
   await mergePatch(path, { metadata: { labels }, spec: { versionPriority: 7 } });
-  // Syncs run in order, so this one follows any that the edit caused.
+  // Syncs run in order, so once v1.apps is recreated, any sync that the edit caused has ended.
   await server.call(`${services}/v1.apps`, { method: 'DELETE' });
   await until(async () => (await server.call(`${services}/v1.apps`)).code === 200);
   assert.equal((await spec()).versionPriority, 7);

@@ -3,11 +3,12 @@ import { backoffMs, type Cancel, type Clock, type Logger, type Random } from '@f
 import { follow, type GoneObject } from '../auth/followed-resource.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import type { Exchange } from '../http/exchange.js';
-import { respondText } from '../http/respond.js';
+import { jsonType } from '../http/negotiation.js';
+import { respondText, sendBytes } from '../http/respond.js';
 import { extensionCheckPeriodMs, extensionRetryMaxMs, extensionRetryMinMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import { apiServiceDefinition, isReportedAvailable, writeAvailability } from './api-service-status.js';
-import { checkAvailability } from './check-availability.js';
+import { type Availability, checkAvailability } from './check-availability.js';
 import { ExtensionClient, type ProxyClient } from './extension-client.js';
 import { type ExtensionDocuments, sameDocuments } from './extension-documents.js';
 import { followEndpoints } from './follow-endpoints.js';
@@ -32,7 +33,7 @@ export interface AggregationOptions {
 export interface ExtensionVersion extends GroupVersion {
   readonly priority: Priority;
   readonly available: boolean;
-  /** The last documents fetched, however stale. */
+  /** The last discovery and OpenAPI documents that were fetched, even if they are stale. */
   readonly documents: ExtensionDocuments | undefined;
 }
 
@@ -42,12 +43,25 @@ interface Extension {
   available: boolean;
   documents: ExtensionDocuments | undefined;
   failures: number;
-  /** Cancels the next check; undefined while one runs. */
+  /** Cancels the next availability check; undefined while a check runs. */
   cancel: Cancel | undefined;
   /** Whether the endpoints changed during the running check. */
   isOutdated: boolean;
   readonly stop: AbortController;
 }
+
+/**
+ * APIServices whose Service is ignored. The aggregation layer depends on these group versions, and
+ * an APIService that captured its own API could never be deleted.
+ */
+const neverProxied: ReadonlySet<string> = new Set(['v1.', 'v1.apiregistration.k8s.io']);
+
+const notProxied: Availability = {
+  type: 'Available',
+  status: 'False',
+  reason: 'ServedLocally',
+  message: 'this group version cannot be served by an extension API server; remove spec.service',
+};
 
 /**
  * The aggregation layer. Tracks APIServices and proxies their group versions to extension API
@@ -68,7 +82,10 @@ export class Aggregation {
   constructor(options: AggregationOptions) {
     this.#options = options;
     options.signal.addEventListener('abort', () => {
-      for (const extension of this.#extensions.values()) this.#end(extension);
+      for (const extension of this.#extensions.values()) {
+        this.#stopChecks(extension);
+        extension.client.close();
+      }
       this.#cancelRetry?.();
     });
   }
@@ -82,8 +99,8 @@ export class Aggregation {
   async load(): Promise<void> {
     const { signal, registry, catalogue, clock, random, log } = this.#options;
     const follower = {
-      set: (object: KubernetesObject) => this.#learn(object as unknown as APIService), // the watched resource determines the type
-      delete: (gone: GoneObject) => this.#forget(gone),
+      set: (object: KubernetesObject) => this.#onUpdate(object as unknown as APIService), // the watched resource determines the type
+      delete: (gone: GoneObject) => this.#onDelete(gone),
     };
     await follow({ registry, definition: apiServiceDefinition, follower, signal, clock, random, log });
     for (const service of this.#known.values()) {
@@ -107,6 +124,8 @@ export class Aggregation {
   async forward(exchange: Exchange): Promise<void> {
     const { registry, random } = this.#options;
     const extension = this.#extensionFor(exchange.info.path);
+    const converted = exchange.info.path.startsWith('/openapi/') ? extension?.documents?.convertedOpenApiV3 : undefined;
+    if (converted !== undefined) return sendBytes(exchange, 200, jsonType, converted);
     if (extension === undefined || !extension.available) return respondText(exchange, 503, 'service unavailable\n');
     const endpoint = await resolveService(registry, servicePortOf(extension.service), random);
     if ('reason' in endpoint) return respondText(exchange, 503, 'service unavailable\n');
@@ -122,7 +141,7 @@ export class Aggregation {
     return extension?.service.spec.group === group ? extension : undefined;
   }
 
-  #learn(service: APIService): void {
+  #onUpdate(service: APIService): void {
     const name = service.metadata.name ?? '';
     const before = this.#known.get(name);
     this.#known.set(name, service);
@@ -130,6 +149,8 @@ export class Aggregation {
     if (service.spec.service === undefined) {
       this.#drop(name);
       this.#report(service, alwaysAvailable);
+    } else if (neverProxied.has(name)) {
+      this.#report(service, notProxied);
     } else if (before === undefined || JSON.stringify(before.spec) !== JSON.stringify(service.spec)) {
       // Requests keep flowing until the first check ends, as after a restart or a new caBundle.
       const { documents, available = isReportedAvailable(service) } = this.#extensions.get(name) ?? {};
@@ -142,29 +163,43 @@ export class Aggregation {
       if (this.#options.signal.aborted) return;
       followEndpoints(servicePortOf(service), { ...this.#options, signal: stop.signal }, () => this.#recheck(name, extension));
       this.#check(name, extension);
+    } else if (!isReportedAvailable(service)) {
+      this.#verifyOutage(name);
     }
   }
 
-  #forget(gone: GoneObject): void {
+  /**
+   * Brings the next check forward if the status contradicts the last successful one, as after a
+   * conflicting status update or a failed check of another API server.
+   */
+  #verifyOutage(name: string): void {
+    const { clock, signal } = this.#options;
+    const extension = this.#extensions.get(name);
+    if (extension?.cancel === undefined || !extension.available || signal.aborted) return;
+    extension.cancel();
+    extension.cancel = clock.after(extensionRetryMinMs, () => this.#check(name, extension));
+  }
+
+  #onDelete(gone: GoneObject): void {
     const name = gone.metadata.name ?? '';
     this.#known.delete(name);
     this.#drop(name);
     // Recreate the APIService if it belongs to a local group version.
-    this.#registerLocals().catch(() => undefined); // already logged
+    this.#registerLocals().catch(() => undefined); // #registerLocals logs its errors
   }
 
   #drop(name: string): void {
     const extension = this.#extensions.get(name);
     if (extension === undefined) return;
     this.#extensions.delete(name);
-    this.#end(extension);
+    this.#stopChecks(extension);
+    extension.client.drain();
     this.#changed();
   }
 
-  #end({ client, cancel, stop }: Extension): void {
+  #stopChecks({ cancel, stop }: Extension): void {
     cancel?.();
     stop.abort();
-    client.close();
   }
 
   #recheck(name: string, extension: Extension): void {
@@ -181,11 +216,13 @@ export class Aggregation {
       .then(({ condition, documents }) => {
         if (this.#extensions.get(name) !== extension || signal.aborted) return;
         const available = condition.status === 'True';
-        const news = documents !== undefined && !sameDocuments(documents, extension.documents);
-        const changed = news || available !== extension.available;
-        if (news) extension.documents = documents;
+        const hasNewDocuments = documents !== undefined && !sameDocuments(documents, extension.documents);
+        const changed = hasNewDocuments || available !== extension.available;
+        if (hasNewDocuments) extension.documents = documents;
         extension.available = available;
         extension.failures = available ? 0 : extension.failures + 1;
+        // Pooled connections may lead to a host that is down.
+        if (!available) extension.client.closeIdleConnections();
         if (changed) this.#changed();
         this.#report(this.#known.get(name) ?? extension.service, condition);
       })
@@ -201,7 +238,7 @@ export class Aggregation {
       });
   }
 
-  #report(service: APIService, condition: Parameters<typeof writeAvailability>[1]): void {
+  #report(service: APIService, condition: Availability): void {
     const { log, signal } = this.#options;
     writeAvailability(service, condition, this.#options).catch((error: unknown) => {
       if (!signal.aborted) log.warn({ err: error, apiService: service.metadata.name }, 'failed to update the APIService status');
@@ -219,7 +256,7 @@ export class Aggregation {
     this.#versions = inOrder(versions);
   }
 
-  /** Runs are serialized, so each sees the APIServices that the previous one created. */
+  /** Syncs the local APIServices. Syncs are serialized, so each sees the previous one's writes. */
   #registerLocals(): Promise<void> {
     const { clock, signal, log } = this.#options;
     this.#locals = this.#locals.then(async () => {

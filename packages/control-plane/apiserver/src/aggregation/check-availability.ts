@@ -10,7 +10,7 @@ export type Availability = Omit<APIServiceCondition, 'lastTransitionTime'>;
 
 export interface Checked {
   readonly condition: Availability;
-  /** Discovery and OpenAPI of the extension API server; undefined if the check failed. */
+  /** Discovery and OpenAPI of the extension API server; undefined if they could not be read. */
   readonly documents: ExtensionDocuments | undefined;
 }
 

@@ -22,7 +22,7 @@ export interface ExtensionRequest {
   readonly headers: Headers;
   readonly body?: Readable | undefined;
   readonly signal: AbortSignal;
-  /** How long the connection may be silent. By default there is no limit. */
+  /** The connection's idle timeout. By default there is none. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -31,9 +31,18 @@ export interface ExtensionDocument {
   readonly etag: string | undefined;
 }
 
+export class BadStatusError extends Error {
+  readonly statusCode: number;
+
+  constructor(url: string, statusCode: number) {
+    super(`failing or missing response from ${url}: bad status from ${url}: ${statusCode}`);
+    this.statusCode = statusCode;
+  }
+}
+
 const safeMethods: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 
-/** HTTPS to the extension API server of one APIService. Connections are kept alive. */
+/** The HTTPS client for the extension API server of one APIService. Connections are kept alive. */
 export class ExtensionClient {
   readonly #agent: Agent;
   readonly #options: RequestOptions;
@@ -98,12 +107,15 @@ export class ExtensionClient {
     } catch (error) {
       throw new Error(`failing or missing response from ${url}: Get ${JSON.stringify(url)}: ${String(error)}`, { cause: error });
     }
-    if (isUpgraded(answer)) throw new Error(`bad status from ${url}: 101`);
+    if (isUpgraded(answer)) {
+      answer.socket.destroy();
+      throw new BadStatusError(url, 101);
+    }
     const { statusCode = 0 } = answer;
     const text = await readText(answer);
     if (statusCode === 304 && known !== undefined) return undefined;
     if (statusCode < 200 || statusCode > 299) {
-      throw new Error(`failing or missing response from ${url}: bad status from ${url}: ${statusCode}`);
+      throw new BadStatusError(url, statusCode);
     }
     return { text, etag: answer.headers.etag };
   }
@@ -113,6 +125,17 @@ export class ExtensionClient {
     return JSON.parse((await this.fetch(endpoint, path))?.text ?? '');
   }
 
+  closeIdleConnections(): void {
+    for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
+  }
+
+  /** Stops pooling connections. Requests in flight continue, and close theirs when they end. */
+  drain(): void {
+    this.#agent.maxFreeSockets = 0;
+    this.closeIdleConnections();
+  }
+
+  /** Closes all connections, which fails the requests in flight. */
   close(): void {
     this.#agent.destroy();
   }

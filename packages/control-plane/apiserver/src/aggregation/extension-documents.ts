@@ -1,15 +1,18 @@
 import { createHash } from 'node:crypto';
-import { equalJson, type GroupVersion, isRecord, parseJson, type Verb } from '@flotilla/api';
+import { equalJson, type GroupVersion, isRecord, jsonText, parseJson, type Verb } from '@flotilla/api';
 import type { Discoverable } from '../catalogue/discoverable.js';
 import type { Endpoint } from '../services/ready-endpoints.js';
-import type { ExtensionClient } from './extension-client.js';
+import { BadStatusError, type ExtensionClient } from './extension-client.js';
+import { openApiV3Of } from './openapi-v3-of.js';
 
 /** An extension API server's discovery and OpenAPI data for one group version. */
 export interface ExtensionDocuments {
   readonly resources: readonly Discoverable[];
   /** Hash of the OpenAPI v3 document from the `/openapi/v3` index; undefined if there is none. */
   readonly openApiHash: string | undefined;
-  /** Keeps its identity while the document is unchanged; undefined if there is none. */
+  /** The OpenAPI v2 document converted to v3, if the extension API server publishes only v2. */
+  readonly convertedOpenApiV3?: Uint8Array | undefined;
+  /** The OpenAPI v2 document, if any. It stays the same object until its content changes. */
   readonly openApiV2: ExtensionOpenApi | undefined;
 }
 
@@ -21,21 +24,33 @@ interface ExtensionOpenApi {
 }
 
 /**
- * @param before the documents from the previous fetch
- * @throws if discovery fails, since clients cannot use the group without it
+ * Fetches the discovery and OpenAPI documents of a group version.
+ * @param before the documents from the previous fetch, which replace OpenAPI documents that fail
+ * @returns undefined if the discovery request succeeds, but its response is not JSON
+ * @throws if the discovery request fails, since clients cannot use the group without it
  */
 export async function readDocuments(
   client: ExtensionClient,
   endpoint: Endpoint,
   gv: GroupVersion,
   before: ExtensionDocuments | undefined,
-): Promise<ExtensionDocuments> {
+): Promise<ExtensionDocuments | undefined> {
   const path = `apis/${gv.group}/${gv.version}`;
-  const list = await client.fetchJson(endpoint, `/${path}`);
-  const index = await client.fetchJson(endpoint, '/openapi/v3').catch(() => undefined); // older servers have none
+  const list = await client.fetchJson(endpoint, `/${path}`).catch((error: unknown) => {
+    if (!(error instanceof SyntaxError)) throw error;
+  });
+  if (list === undefined) return undefined;
   // Discovery works without OpenAPI, and the next refresh tries again.
   const openApiV2 = await readOpenApiV2(client, endpoint, before?.openApiV2).catch(() => before?.openApiV2);
-  return { resources: resourcesOf(list, gv), openApiHash: hashOf(index, path), openApiV2 };
+  const common = { resources: resourcesOf(list, gv), openApiV2 };
+  try {
+    return { ...common, openApiHash: hashOf(await client.fetchJson(endpoint, '/openapi/v3'), path) };
+  } catch (error) {
+    const hasNoV3 = error instanceof BadStatusError && error.statusCode === 404;
+    if (!hasNoV3 || openApiV2?.digest === before?.openApiHash) return { openApiHash: undefined, ...before, ...common };
+    const convertedOpenApiV3 = openApiV2 && Buffer.from(jsonText(openApiV3Of(openApiV2.document)));
+    return { ...common, openApiHash: openApiV2?.digest, convertedOpenApiV3 };
+  }
 }
 
 /** Detects an unchanged document by ETag or, if the server has no ETags, by content digest. */
@@ -84,6 +99,8 @@ function resourcesOf(list: unknown, gv: GroupVersion): readonly Discoverable[] {
     .map(({ name, singularName, ...rest }) => ({
       ...rest,
       ...gv,
+      responseVersion:
+        rest.group === gv.group && rest.version === gv.version ? undefined : { group: rest.group, version: rest.version },
       plural: name,
       singular: singularName,
       subresources: entries
@@ -113,7 +130,7 @@ function missingParents(entries: readonly Entry[]): readonly Entry[] {
 }
 
 function entryOf(value: unknown, gv: GroupVersion): readonly Entry[] {
-  if (!isRecord(value) || typeof value['name'] !== 'string' || typeof value['kind'] !== 'string') return [];
+  if (!isRecord(value) || typeof value['name'] !== 'string') return [];
   const text = (name: string, otherwise: string) =>
     typeof value[name] === 'string' && value[name] !== '' ? value[name] : otherwise;
   return [
@@ -121,10 +138,10 @@ function entryOf(value: unknown, gv: GroupVersion): readonly Entry[] {
       name: value['name'],
       singularName: text('singularName', ''),
       namespaced: value['namespaced'] === true,
-      kind: value['kind'],
+      kind: text('kind', ''),
       group: text('group', gv.group),
       version: text('version', gv.version),
-      verbs: textsOf(value['verbs']) as readonly Verb[], // passed through unvalidated
+      verbs: textsOf(value['verbs']) as readonly Verb[], // an extension may list any verb
       shortNames: textsOf(value['shortNames']),
       categories: textsOf(value['categories']),
     },

@@ -3,7 +3,7 @@ import type { Exchange } from '../http/exchange.js';
 import { toHeader } from '../http/header-text.js';
 import { hasBody } from '../http/message.js';
 import { respondText } from '../http/respond.js';
-import { passBack } from '../http/streams/forward-response.js';
+import { passBack, withoutCors } from '../http/streams/forward-response.js';
 import { forwardedHeaders } from '../http/streams/forwarded-headers.js';
 import { isUpgraded, join } from '../http/streams/join.js';
 import { extensionTimeoutMs } from '../limits.js';
@@ -20,6 +20,9 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
     headers['upgrade'] = request.headers.upgrade ?? 'websocket';
   }
   const path = request.url ?? '/';
+  headers['x-forwarded-proto'] = 'https';
+  headers['x-forwarded-host'] = `${endpoint.address}:${endpoint.port}`;
+  headers['x-forwarded-uri'] = path.split('?')[0] ?? '';
   // Clients wait for the discovery of every group, so one that hangs must fail early.
   const timeoutMs = /^\/apis\/[^/]+\/[^/]+\/?$/.test(exchange.info.path) ? extensionTimeoutMs : undefined;
   // The extension has its own flow control, and may take long to start a watch.
@@ -43,7 +46,11 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
     answer.destroy(); // the client would follow the redirect with its credentials
     return respondText(exchange, 502, 'the backend attempted to redirect this request, which is not permitted');
   }
-  await passBack(exchange, { statusCode: answer.statusCode, headers: withoutIdentity(answer.headers), body: answer });
+  await passBack(exchange, {
+    statusCode: answer.statusCode,
+    headers: withoutCors(withoutIdentity(answer.headers)),
+    body: answer,
+  });
 }
 
 /**

@@ -29,3 +29,16 @@ test('only the first sync resets and deletes the APIServices of built-in group v
   assert.deepEqual(await sync(false), [7, 7, 7]);
   assert.deepEqual(await sync(true), [15, undefined, 7]);
 });
+
+test('deletes an obsolete APIService although another cannot be created', async () => {
+  const deleted: string[] = [];
+  const registry: Loose = {
+    create: () => Promise.reject(new Error('denied by a webhook')),
+    delete: async (_: unknown, { name }: Loose) => deleted.push(name),
+  };
+  const name = 'v1.example.com';
+  const obsolete: Loose = { metadata: { name, labels: { 'kube-aggregator.kubernetes.io/automanaged': 'true' } }, spec: {} };
+  const deps = { registry, catalogue: new LiveCatalogue([]), signal: new AbortController().signal, catchUp: async () => {} };
+  await assert.rejects(reconcileLocalServices(new Map([[name, obsolete]]), { isFirst: false, kept: new Set() }, deps), /denied/);
+  assert.deepEqual(deleted, [name]);
+});

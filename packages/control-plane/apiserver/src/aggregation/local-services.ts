@@ -43,6 +43,7 @@ export function isManaged({ metadata }: APIService): boolean {
 /**
  * Creates missing APIServices for locally served group versions, resets the specs of managed ones,
  * and deletes those that are no longer served.
+ * @throws the first error, after attempting every write
  */
 export async function reconcileLocalServices(
   known: ReadonlyMap<string, APIService>,
@@ -50,11 +51,17 @@ export async function reconcileLocalServices(
   deps: LocalServicesDeps,
 ): Promise<void> {
   const { registry, catalogue, signal } = deps;
+  const errors: unknown[] = [];
+  const attempt = (write: Promise<unknown>) =>
+    write.catch((error: unknown) => {
+      // These reasons mean that another API server made the same write concurrently.
+      if (!hasReason(error, 'AlreadyExists', 'NotFound', 'Conflict')) errors.push(error);
+    });
   const wanted = new Map(localVersions(catalogue).map((gv) => [nameOf(gv), gv]));
   const missing = [...wanted].filter(([name]) => !known.has(name)).map(([, gv]) => localService(gv, isCustom(catalogue, gv)));
   await Promise.all(
     missing.map((body) =>
-      another(registry.create(apiServiceDefinition, { user: apiServerUser, signal, body, options: writeOptions })),
+      attempt(registry.create(apiServiceDefinition, { user: apiServerUser, signal, body, options: writeOptions })),
     ),
   );
   const managed = [...known.values()].filter((service) =>
@@ -62,19 +69,19 @@ export async function reconcileLocalServices(
   );
   for (const service of managed) {
     const gv = wanted.get(service.metadata.name ?? '');
-    if (gv !== undefined && !kept.has(service.metadata.uid)) await resetSpec(service, gv, deps);
+    if (gv !== undefined && !kept.has(service.metadata.uid)) await attempt(resetSpec(service, gv, deps));
   }
-  const left = managed.filter(({ metadata, spec }) => spec.service === undefined && !wanted.has(metadata.name ?? ''));
-  if (left.length === 0) return;
-  await deps.catchUp(signal);
+  const obsolete = managed.filter(({ metadata, spec }) => spec.service === undefined && !wanted.has(metadata.name ?? ''));
+  if (obsolete.length > 0) await deps.catchUp(signal);
   const served = new Set(localVersions(catalogue).map(nameOf));
-  for (const { metadata } of left) {
+  for (const { metadata } of obsolete) {
     const name = metadata.name ?? '';
     if (served.has(name)) continue;
     const preconditions = { uid: metadata.uid };
     const request = { user: apiServerUser, signal, name, options: { dryRun: false, preconditions } };
-    await another(registry.delete(apiServiceDefinition, request));
+    await attempt(registry.delete(apiServiceDefinition, request));
   }
+  if (errors.length > 0) throw errors[0];
 }
 
 async function resetSpec(service: APIService, gv: GroupVersion, { registry, signal }: LocalServicesDeps): Promise<void> {
@@ -83,7 +90,7 @@ async function resetSpec(service: APIService, gv: GroupVersion, { registry, sign
   if (backend === undefined && groupPriorityMinimum === spec.groupPriorityMinimum && versionPriority === spec.versionPriority)
     return;
   const request = { user: apiServerUser, signal, name: nameOf(gv), body: { ...service, spec }, options: writeOptions };
-  await another(registry.update(apiServiceDefinition, request));
+  await registry.update(apiServiceDefinition, request);
 }
 
 /**
@@ -119,13 +126,4 @@ function localSpec(gv: GroupVersion): APIService['spec'] {
 
 function nameOf({ group, version }: GroupVersion): string {
   return `${version}.${group}`;
-}
-
-/** Ignores the errors caused by another API server doing the same write concurrently. */
-async function another(write: Promise<unknown>): Promise<void> {
-  try {
-    await write;
-  } catch (error) {
-    if (!hasReason(error, 'AlreadyExists', 'NotFound', 'Conflict')) throw error;
-  }
 }

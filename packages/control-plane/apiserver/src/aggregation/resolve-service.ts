@@ -28,7 +28,7 @@ export async function resolveService(registry: Registry, target: ServicePort, ra
   return 'reason' in endpoints ? endpoints : pick(random, endpoints);
 }
 
-/** All ready endpoints of a service's port: at least one. */
+/** Returns the ready endpoints of a Service port, or the reason why there are none. */
 export async function serviceEndpoints(registry: Registry, target: ServicePort): Promise<readonly Endpoint[] | Unreachable> {
   const { namespace, name, port } = target;
   const service = (await registry.cached(definition)).get(namespace, name) as Service | undefined; // the resource determines the type

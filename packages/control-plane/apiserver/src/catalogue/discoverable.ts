@@ -1,4 +1,4 @@
-import type { Definition, GroupVersionKind } from '@flotilla/api';
+import type { Definition, GroupVersion, GroupVersionKind } from '@flotilla/api';
 
 /**
  * The discovery information of one resource. Satisfied by a Definition and by the reviews, which
@@ -10,6 +10,8 @@ export type Discoverable = Pick<
 > & {
   /** The storage version's kind. Absent if the resource is not stored, or not as a served kind. */
   readonly stored?: GroupVersionKind | undefined;
+  /** The group version of the responses, if an extension API server returns a kind of another. */
+  readonly responseVersion?: GroupVersion | undefined;
   /** Whether a CustomResourceDefinition defines the resource. */
   readonly isCustom?: boolean | undefined;
 };

@@ -163,7 +163,7 @@ function aggregatedResource(resource: Discoverable): object {
   const own = resource.isCustom === true ? { group: resource.group, version: resource.version } : { group: '', version: '' };
   return {
     resource: plural,
-    responseKind: { ...own, kind },
+    responseKind: { ...own, ...resource.responseVersion, kind },
     scope: namespaced ? 'Namespaced' : 'Cluster',
     singularResource: singular,
     verbs,

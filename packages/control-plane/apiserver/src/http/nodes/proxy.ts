@@ -7,7 +7,7 @@ import type { Registry, RequestContext } from '../../requests/registry.js';
 import { endpointsOfPods, readyEndpoints } from '../../services/ready-endpoints.js';
 import type { Exchange } from '../exchange.js';
 import { hasBody } from '../message.js';
-import { passBack } from '../streams/forward-response.js';
+import { passBack, withoutCors } from '../streams/forward-response.js';
 import { forwardUpgrade } from '../streams/forward-upgrade.js';
 import { forwardedHeaders } from '../streams/forwarded-headers.js';
 import type { BackendClient } from './backend-client.js';
@@ -174,8 +174,7 @@ async function rewriteResponse(
   method: string,
   place: ProxiedPlace,
 ): Promise<Answer> {
-  const headers = { ...sent };
-  for (const name of ['credentials', 'headers', 'methods', 'origin']) delete headers[`access-control-allow-${name}`];
+  const headers = withoutCors(sent);
   const { location, 'content-type': type = '', 'content-encoding': encoding = '' } = headers;
   if (location !== undefined && location !== '') headers.location = proxiedLink(location, place);
   const isPage = /^\s*text\/html\s*(;|$)/.test(type) && ['', 'gzip', 'deflate'].includes(encoding);

@@ -13,6 +13,13 @@ interface Answer {
   readonly body: Readable;
 }
 
+/** Copies a backend's response headers without those of CORS, which only the API server may set. */
+export function withoutCors(sent: IncomingHttpHeaders): IncomingHttpHeaders {
+  const headers = { ...sent };
+  for (const name of ['credentials', 'headers', 'methods', 'origin']) delete headers[`access-control-allow-${name}`];
+  return headers;
+}
+
 /** Streams a backend response to the client. */
 export function passBack(exchange: Exchange, { statusCode = 502, headers, body }: Answer): Promise<void> {
   const { response } = exchange;

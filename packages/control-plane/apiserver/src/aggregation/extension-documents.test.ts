@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { BadStatusError, type ExtensionClient } from './extension-client.js';
+import { type ExtensionDocuments, readDocuments } from './extension-documents.js';
+
+/** @param bodies response bodies by path; other paths fail with 500 */
+function read(bodies: Record<string, string>, before?: ExtensionDocuments) {
+  const fetchJson = async (_: unknown, path: string) => {
+    const body = bodies[path];
+    if (body === undefined) throw new BadStatusError(path, 500);
+    return JSON.parse(body);
+  };
+  const client = { fetchJson, fetch: async () => undefined } as unknown as ExtensionClient;
+  return readDocuments(client, { address: '192.0.2.1', port: 443 }, { group: 'example.com', version: 'v1' }, before);
+}
+
+test('keeps the OpenAPI v3 hash if fetching the index fails', async () => {
+  const before = { resources: [], openApiHash: 'ABC', openApiV2: undefined };
+  assert.deepEqual(await read({ '/apis/example.com/v1': '{}' }, before), before);
+});
+
+test('a successful discovery response that is not JSON does not fail the availability check', async () => {
+  assert.equal(await read({ '/apis/example.com/v1': 'ok' }), undefined);
+});
