@@ -94,6 +94,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
     flags,
     clock,
     log,
+    signal,
   );
   const catalogue = new LiveCatalogue(servedDefinitions);
   const { authorizer, load, complete } = authorization(readAuthorizationModes(flags, log), clock, log);

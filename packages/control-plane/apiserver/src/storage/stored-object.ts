@@ -2,6 +2,8 @@ import { jsonText, type KubernetesObject, parseJson } from '@flotilla/api';
 import { assert } from '@flotilla/base';
 import type { KeyValue } from '@flotilla/store-client';
 import { Slabs } from '@flotilla/system';
+import { DecryptionError } from './encryption/decryption-error.js';
+import { isEncrypted } from './encryption/transformer.js';
 
 const metadataStart = Buffer.from('"metadata":{');
 
@@ -46,6 +48,7 @@ export class StoredObject {
   constructor(key: string, stored: Uint8Array, modRevision: number, decoded?: KubernetesObject) {
     const text = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength);
     const found = text.indexOf(metadataStart);
+    if (found <= 0) rejectEncrypted(key, stored);
     assert(found > 0, 'a stored object has metadata');
     const version = Buffer.from(`"resourceVersion":"${modRevision}",`, 'latin1');
     this.key = key;
@@ -117,7 +120,18 @@ function isStoredObject(bytes: Uint8Array): boolean {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).indexOf(metadataStart) > 0;
 }
 
-/** @returns undefined for a foreign value, so that one bad value cannot break the whole resource */
+/**
+ * @returns undefined for a foreign value, so that one bad value cannot break the whole resource
+ * @throws DecryptionError for an encrypted value, which clients must not take for a deleted object
+ */
 export function readObject(key: string, { value, modRevision }: KeyValue): StoredObject | undefined {
-  return isStoredObject(value) ? new StoredObject(key, value, modRevision) : undefined;
+  if (isStoredObject(value)) return new StoredObject(key, value, modRevision);
+  rejectEncrypted(key, value);
+  return undefined;
+}
+
+function rejectEncrypted(key: string, value: Uint8Array): void {
+  if (!isEncrypted(value)) return;
+  const advice = 'add its resource and the provider that wrote it to --encryption-provider-config';
+  throw new DecryptionError(key, `the value is encrypted; ${advice}`);
 }

@@ -11,6 +11,7 @@ import {
 import { bookmarkPeriodMs, cacheRetryMaxMs, cacheRetryMinMs, rangePageObjectsMax, watchWindowFreshMs } from '../limits.js';
 import { CacheEvent } from './cache-event.js';
 import { CacheWatcher, type WatcherOptions } from './cache-watcher.js';
+import { DecryptionError } from './encryption/decryption-error.js';
 import { EventWindow } from './event-window.js';
 import { FreshWaiters } from './fresh-waiters.js';
 import { keyBytes, keyText } from './keys.js';
@@ -263,6 +264,8 @@ export class WatchCache {
         }
       } catch (error) {
         if (isStoreError(error, 'compacted')) throw error;
+        // Resuming would fail on the same event again, even after the value is rewritten or deleted.
+        if (error instanceof DecryptionError) throw error;
         if (this.#stop.signal.aborted) return;
         log.warn({ err: error, prefix }, 'store watch failed; resuming from the last revision seen');
       }

@@ -9,6 +9,8 @@ const annotation = Buffer.from('\x0a\x13version.example.com\x12\x012');
 /** A fake KMS v2 plugin on a Unix socket. Its key is derived from `keyId`. */
 export class KmsServer {
   keyId = 'first';
+  /** Overrides the key ID in Status responses only. */
+  statusKeyId: string | undefined;
   health = 'ok';
   readonly #service = new TestService();
 
@@ -16,7 +18,7 @@ export class KmsServer {
     const none = Buffer.alloc(0);
     const keyOf = (keyId: string) => aesGcm('', Buffer.from(keyId.padEnd(32, '.')));
     this.#service
-      .on(kmsService.status, () => ({ version: 'v2', healthz: this.health, keyId: this.keyId }))
+      .on(kmsService.status, () => ({ version: 'v2', healthz: this.health, keyId: this.statusKeyId ?? this.keyId }))
       .on(kmsService.encrypt, ({ plaintext }) => ({
         ciphertext: keyOf(this.keyId).seal(plaintext, none),
         keyId: this.keyId,

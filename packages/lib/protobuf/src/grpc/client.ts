@@ -1,4 +1,5 @@
 import type { ClientHttp2Session } from 'node:http2';
+import { setTimeout as delay } from 'node:timers/promises';
 import { timerMsMax } from '@flotilla/base';
 import type { Decoded, Encodable, Fields, Message } from '../index.js';
 import { openConnection, type Target } from './connection.js';
@@ -16,7 +17,11 @@ export interface CallOptions {
   /** Undefined means no deadline. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Retries a failed connection until the deadline, so that the call survives a server restart. */
+  readonly waitForReady?: boolean | undefined;
 }
+
+const reconnectDelayMs = 100;
 
 /**
  * A plaintext gRPC client for one server. It connects on demand, and reconnects if the server
@@ -57,7 +62,7 @@ export class GrpcClient {
   async *stream<Q extends Fields, A extends Fields>(
     { path, request: question, response }: Method<Q, A>,
     request: Encodable<Message<Q>>,
-    { timeoutMs, signal }: CallOptions = {},
+    { timeoutMs, signal, waitForReady = false }: CallOptions = {},
   ): AsyncGenerator<Decoded<Message<A>>, void, undefined> {
     const headers = this.#headers();
     const end = new AbortController();
@@ -67,7 +72,7 @@ export class GrpcClient {
     const late = () => end.abort(new GrpcError('DeadlineExceeded', 'context deadline exceeded'));
     const timer = timeoutMs === undefined ? undefined : setTimeout(late, Math.min(timeoutMs, timerMsMax));
     try {
-      const session = await unlessAborted(this.#connected(), end.signal);
+      const session = await this.#session(waitForReady, end.signal);
       const message = question.encode(request);
       for await (const answer of exchange(session, { path, headers, message }, end.signal)) yield response.decode(answer);
     } finally {
@@ -82,6 +87,20 @@ export class GrpcClient {
     // A session that failed to connect needs no closing.
     this.#connection?.session.then((session) => session.destroy()).catch(() => {});
     this.#connection = undefined;
+  }
+
+  async #session(waitForReady: boolean, signal: AbortSignal): Promise<ClientHttp2Session> {
+    for (;;) {
+      try {
+        return await unlessAborted(this.#connected(), signal);
+      } catch (error) {
+        if (!waitForReady || !(error instanceof GrpcError) || error.code !== 'Unavailable') throw error;
+        // At the deadline, the connection error explains more than DeadlineExceeded.
+        await delay(reconnectDelayMs, undefined, { signal }).catch(() => {
+          throw signal.reason instanceof GrpcError ? error : signal.reason;
+        });
+      }
+    }
   }
 
   /** All calls share one connection and one connection attempt. */

@@ -10,14 +10,13 @@ import { type Provider, type ProviderKey, type Transformer, transformerOf } from
 export interface EncryptionConfig {
   /** @returns undefined if the resource is not encrypted */
   transformerFor(group: string, resource: string): Transformer | undefined;
-  /** Whether any provider is a KMS plugin. */
-  readonly asksServices: boolean;
+  readonly kmsPlugins: readonly KmsPlugin[];
   /** One message for each listed resource that has no effect. */
   readonly warnings: readonly string[];
 }
 
 interface Entry {
-  /** `secrets`, `deployments.apps`, `*.apps`, `*.` (the core group), `*.*`. */
+  /** Resource patterns, such as `secrets`, `deployments.apps`, `*.apps`, `*.` (the core group), `*.*`. */
   readonly resources: readonly string[];
   readonly providers: readonly Provider[];
 }
@@ -36,7 +35,7 @@ export function readEncryptionConfig(path: string, clock: Clock): EncryptionConf
     : readConfigDocument(path, 'EncryptionConfiguration', versions);
   const nodes = document.nodes('resources');
   if (nodes.length === 0) throw document.problem('resources: Required value: at least one resource');
-  const plugins = new Set<string>();
+  const plugins = new Map<string, KmsPlugin>();
   const entries = nodes.map((node) => entryOf(node, (provider) => providerOf(provider, plugins, clock)));
   document.end();
   const patterns = [...new Set(entries.flatMap(({ resources }) => resources))];
@@ -46,7 +45,7 @@ export function readEncryptionConfig(path: string, clock: Clock): EncryptionConf
     return { pattern, transformer: transformerOf(providers) };
   });
   return {
-    asksServices: plugins.size > 0,
+    kmsPlugins: [...plugins.values()],
     warnings: patterns.flatMap((pattern, index) => {
       const reason = whyIneffective(pattern, patterns.slice(0, index));
       return reason === undefined ? [] : [`${path}: the resource "${pattern}" has no effect: ${reason}`];
@@ -95,7 +94,7 @@ function checkResource(node: ConfigNode, where: string, resource: string): void 
   }
 }
 
-function providerOf(node: ConfigNode, plugins: Set<string>, clock: Clock): Provider {
+function providerOf(node: ConfigNode, plugins: Map<string, KmsPlugin>, clock: Clock): Provider {
   const named = ['aesgcm', 'aescbc', 'secretbox', 'identity', 'kms'].filter((name) => node.has(name));
   const [name] = named;
   if (name === undefined)
@@ -109,7 +108,7 @@ function providerOf(node: ConfigNode, plugins: Set<string>, clock: Clock): Provi
     if (plugins.has(plugin.name)) {
       throw provider.problem(`name: Invalid value: "${plugin.name}": duplicate provider name, names must be unique`);
     }
-    plugins.add(plugin.name);
+    plugins.set(plugin.name, plugin);
     return { prefix: 'k8s:enc:kms:v2:', keys: [plugin] };
   }
   const keys = provider.nodes('keys').map((key) => keyOf(key, name));
@@ -141,7 +140,7 @@ function durationOf(text: string): number {
   try {
     return parseGoDuration(text);
   } catch {
-    // Not a duration.
+    // The caller rejects 0 with the field's name.
     return 0;
   }
 }

@@ -8,6 +8,7 @@ import { resourceOfKey } from './resource-of-key.js';
 
 /**
  * Wraps the store with encryption at rest if `--encryption-provider-config` is set.
+ * @param signal if given, KMS plugins are polled in the background until it aborts
  * @throws ConfigError
  */
 export function encryptAtRest(
@@ -15,16 +16,18 @@ export function encryptAtRest(
   flags: { readonly encryptionProviderConfig?: string; readonly etcdPrefix: string },
   clock: Clock,
   log?: Logger,
+  signal?: AbortSignal,
 ): { readonly store: KeyValueStore; readonly staleValues: StaleValues | undefined } {
   if (flags.encryptionProviderConfig === undefined) return { store, staleValues: undefined };
   const config = readEncryptionConfig(flags.encryptionProviderConfig, clock);
   for (const warning of config.warnings) log?.warn({ flag: '--encryption-provider-config' }, warning);
+  if (signal !== undefined) for (const plugin of config.kmsPlugins) plugin.poll(log, signal);
   const resourceOf = resourceOfKey(flags.etcdPrefix, definitions);
   const staleValues = new StaleValues();
   const transformerOf = (key: string) => {
     const resource = resourceOf(key);
     return resource === undefined ? undefined : config.transformerFor(resource.group, resource.plural);
   };
-  const keyed = config.asksServices ? withRemoteKeys(store, transformerOf) : store;
+  const keyed = config.kmsPlugins.length > 0 ? withRemoteKeys(store, transformerOf) : store;
   return { store: encryptedStore(keyed, transformerOf, staleValues), staleValues };
 }

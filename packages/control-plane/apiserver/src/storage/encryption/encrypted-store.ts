@@ -1,18 +1,18 @@
 import { errorMessage } from '@flotilla/base';
-import {
-  type KeyValue,
-  type KeyValueStore,
-  type RangeResponse,
-  type RequestOp,
-  type ResponseOp,
-  StoreError,
-  type TxnRequest,
-  type TxnResponse,
-  type WatchRequest,
-  type WatchResponse,
-  type WatchStream,
+import type {
+  KeyValue,
+  KeyValueStore,
+  RangeResponse,
+  RequestOp,
+  ResponseOp,
+  TxnRequest,
+  TxnResponse,
+  WatchRequest,
+  WatchResponse,
+  WatchStream,
 } from '@flotilla/store-client';
 import { keyText } from '../keys.js';
+import { DecryptionError } from './decryption-error.js';
 import type { Transformer } from './transformer.js';
 
 /** Returns undefined for a key whose value is not encrypted. */
@@ -24,7 +24,7 @@ export type TransformerOfKey = (key: string) => Transformer | undefined;
 export class StaleValues {
   readonly #revisions = new Map<string, number>();
 
-  saw(key: string, modRevision: number, stale: boolean): void {
+  record(key: string, modRevision: number, stale: boolean): void {
     // Watches also decrypt previous values, which say nothing about the latest one.
     if (modRevision < (this.#revisions.get(key) ?? 0)) return;
     if (stale) this.#revisions.set(key, modRevision);
@@ -53,10 +53,10 @@ export function encryptedStore(store: KeyValueStore, transformerOf: TransformerO
     if (transformer === undefined) return kv;
     try {
       const decrypted = transformer.fromStorage(kv.value, kv.key);
-      stale.saw(key, kv.modRevision, decrypted.stale);
+      stale.record(key, kv.modRevision, decrypted.stale);
       return { ...kv, value: decrypted.value };
     } catch (error) {
-      throw new StoreError('unclassified', `unable to transform key ${JSON.stringify(key)}: ${errorMessage(error)}`);
+      throw new DecryptionError(key, errorMessage(error));
     }
   }
   const openRange = (answer: RangeResponse) => ({ ...answer, kvs: answer.kvs.map(open) });

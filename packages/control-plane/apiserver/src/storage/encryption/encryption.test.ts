@@ -5,6 +5,7 @@ import { type Definition, definitions, kinds } from '@flotilla/api';
 import { seededRandom } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { type KeyValueStore, openLocal } from '@flotilla/store-client';
+import { until } from '@flotilla/testing';
 import { ensureDefaults } from '../../bootstrap/ensure.js';
 import { testFile } from '../../testing/files.js';
 import { Registries } from '../../testing/registries.js';
@@ -111,7 +112,7 @@ const resourceTable: readonly (readonly [string, string, string, boolean])[] = [
   ['"*.*"', 'example.org', 'things', true],
 ];
 for (const [pattern, group, resource, expected] of resourceTable) {
-  test(`${pattern} covers ${resource} of "${group}": ${expected}`, () => {
+  test(`the resource pattern ${pattern} ${expected ? 'matches' : 'does not match'} ${resource} in the group "${group}"`, () => {
     const text = configText(provider('aesgcm', ['a', one])).replace('[secrets]', `[${pattern}]`);
     const config = readEncryptionConfig(testFile('encryption.yaml', text), systemClock);
     assert.equal(config.transformerFor(group, resource) !== undefined, expected);
@@ -175,7 +176,7 @@ test('encrypts only the configured resources, transparently to clients and cache
   assert.equal(
     (await client.update(kinds.secrets, made)).metadata.resourceVersion,
     made.metadata.resourceVersion,
-    'nothing to do',
+    'a no-op update writes nothing',
   );
   await client.create(kinds.configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'plain' } });
   assert.match(await read(registries.store, bytes('/registry/configmaps/default/plain')), /^\{"kind":"ConfigMap"/);
@@ -232,7 +233,39 @@ test('warns of listed resources that have no effect', () => {
 
 test('a value stays stale when an earlier revision is decrypted', () => {
   const stale = new StaleValues();
-  stale.saw('key', 7, true);
-  stale.saw('key', 6, false);
+  stale.record('key', 7, true);
+  stale.record('key', 6, false);
   assert.equal(stale.has('key', 7), true);
+});
+
+test('an encrypted object fails gets and lists, instead of being missing, if no provider is configured', async (t) => {
+  const registries = new Registries();
+  t.after(() => registries.close());
+  await opened(registries.store, configText(oldKey)).store.put({ key, value: bytes(value) });
+  const message = /the value is encrypted; .* --encryption-provider-config/;
+  await assert.rejects(registries.at().get(kinds.secrets, 'top'), message);
+  await assert.rejects(registries.at().list(kinds.secrets), message);
+});
+
+test('a watch cache recovers once a value that it cannot decrypt is deleted', async (t) => {
+  const registries = new Registries(
+    1,
+    systemClock,
+    (store) => store,
+    undefined,
+    testFile('encryption-4.yaml', configText(oldKey)),
+  );
+  t.after(() => registries.close());
+  const canList = () =>
+    registries
+      .at()
+      .list(kinds.secrets)
+      .then(
+        () => true,
+        () => false,
+      );
+  assert.equal(await canList(), true);
+  await opened(registries.store, configText(newKey)).store.put({ key, value: bytes(value) });
+  await registries.store.deleteRange({ key });
+  await until(canList);
 });

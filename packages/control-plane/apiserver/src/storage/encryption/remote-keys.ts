@@ -7,29 +7,31 @@ import type { TransformerOfKey } from './encrypted-store.js';
  * be synchronous.
  */
 export function withRemoteKeys(store: KeyValueStore, transformerOf: TransformerOfKey): KeyValueStore {
-  const learned = async <T>(answer: T, kvs: readonly KeyValue[]): Promise<T> => {
-    await Promise.all(kvs.map(({ key, value }) => (value.length === 0 ? undefined : transformerOf(keyText(key))?.learn(value))));
+  const afterFetchingKeys = async <T>(answer: T, kvs: readonly KeyValue[]): Promise<T> => {
+    await Promise.all(
+      kvs.map(({ key, value }) => (value.length === 0 ? undefined : transformerOf(keyText(key))?.fetchKey(value))),
+    );
     return answer;
   };
   return {
     async range(request, signal) {
       const answer = await store.range(request, signal);
-      return learned(answer, answer.kvs);
+      return afterFetchingKeys(answer, answer.kvs);
     },
     async put(request, signal) {
       const answer = await store.put(request, signal);
-      return learned(answer, present(answer.prevKv));
+      return afterFetchingKeys(answer, present(answer.prevKv));
     },
     async deleteRange(request, signal) {
       const answer = await store.deleteRange(request, signal);
-      return learned(answer, answer.prevKvs);
+      return afterFetchingKeys(answer, answer.prevKvs);
     },
     async txn(request, signal) {
       const answer = await store.txn(request, signal);
-      return learned(answer, answer.responses.flatMap(valuesIn));
+      return afterFetchingKeys(answer, answer.responses.flatMap(valuesIn));
     },
     compact: (revision, signal) => store.compact(revision, signal),
-    watch: (request) => learnedWatch(store, request, learned),
+    watch: (request) => watchFetchingKeys(store, request, afterFetchingKeys),
     leaseGrant: (ttlSeconds, id) => store.leaseGrant(ttlSeconds, id),
     leaseRevoke: (id) => store.leaseRevoke(id),
     leaseKeepAlive: (id) => store.leaseKeepAlive(id),
@@ -48,10 +50,10 @@ function valuesIn(response: ResponseOp): readonly KeyValue[] {
   return 'txn' in response ? response.txn.responses.flatMap(valuesIn) : response.deleteRange.prevKvs;
 }
 
-function learnedWatch(
+function watchFetchingKeys(
   store: KeyValueStore,
   request: WatchRequest,
-  learned: (response: WatchResponse, kvs: readonly KeyValue[]) => Promise<WatchResponse>,
+  afterFetchingKeys: (response: WatchResponse, kvs: readonly KeyValue[]) => Promise<WatchResponse>,
 ): WatchStream {
   const stream = store.watch(request);
   return {
@@ -64,7 +66,7 @@ function learnedWatch(
           ...(event.type === 'put' ? [event.kv] : []),
           ...present(event.prevKv),
         ]);
-        yield await learned(response, values);
+        yield await afterFetchingKeys(response, values);
       }
     },
   };

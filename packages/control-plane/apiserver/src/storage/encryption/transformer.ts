@@ -9,13 +9,13 @@ export interface Transformer {
   fromStorage(stored: Uint8Array, key: Uint8Array): Decrypted;
   /**
    * For KMS: resolves once `toStorage` has a key.
-   * @throws Error
+   * @throws Error if the KMS plugin fails and no recently confirmed key exists
    */
   ready(): Promise<void>;
   /**
    * For KMS: fetches the key that `fromStorage` needs for this value. Also resolves if that fails.
    */
-  learn(stored: Uint8Array): Promise<void>;
+  fetchKey(stored: Uint8Array): Promise<void>;
 }
 
 interface Decrypted {
@@ -26,7 +26,7 @@ interface Decrypted {
 
 /** An encryption provider. Its first key encrypts, and all its keys decrypt. */
 export interface Provider {
-  /** The prefix of its values, before the key name. Empty for the identity provider. */
+  /** The prefix of the provider's stored values, before the key name. Empty for the identity provider. */
   readonly prefix: string;
   readonly keys: readonly ProviderKey[];
 }
@@ -36,16 +36,20 @@ export interface ProviderKey {
   seal(value: Uint8Array, key: Uint8Array): Uint8Array;
   /** @throws Error if the value is malformed or fails authentication */
   open(sealed: Uint8Array, key: Uint8Array): Uint8Array;
-  /** See `Transformer`. Absent for local keys. */
+  /** Implements `Transformer.ready` for a KMS plugin. Absent for local keys. */
   ready?(): Promise<void>;
-  learn?(sealed: Uint8Array): Promise<void>;
+  fetchKey?(sealed: Uint8Array): Promise<void>;
   /** Whether a value that this key decrypts should still be rewritten, as after a KMS rotation. */
   isStale?(sealed: Uint8Array): boolean;
 }
 
 const anyEncryption = Buffer.from('k8s:enc:');
 
-/** @param providers the first is used for writes */
+export function isEncrypted(stored: Uint8Array): boolean {
+  return anyEncryption.equals(stored.subarray(0, anyEncryption.length));
+}
+
+/** Combines the providers of a resource. The first one encrypts, and all of them decrypt. */
 export function transformerOf(providers: readonly Provider[]): Transformer {
   const [writer] = providers;
   const identity = providers.find(({ prefix }) => prefix === '');
@@ -60,7 +64,7 @@ export function transformerOf(providers: readonly Provider[]): Transformer {
     },
     fromStorage(stored, key) {
       const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength);
-      if (identity !== undefined && !startsWith(bytes, anyEncryption)) return { value: stored, stale: identity !== writer };
+      if (identity !== undefined && !isEncrypted(stored)) return { value: stored, stale: identity !== writer };
       let failure: unknown;
       // During a rotation, providers may share a type and keys may share a name, so try every match.
       for (const { cipher, prefix } of readers) {
@@ -80,10 +84,11 @@ export function transformerOf(providers: readonly Provider[]): Transformer {
     async ready() {
       await writer?.keys[0]?.ready?.();
     },
-    async learn(stored) {
+    async fetchKey(stored) {
       const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength);
       for (const { cipher, prefix } of readers) {
-        if (startsWith(bytes, prefix)) await cipher.learn?.(bytes.subarray(prefix.length));
+        // `fromStorage` reports a malformed value, and its caller names the storage key.
+        if (startsWith(bytes, prefix)) await cipher.fetchKey?.(bytes.subarray(prefix.length)).catch(() => {});
       }
     },
   };

@@ -1,5 +1,5 @@
 import { createHmac, randomBytes, randomUUID } from 'node:crypto';
-import { type Clock, errorMessage } from '@flotilla/base';
+import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { GrpcClient } from '@flotilla/protobuf/grpc';
 import { kmsKeyUsableMs, kmsRetryMs, kmsSeedsMax, kmsStatusPeriodMs } from '../../../limits.js';
 import { aesGcm } from '../ciphers.js';
@@ -12,10 +12,10 @@ const seedBytes = 32;
  */
 const infoBytes = 32;
 /** The EncryptedObject's source type for a DEK that is derived from an encrypted seed. */
-const isSeed = 1;
+const seedSourceType = 1;
 
 /** A seed as encrypted by the KMS plugin. It is stored with each value. */
-interface Lock {
+interface EncryptedSeed {
   readonly keyId: string;
   readonly source: Buffer;
   /** The plugin's annotations, passed back verbatim to Decrypt. */
@@ -31,10 +31,10 @@ interface Lock {
 export class KmsPlugin implements ProviderKey {
   readonly name: string;
   readonly #client: GrpcClient;
-  readonly #options: { readonly timeoutMs: number };
+  readonly #options: { readonly timeoutMs: number; readonly waitForReady: boolean };
   readonly #clock: Clock;
   readonly #seeds = new Map<string, Promise<Buffer> | Buffer>();
-  #current: (Lock & { readonly seed: Buffer }) | undefined;
+  #current: (EncryptedSeed & { readonly seed: Buffer }) | undefined;
   #confirmedMs = 0;
   #nextCheckMs = Number.NEGATIVE_INFINITY;
   #check: Promise<void> | undefined;
@@ -44,7 +44,7 @@ export class KmsPlugin implements ProviderKey {
   constructor(name: string, socketPath: string, timeoutMs: number, clock: Clock) {
     this.name = name;
     this.#client = new GrpcClient({ socketPath });
-    this.#options = { timeoutMs };
+    this.#options = { timeoutMs, waitForReady: true };
     this.#clock = clock;
   }
 
@@ -54,31 +54,37 @@ export class KmsPlugin implements ProviderKey {
    *   older than `kmsKeyUsableMs`
    */
   async ready(): Promise<void> {
-    const nowMs = this.#clock.monotonicMs();
-    const isUsable = () => this.#current !== undefined && nowMs - this.#confirmedMs <= kmsKeyUsableMs;
-    if (nowMs < this.#nextCheckMs && isUsable()) return;
-    this.#check ??= this.#renew(nowMs).finally(() => {
-      this.#check = undefined;
-    });
-    try {
-      await this.#check;
-      this.#hasCheckFailed = false;
-    } catch (error) {
-      this.#hasCheckFailed = true;
-      this.#nextCheckMs = nowMs + kmsRetryMs;
-      if (!isUsable()) throw error;
-    }
+    if (this.#canEncrypt()) await this.#refreshKeyId();
+    if (!this.#canEncrypt()) await this.#checkStatus();
+  }
+
+  /**
+   * Polls the plugin's status until the signal aborts. An idle server then has a confirmed seed
+   * when the plugin goes down, and requests do not wait for status checks.
+   */
+  poll(log: Logger | undefined, signal: AbortSignal): void {
+    let cancel: Cancel | undefined;
+    const run = async () => {
+      this.#nextCheckMs = this.#clock.monotonicMs() + kmsRetryMs;
+      await this.#checkStatus().catch((error: unknown) => {
+        if (!signal.aborted) log?.warn({ err: error }, 'the status check of a KMS plugin failed');
+      });
+      if (signal.aborted) return;
+      cancel = this.#clock.after(Math.max(0, this.#nextCheckMs - this.#clock.monotonicMs()), () => void run());
+    };
+    signal.addEventListener('abort', () => cancel?.(), { once: true });
+    void run();
   }
 
   /** Decrypts and caches a stored value's seed unless it is cached. `open` reports any failure. */
-  async learn(sealed: Uint8Array): Promise<void> {
+  async fetchKey(sealed: Uint8Array): Promise<void> {
     await this.#refreshKeyId();
-    const { lock, seeded } = readSealed(sealed);
-    const id = idOf(lock);
+    const { encryptedSeed, seeded } = readSealed(sealed);
+    const id = idOf(encryptedSeed);
     // The call that started the decryption reports its failure.
     if (this.#seeds.has(id)) return void (await Promise.resolve(this.#seeds.get(id)).catch(() => {}));
-    const seed = this.#unlock(lock, seeded);
-    this.#remember(id, seed);
+    const seed = this.#decryptSeed(encryptedSeed, seeded);
+    this.#cacheSeed(id, seed);
     await seed.then(
       (known) => this.#seeds.set(id, known),
       (error: unknown) => {
@@ -93,56 +99,80 @@ export class KmsPlugin implements ProviderKey {
     const { seed, keyId, source, annotations } = this.#current;
     const info = randomBytes(infoBytes);
     const data = Buffer.concat([info, aesGcm('', derivedKey(seed, info)).seal(value, key)]);
-    return encryptedObject.encode({ data, keyId, source, annotations, sourceType: isSeed });
+    return encryptedObject.encode({ data, keyId, source, annotations, sourceType: seedSourceType });
   }
 
   open(sealed: Uint8Array, key: Uint8Array): Uint8Array {
-    const { data, lock, seeded } = readSealed(sealed);
-    const seed = this.#seeds.get(idOf(lock));
+    const { data, encryptedSeed, seeded } = readSealed(sealed);
+    const seed = this.#seeds.get(idOf(encryptedSeed));
     if (!Buffer.isBuffer(seed)) throw new Error(`failed to decrypt DEK, error: ${this.#failure}`);
     if (!seeded) return aesGcm('', seed).open(data, key);
     return aesGcm('', derivedKey(seed, data.subarray(0, infoBytes))).open(data.subarray(infoBytes), key);
   }
 
-  /** Whether the value is not known to be encrypted under the plugin's current key ID. */
+  /** Whether the value is not known to be encrypted with a seed under the current key ID. */
   isStale(sealed: Uint8Array): boolean {
-    return readSealed(sealed).lock.keyId !== this.#current?.keyId;
+    const { encryptedSeed, seeded } = readSealed(sealed);
+    return !seeded || encryptedSeed.keyId !== this.#current?.keyId;
+  }
+
+  #canEncrypt(): boolean {
+    return this.#current !== undefined && this.#clock.monotonicMs() - this.#confirmedMs <= kmsKeyUsableMs;
   }
 
   /**
-   * Reads check the key ID too, because the no-op updates that re-encrypt objects after a rotation
-   * write nothing until a value is stale. They do not wait for a plugin that is known to be failing.
+   * Checks the status if a check is due, without waiting for a plugin that is known to be failing.
+   * Reads need the current key ID too, because the no-op updates that re-encrypt objects after a
+   * rotation write nothing until a value is stale.
    */
   async #refreshKeyId(): Promise<void> {
     if (this.#clock.monotonicMs() < this.#nextCheckMs) return;
-    const checked = this.ready().catch(() => {}); // the next write reports the failure
+    const checked = this.#checkStatus().catch(() => {}); // writes report the failure once the seed expires
     if (!this.#hasCheckFailed) await checked;
   }
 
-  async #renew(nowMs: number): Promise<void> {
+  /** Checks the plugin's health and key ID. Concurrent callers share one check. */
+  #checkStatus(): Promise<void> {
+    this.#check ??= this.#confirmSeed()
+      .catch((error: unknown) => {
+        this.#hasCheckFailed = true;
+        this.#nextCheckMs = this.#clock.monotonicMs() + kmsRetryMs;
+        throw new Error(`kms provider ${JSON.stringify(this.name)}: ${errorMessage(error)}`);
+      })
+      .finally(() => {
+        this.#check = undefined;
+      });
+    return this.#check;
+  }
+
+  async #confirmSeed(): Promise<void> {
     const { version, healthz, keyId } = await this.#client.call(kmsService.status, {}, this.#options);
     if (version !== 'v2' && version !== 'v2beta1') throw new Error(`expected KMS API version v2, got ${version}`);
     if (healthz !== 'ok') throw new Error(`unexpected healthz status: ${healthz}`);
-    if (this.#current?.keyId !== keyId) this.#current = await this.#lock();
-    this.#confirmedMs = nowMs;
-    this.#nextCheckMs = nowMs + kmsStatusPeriodMs;
+    const next = this.#current?.keyId === keyId ? this.#current : await this.#generateSeed();
+    // Encrypt may still use the old key. Another seed for it would cost every reader a Decrypt call.
+    if (next.keyId !== this.#current?.keyId) {
+      this.#current = next;
+      this.#cacheSeed(idOf(next), next.seed);
+    }
+    this.#hasCheckFailed = false;
+    this.#confirmedMs = this.#clock.monotonicMs();
+    this.#nextCheckMs = this.#confirmedMs + kmsStatusPeriodMs;
   }
 
-  async #lock(): Promise<Lock & { readonly seed: Buffer }> {
+  async #generateSeed(): Promise<EncryptedSeed & { readonly seed: Buffer }> {
     const seed = randomBytes(seedBytes);
-    const asked = { plaintext: seed, uid: randomUUID() };
-    const { ciphertext: source, keyId, annotations } = await this.#client.call(kmsService.encrypt, asked, this.#options);
+    const request = { plaintext: seed, uid: randomUUID() };
+    const { ciphertext: source, keyId, annotations } = await this.#client.call(kmsService.encrypt, request, this.#options);
     if (source.length === 0 || keyId === '')
       throw new Error('failed to encrypt DEK, error: the response has no ciphertext or key ID');
-    const lock = { source, keyId, annotations };
-    this.#remember(idOf(lock), seed);
-    return { ...lock, seed };
+    return { source, keyId, annotations, seed };
   }
 
-  async #unlock({ source, keyId, annotations }: Lock, seeded: boolean): Promise<Buffer> {
-    const asked = { ciphertext: source, uid: randomUUID(), keyId, annotations };
+  async #decryptSeed({ source, keyId, annotations }: EncryptedSeed, seeded: boolean): Promise<Buffer> {
+    const request = { ciphertext: source, uid: randomUUID(), keyId, annotations };
     try {
-      const { plaintext: plain } = await this.#client.call(kmsService.decrypt, asked, this.#options);
+      const { plaintext: plain } = await this.#client.call(kmsService.decrypt, request, this.#options);
       if (plain.length < (seeded ? seedBytes : 16)) throw new Error(`invalid seed length ${plain.length}`);
       return plain;
     } catch (error) {
@@ -150,7 +180,7 @@ export class KmsPlugin implements ProviderKey {
     }
   }
 
-  #remember(id: string, seed: Promise<Buffer> | Buffer): void {
+  #cacheSeed(id: string, seed: Promise<Buffer> | Buffer): void {
     const [oldest] = this.#seeds.keys();
     if (this.#seeds.size >= kmsSeedsMax && oldest !== undefined) this.#seeds.delete(oldest);
     this.#seeds.set(id, seed);
@@ -158,11 +188,13 @@ export class KmsPlugin implements ProviderKey {
 }
 
 function readSealed(sealed: Uint8Array) {
-  const { data, sourceType, ...lock } = encryptedObject.decode(Buffer.from(sealed.buffer, sealed.byteOffset, sealed.byteLength));
-  return { data, lock, seeded: sourceType === isSeed };
+  const { data, sourceType, ...encryptedSeed } = encryptedObject.decode(
+    Buffer.from(sealed.buffer, sealed.byteOffset, sealed.byteLength),
+  );
+  return { data, encryptedSeed, seeded: sourceType === seedSourceType };
 }
 
-function idOf({ keyId, source }: Lock): string {
+function idOf({ keyId, source }: EncryptedSeed): string {
   return `${keyId} ${source.toString('base64')}`;
 }
 

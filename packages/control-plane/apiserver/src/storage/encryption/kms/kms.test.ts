@@ -3,15 +3,20 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { ManualClock, seededRandom } from '@flotilla/base';
 import { type KeyValueStore, openLocal } from '@flotilla/store-client';
-import { kmsKeyUsableMs, kmsStatusPeriodMs } from '../../../limits.js';
+import { until } from '@flotilla/testing';
+import { kmsKeyUsableMs, kmsRetryMs, kmsStatusPeriodMs } from '../../../limits.js';
 import { testFile } from '../../../testing/files.js';
 import { KmsServer } from '../../../testing/kms-server.js';
+import { aesGcm } from '../ciphers.js';
 import { encryptAtRest } from '../encrypt-at-rest.js';
+import { encryptedObject } from './kms-service.js';
 
 const key = Buffer.from('/registry/secrets/default/top');
 const value = Buffer.from('{"metadata":{}}');
+const prefix = Buffer.from('k8s:enc:kms:v2:vault:');
 const read = async (store: KeyValueStore, at = key) =>
   Buffer.from((await store.range({ key: at })).kvs[0]?.value ?? []).toString('latin1');
 
@@ -22,23 +27,25 @@ async function setUp(t: TestContext, isAbstract = false) {
   await kms.listen(isAbstract ? `\0${socketPath}` : socketPath);
   const clock = new ManualClock();
   const plain = openLocal({ clock, random: seededRandom(1) });
-  const config = testFile(
-    'kms.yaml',
-    `
+  const config = (timeout: string) =>
+    testFile(
+      'kms.yaml',
+      `
 apiVersion: apiserver.config.k8s.io/v1
 kind: EncryptionConfiguration
 resources:
   - resources: [secrets]
-    providers: [{ kms: { apiVersion: v2, name: vault, endpoint: "unix://${isAbstract ? '/@' : ''}${socketPath}" } }, { identity: {} }]
+    providers: [{ kms: { apiVersion: v2, name: vault, timeout: ${timeout}, endpoint: "unix://${isAbstract ? '/@' : ''}${socketPath}" } }, { identity: {} }]
 `,
-  );
-  const open = () => encryptAtRest(plain, { etcdPrefix: '/registry', encryptionProviderConfig: config }, clock);
+    );
+  const open = ({ timeout = '30s', signal }: { timeout?: string; signal?: AbortSignal } = {}) =>
+    encryptAtRest(plain, { etcdPrefix: '/registry', encryptionProviderConfig: config(timeout) }, clock, undefined, signal);
   t.after(async () => {
     await kms.close();
     await plain.close();
     rmSync(folder, { recursive: true });
   });
-  return { kms, clock, plain, open };
+  return { kms, clock, plain, open, socketPath };
 }
 
 test('encrypts values with a KMS-encrypted seed, and each server calls the plugin once per seed', async (t) => {
@@ -93,7 +100,10 @@ test('while the plugin is unhealthy, cached seeds still decrypt, and encrypt unt
   for (let i = 0; i < 2; i++) await assert.rejects(store.put({ key, value }), /unexpected healthz status: sealed/);
   assert.equal(await read(store), value.toString());
   await kms.close();
-  await assert.rejects(read(open().store), /unable to transform key .* failed to decrypt DEK, error: kms provider "vault": /);
+  await assert.rejects(
+    read(open({ timeout: '50ms' }).store),
+    /unable to transform key .* failed to decrypt DEK, error: kms provider "vault": /,
+  );
 });
 
 test('a restarted server marks values of an old KMS key as stale before its first write', async (t) => {
@@ -109,4 +119,68 @@ test('connects to a plugin on an abstract socket', async (t) => {
   const { plain, open } = await setUp(t, true);
   await open().store.put({ key, value });
   assert.match(await read(plain), /^k8s:enc:kms:v2:vault:/);
+});
+
+test('an idle server polls the plugin, so its first write succeeds during a short outage', async (t) => {
+  const { kms, clock, open } = await setUp(t);
+  const { store } = open({ signal: t.signal });
+  // Polls never overlap, so the second Status call shows that the first poll has ended.
+  await until(async () => {
+    if (kms.calls.length > 2) return true;
+    clock.advance(kmsRetryMs);
+    return false;
+  });
+  assert.deepEqual(kms.calls, ['Status', 'Encrypt', 'Status']);
+  kms.health = 'sealed';
+  await store.put({ key, value });
+  assert.equal(await read(store), value.toString());
+});
+
+test('a write waits for a plugin that restarts within the timeout', async (t) => {
+  const { kms, open, socketPath } = await setUp(t);
+  await kms.close();
+  const restarted = new KmsServer();
+  t.after(() => restarted.close());
+  await Promise.all([open().store.put({ key, value }), delay(50).then(() => restarted.listen(socketPath))]);
+  assert.deepEqual(restarted.calls, ['Status', 'Encrypt']);
+});
+
+async function storedEnvelope(plain: KeyValueStore) {
+  return encryptedObject.decode(Buffer.from(await read(plain), 'latin1').subarray(prefix.length));
+}
+
+test('keeps its seed while Status reports a key ID that Encrypt does not use yet', async (t) => {
+  const { kms, clock, plain, open } = await setUp(t);
+  const { store } = open();
+  const write = async () => {
+    clock.advance(kmsStatusPeriodMs);
+    await store.put({ key, value });
+    return storedEnvelope(plain);
+  };
+  const { source } = await write();
+  kms.statusKeyId = 'second';
+  assert.deepEqual((await write()).source, source);
+  kms.keyId = 'second';
+  assert.equal((await write()).keyId, 'second');
+});
+
+test('a value that was encrypted with a DEK instead of a seed is readable and stale', async (t) => {
+  const { kms, plain, open } = await setUp(t);
+  const { store, staleValues } = open();
+  await store.put({ key, value });
+  const envelope = await storedEnvelope(plain);
+  const dek = aesGcm('', Buffer.from(kms.keyId.padEnd(32, '.'))).open(envelope.source, Buffer.alloc(0));
+  const data = aesGcm('', Buffer.from(dek)).seal(value, key);
+  await plain.put({ key, value: Buffer.concat([prefix, encryptedObject.encode({ ...envelope, data, sourceType: 0 })]) });
+  const [kv] = (await store.range({ key })).kvs;
+  assert.deepEqual(kv?.value, value);
+  assert.equal(staleValues?.has(key.toString(), kv?.modRevision ?? 0), true);
+});
+
+test('the error for a truncated value names its storage key', async (t) => {
+  const { plain, open } = await setUp(t);
+  const { store } = open();
+  await store.put({ key, value });
+  await plain.put({ key, value: Buffer.from((await read(plain)).slice(0, prefix.length + 5), 'latin1') });
+  await assert.rejects(read(store), /unable to transform key "\/registry\/secrets\/default\/top"/);
 });
