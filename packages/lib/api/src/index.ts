@@ -168,7 +168,9 @@ export {
 export { checkCreate, checkPartUpdate, checkStatusUpdate, checkUpdate } from './strategy/validate.js';
 export { applySchemaDefaults, dropForbiddenNulls } from './structural/apply-schema-defaults.js';
 export { looseDateTimeErrors } from './structural/date-times.js';
+export { isUnchanged } from './structural/is-unchanged.js';
 export { pruneObject } from './structural/prune.js';
+export { ruleErrorPath } from './structural/rule-path.js';
 export { additionalSchema, type StructuralSchema } from './structural/structural-schema.js';
 export { validateDomainPrefixedPath } from './validation/domain-prefixed-path.js';
 export { fieldManagerBytesMax, isPrintable, validateFieldManager } from './validation/field-manager.js';

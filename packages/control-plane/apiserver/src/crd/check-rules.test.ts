@@ -16,9 +16,9 @@ const spec = (rules: readonly Json[], properties: Json = {}): StructuralSchema =
         properties: { min: { type: 'integer' }, max: { type: 'integer' }, name: { type: 'string' }, ...properties },
       },
     },
-  }) as unknown as StructuralSchema; // a JSON literal
+  }) as unknown as StructuralSchema; // the rules and properties are untyped JSON
 
-const judged = (schema: StructuralSchema, object: Json, old?: Json) =>
+const errorsOf = (schema: StructuralSchema, object: Json, old?: Json) =>
   ruleCheck(schema)(object, old).errors.map(({ field, message, reason }) => `${reason} ${field}: ${message}`);
 
 const order = { rule: 'self.min <= self.max' };
@@ -112,14 +112,14 @@ for (const [name, schema, object, old, expected] of [
     ['FieldValueInvalid spec.limits[cpu]: Invalid value: 0: failed rule: self > 0'],
   ],
 ] as const) {
-  test(name, () => assert.deepEqual(judged(schema, object, old), expected));
+  test(name, () => assert.deepEqual(errorsOf(schema, object, old), expected));
 }
 
 test("stops evaluating an object's rules once one exceeds the cost limit", () => {
   const loops = { rule: 'self.list.all(a, self.list.all(b, self.list.all(c, a + b + c > 0)))' };
   const schema = spec([loops, loops], { list: { type: 'array', items: { type: 'integer' } } });
   const list = Array.from({ length: 300 }, (_, i) => i + 1);
-  const [first, ...more] = judged(schema, { spec: { list } });
+  const [first, ...more] = errorsOf(schema, { spec: { list } });
   assert.match(first ?? '', /actual cost limit exceeded': no further validation rules will be run/);
   assert.deepEqual(more, []);
 });
@@ -158,9 +158,19 @@ test('a transition rule works inside an atomic map, and a messageExpression may 
   const ref = { type: 'object', 'x-kubernetes-map-type': 'atomic', properties: { name } };
   const schema = spec([{ ...order, messageExpression: '"min was " + string(oldSelf.min)' }], { ref });
   const changed = { spec: { min: 3, max: 2, ref: { name: 'b' } } };
-  assert.deepEqual(judged(schema, changed, { spec: { min: 1, max: 2, ref: { name: 'a' } } }), [
+  assert.deepEqual(errorsOf(schema, changed, { spec: { min: 1, max: 2, ref: { name: 'a' } } }), [
     'FieldValueInvalid spec: Invalid value: min was 1',
     'FieldValueInvalid spec.ref.name: Invalid value: "b": immutable',
   ]);
-  assert.deepEqual(judged(schema, changed), ['FieldValueInvalid spec: Invalid value: failed rule: self.min <= self.max']);
+  assert.deepEqual(errorsOf(schema, changed), ['FieldValueInvalid spec: Invalid value: failed rule: self.min <= self.max']);
+});
+
+test('an error prints the properties of a fieldPath after dots, and its map keys in brackets', () => {
+  const tags = { type: 'object', additionalProperties: { type: 'string' } };
+  const rules = ["['min']", '.tags.team', ".tags['a.b']"].map((fieldPath) => ({ rule: 'false', fieldPath }));
+  const { errors } = ruleCheck(spec(rules, { tags }))({ spec: {} }, undefined);
+  assert.deepEqual(
+    errors.map(({ field }) => field),
+    ['spec.min', 'spec.tags[team]', 'spec.tags[a.b]'],
+  );
 });

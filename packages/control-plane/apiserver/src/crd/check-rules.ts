@@ -1,15 +1,16 @@
 import {
   duplicate,
-  equalJson,
   type FieldError,
   forbidden,
   goQuoted,
   invalid,
   invalidWithoutValue,
   isRecord,
+  isUnchanged,
   jsonText,
   type RuleCheck,
   required,
+  ruleErrorPath,
   type StructuralSchema,
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
@@ -63,13 +64,13 @@ class Run {
   readonly forgiven: FieldError[] = [];
   #budget = runtimeCostBudget;
 
-  visit(node: RuleNode, { value, old, path, unchanged: around }: Visit): void {
+  visit(node: RuleNode, { value, old, path, unchanged: parentUnchanged }: Visit): void {
     if (value === null || value === undefined || this.#budget < 0) return;
     let same: boolean | undefined;
-    const unchanged = old === undefined || old === null ? around : () => (same ??= equalJson(value, old));
+    const unchanged = old === undefined || old === null ? parentUnchanged : () => (same ??= isUnchanged(node.schema, value, old));
     for (const rule of node.rules) {
       if (this.#budget < 0) return;
-      this.#ask(rule, node, { value, old, path, unchanged });
+      this.#runRule(rule, node, { value, old, path, unchanged });
     }
     if (Array.isArray(value) && node.items !== undefined) this.#visitItems(node, node.items, { value, old, path, unchanged });
     if (isRecord(value)) this.#visitMembers(node, value, { value, old, path, unchanged });
@@ -98,44 +99,46 @@ class Run {
     }
   }
 
-  #ask(compiled: CompiledRule, node: RuleNode, { value, old, path, unchanged }: Visit): void {
+  #runRule(compiled: CompiledRule, node: RuleNode, { value, old, path, unchanged }: Visit): void {
     const { rule, usesOldSelf } = compiled;
     const hasOld = old !== undefined && old !== null;
     if (usesOldSelf && !hasOld && rule.optionalOldSelf !== true) return;
     const { type = '' } = node.schema;
     const fail = (detail: string) => this.errors.push(invalid(path === '' ? '<nil>' : path, type, detail));
-    const answer = this.#evaluate(compiled.program, variablesOf(rule, node.type, value, old));
-    if ('value' in answer && answer.value === true) return;
-    if ('spent' in answer) {
+    const result = this.#evaluate(compiled.program, variablesOf(rule, node.type, value, old));
+    if ('value' in result && result.value === true) return;
+    if ('overBudget' in result) {
       fail('validation failed due to running out of cost budget, no further validation rules will be run');
       return;
     }
-    if ('failure' in answer) {
-      fail(failureText(answer.failure, rule));
+    if ('failure' in result) {
+      fail(failureText(result.failure, rule));
       return;
     }
     const detail = this.#message(compiled, node.type, value, old) ?? messageOf(rule);
     // Ratcheting: tolerate a failing non-transition rule if the value is unchanged.
     const found = !usesOldSelf && unchanged() ? this.forgiven : this.errors;
-    found.push(errorOf(rule, fieldOf(path, rule), type === 'object' || type === 'array' ? undefined : value, detail));
+    found.push(
+      errorOf(rule, fieldOf(path, rule, node.schema), type === 'object' || type === 'array' ? undefined : value, detail),
+    );
   }
 
   #message({ message, rule }: CompiledRule, type: CelType, value: unknown, old: unknown): string | undefined {
     if (message === undefined) return undefined;
-    const answer = this.#evaluate(message, variablesOf(rule, type, value, old));
+    const result = this.#evaluate(message, variablesOf(rule, type, value, old));
     const stops = 'no further validation rules will be run';
-    if ('spent' in answer) return `messageExpression evaluation failed due to running out of cost budget, ${stops}`;
-    if ('failure' in answer && answer.failure instanceof CelCostError) {
+    if ('overBudget' in result) return `messageExpression evaluation failed due to running out of cost budget, ${stops}`;
+    if ('failure' in result && result.failure instanceof CelCostError) {
       return `${stops} due to call cost exceeds limit for messageExpression: ${goQuoted(rule.messageExpression ?? '')}`;
     }
-    const text = 'value' in answer && typeof answer.value === 'string' ? answer.value.trim() : '';
+    const text = 'value' in result && typeof result.value === 'string' ? result.value.trim() : '';
     return text === '' || text.includes('\n') || Buffer.byteLength(text) > ruleMessageBytesMax ? undefined : text;
   }
 
   #evaluate(
     program: Program,
     variables: ReadonlyMap<string, () => Value>,
-  ): { readonly value: Value } | { readonly failure: unknown } | { readonly spent: true } {
+  ): { readonly value: Value } | { readonly failure: unknown } | { readonly overBudget: true } {
     let failure: unknown;
     let value: Value = null;
     const activation = (name: string) => variables.get(name)?.() ?? null;
@@ -144,7 +147,7 @@ class Run {
     } catch (error) {
       failure = error;
     }
-    if (this.#budget < 0) return { spent: true };
+    if (this.#budget < 0) return { overBudget: true };
     if (failure instanceof CelCostError) this.#budget = -1;
     return failure === undefined ? { value } : { failure };
   }
@@ -161,7 +164,7 @@ function variablesOf(rule: Rule, type: CelType, value: unknown, old: unknown): R
   ]);
 }
 
-/** Indexes a map list, and returns the function that finds the first item with another's keys. */
+/** Indexes a map list. The returned function finds the first item with the same keys as its argument. */
 function itemFinder(items: readonly unknown[], keys: readonly string[]): (item: unknown) => unknown {
   const keyOf = (item: Record<string, unknown>) => jsonText(keys.map((key) => (Object.hasOwn(item, key) ? item[key] : null)));
   const byKey = new Map(
@@ -192,13 +195,13 @@ function ruleText(rule: Rule): string {
   return (rule.message || rule.rule).trim();
 }
 
-function fieldOf(path: string, { fieldPath = '' }: Rule): string {
-  const below = fieldPath.replace(/^\./, '');
+function fieldOf(path: string, { fieldPath = '' }: Rule, schema: StructuralSchema): string {
+  const below = ruleErrorPath(fieldPath, schema);
   if (path === '') return below === '' ? '<nil>' : below;
-  return below === '' ? path : below.startsWith('[') ? `${path}${below}` : `${path}.${below}`;
+  return below === '' ? path : `${path}.${below}`;
 }
 
-/** @param value undefined to omit it, as for objects and lists */
+/** @param value the bad value to print; undefined for objects and lists, which are not printed */
 function errorOf(rule: Rule, field: string, value: unknown, detail: string): FieldError {
   switch (rule.reason) {
     case 'FieldValueForbidden':

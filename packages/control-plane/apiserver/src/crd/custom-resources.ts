@@ -65,8 +65,8 @@ export class CustomResources {
   load(): Promise<void> {
     const { signal, registry, clock, random, log } = this.#options;
     const follower = {
-      set: (object: KubernetesObject) => this.#learn(object as unknown as CustomResourceDefinition), // the resource determines the type
-      delete: (gone: GoneObject) => this.#forget(gone),
+      set: (object: KubernetesObject) => this.#onUpdate(object as unknown as CustomResourceDefinition), // the resource determines the type
+      delete: (gone: GoneObject) => this.#onDelete(gone),
     };
     this.#loaded = follow({ registry, definition, follower, signal, clock, random, log });
     return this.#loaded;
@@ -75,23 +75,23 @@ export class CustomResources {
   /** Loads every CRD written so far through any API server, without waiting for the watch. */
   async catchUp(signal: AbortSignal): Promise<void> {
     const { items } = await this.#options.registry.list(definition, { ...wholeResource, user: apiServerUser, signal });
-    for (const { object } of items) this.#learn(object as unknown as CustomResourceDefinition); // the resource determines the type
+    for (const { object } of items) this.#onUpdate(object as unknown as CustomResourceDefinition); // the resource determines the type
   }
 
-  #learn(crd: CustomResourceDefinition): void {
+  #onUpdate(crd: CustomResourceDefinition): void {
     const name = crd.metadata.name ?? '';
     const before = this.#known.get(name);
     // Ignore watch events older than the version that `catchUp` listed.
     if (before !== undefined && revisionOf(before) >= revisionOf(crd)) return;
     this.#known.set(name, crd);
-    if (before === undefined || before.metadata.uid !== crd.metadata.uid || isServedOtherwise(before, crd)) this.#serve(crd);
+    if (before === undefined || before.metadata.uid !== crd.metadata.uid || affectsServing(before, crd)) this.#serve(crd);
     // A failed finalization reports itself in the status, and that write must not cut its backoff short.
     if (before === undefined || !awaitsDeletion(before) || !this.#retries.has(name)) this.#reconcile(name);
     if (before !== undefined && !equalJson(before.status?.acceptedNames, crd.status?.acceptedNames))
-      this.#offerNames(crd.spec.group);
+      this.#retryNameConflicts(crd.spec.group);
   }
 
-  #forget(gone: GoneObject): void {
+  #onDelete(gone: GoneObject): void {
     const name = gone.metadata.name ?? '';
     const before = this.#known.get(name);
     if (before === undefined || before.metadata.uid !== gone.metadata.uid) return;
@@ -99,11 +99,11 @@ export class CustomResources {
     this.#retries.get(name)?.cancel();
     this.#retries.delete(name);
     this.#options.catalogue.set(name, []);
-    this.#offerNames(before.spec.group);
+    this.#retryNameConflicts(before.spec.group);
   }
 
   /** Lets the CRDs of a group that have a name conflict claim names that may have been freed. */
-  #offerNames(group: string): void {
+  #retryNameConflicts(group: string): void {
     for (const [name, crd] of this.#known) {
       if (crd.spec.group === group && !isConditionTrue(crd, 'NamesAccepted')) this.#reconcile(name);
     }
@@ -179,7 +179,8 @@ export class CustomResources {
 
   async #finalize(crd: CustomResourceDefinition): Promise<void> {
     const { registry, clock, signal, catalogue } = this.#options;
-    await finishDeletion(crd, { registry, clock, signal, catalogue, instances: this.#internal(crd, storageOf(crd)) });
+    const isDeleted = () => this.#known.get(crd.metadata.name ?? '')?.metadata.uid !== crd.metadata.uid;
+    await finishDeletion(crd, { registry, clock, signal, catalogue, isDeleted, instances: this.#internal(crd, storageOf(crd)) });
   }
 
   /**
@@ -208,7 +209,7 @@ export class CustomResources {
     try {
       const { object } = await registry.update(definition, { ...target, body: { ...crd, status }, options });
       // The next CRD of the group must see these names, without waiting for the watch.
-      if (this.#known.get(name) === crd) this.#learn(object as unknown as CustomResourceDefinition); // the resource determines the type
+      if (this.#known.get(name) === crd) this.#onUpdate(object as unknown as CustomResourceDefinition); // the resource determines the type
     } catch (error) {
       if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
     }
@@ -234,7 +235,7 @@ export class CustomResources {
 }
 
 /** Whether the update affects serving: the spec, accepted names or Established changed. */
-function isServedOtherwise(before: CustomResourceDefinition, after: CustomResourceDefinition): boolean {
+function affectsServing(before: CustomResourceDefinition, after: CustomResourceDefinition): boolean {
   if (before.metadata.generation !== after.metadata.generation) return true;
   if (!equalJson(before.status?.acceptedNames, after.status?.acceptedNames)) return true;
   return isConditionTrue(before, 'Established') !== isConditionTrue(after, 'Established');

@@ -20,6 +20,8 @@ export interface DeletionDeps {
   readonly instances: Definition;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** Whether the CRD is already deleted, as after a user removed its cleanup finalizer. */
+  isDeleted(): boolean;
 }
 
 const definition = kinds.customResourceDefinitions as unknown as Definition; // the cast widens the kind's type
@@ -36,8 +38,11 @@ export function awaitsDeletion({ metadata }: CustomResourceDefinition): boolean 
 export async function finishDeletion(crd: CustomResourceDefinition, deps: DeletionDeps): Promise<void> {
   const begun = await writeStatus(crd, deps, inProgress);
   if (begun === undefined) return;
-  const failure = isConditionTrue(begun, 'Established') ? await deleteInstances(deps) : undefined;
-  if (failure === undefined) return release(begun, deps);
+  if (sharesBuiltInStorage(deps)) return release(begun, deps, overlapping);
+  if (!isConditionTrue(begun, 'Established')) return release(begun, deps, neverEstablished);
+  const failure = await deleteInstances(deps);
+  if (deps.isDeleted()) return;
+  if (failure === undefined) return release(begun, deps, ended);
   await writeStatus(begun, deps, failure);
   throw new Error(failure.message);
 }
@@ -47,12 +52,11 @@ export async function finishDeletion(crd: CustomResourceDefinition, deps: Deleti
  * other finalizers keep the CRD. Otherwise API servers that finalize concurrently would keep
  * retriggering each other with status updates.
  */
-async function release(crd: CustomResourceDefinition, deps: DeletionDeps): Promise<void> {
+async function release(crd: CustomResourceDefinition, deps: DeletionDeps, outcome: Condition): Promise<void> {
   const finalizers = (crd.metadata.finalizers ?? []).filter((name) => name !== customResourceCleanupFinalizer);
   const released = await write({ ...crd, metadata: { ...crd.metadata, finalizers } }, deps);
   if (released === undefined || finalizers.length === 0) return;
-  const never = { ...ended, reason: 'NeverEstablished', message: 'resource was never established' };
-  await writeStatus(released, deps, isConditionTrue(crd, 'Established') ? ended : never);
+  await writeStatus(released, deps, outcome);
 }
 
 const inProgress: Condition = {
@@ -67,12 +71,20 @@ const ended: Condition = {
   reason: 'InstanceDeletionCompleted',
   message: 'removed all instances',
 };
+const neverEstablished: Condition = { ...ended, reason: 'NeverEstablished', message: 'resource was never established' };
+const overlapping: Condition = {
+  ...ended,
+  reason: 'OverlappingBuiltInResource',
+  message: 'instances overlap with built-in resources in storage',
+};
+
+/** Whether the CRD is named like a built-in resource, whose objects must not be deleted with it. */
+function sharesBuiltInStorage({ catalogue, instances }: DeletionDeps): boolean {
+  return catalogue.definitions.some(({ schema, storagePath }) => schema === undefined && storagePath === instances.storagePath);
+}
 
 /** @returns the Terminating condition that describes a failure, or undefined on success */
-async function deleteInstances({ registry, catalogue, instances, clock, signal }: DeletionDeps): Promise<Condition | undefined> {
-  // A CRD may be named like a built-in resource, and then share its storage. Those objects stay.
-  const isBuiltIn = ({ schema, storagePath }: Definition) => schema === undefined && storagePath === instances.storagePath;
-  if (catalogue.definitions.some(isBuiltIn)) return undefined;
+async function deleteInstances({ registry, instances, clock, signal, isDeleted }: DeletionDeps): Promise<Condition | undefined> {
   const request = { ...wholeResource, user: apiServerUser, signal };
   try {
     // No admission, as in Kubernetes: the operator's webhook is often uninstalled before its CRD.
@@ -81,11 +93,11 @@ async function deleteInstances({ registry, catalogue, instances, clock, signal }
     return { ...inProgress, reason: 'InstanceDeletionFailed', message: `could not issue all deletes: ${errorMessage(error)}` };
   }
   const untilMs = clock.monotonicMs() + instancesGoneWaitMs;
-  for (;;) {
+  while (!isDeleted()) {
     const { items } = await registry.list(instances, { ...request, limit: 1 });
     if (items.length === 0) return undefined;
     if (clock.monotonicMs() >= untilMs) break;
-    await sleep(clock, instancesGonePollMs, signal); // blocked by other finalizers; no single event marks the end
+    await sleep(clock, instancesGonePollMs, signal); // the remaining objects wait for their own finalizers
   }
   const message = 'could not confirm zero CustomResources remaining: timed out waiting for the condition';
   return { ...inProgress, reason: 'InstanceDeletionCheck', message };

@@ -92,7 +92,7 @@ test('field managers keep their fields when their version is no longer served', 
   assert.equal((await apply('retirees', 'v1', 'one', { a: '1' })).json.b, undefined);
 });
 
-test('the owner of an entry owns the whole map once the map becomes atomic', async () => {
+test('the field manager of a map entry owns the whole map once the map becomes atomic', async () => {
   await establish(server, crdOf('atoms', { map: { type: 'object', additionalProperties: text } }));
   await apply('atoms', 'v1', 'one', { map: { a: '1' } });
   await change('atoms', { '0/schema/openAPIV3Schema/properties/map/x-kubernetes-map-type': 'atomic' });
@@ -128,7 +128,7 @@ test('a watch gets the warning of a deprecated version', async () => {
   assert.match(String(headers['warning']), /is deprecated/);
 });
 
-test('an empty list increments the generation, and a finalizer without a domain gets a warning', async () => {
+test('adding an empty list to an object increments its generation, and a finalizer without a domain gets a warning', async () => {
   await establish(server, crdOf('lists', { list: { type: 'array', items: text } }));
   await apply('lists', 'v1', 'one', {});
   const { json, headers } = await patch(`/apis/${group}/v1/lists/x`, 'merge', { list: [], metadata: { finalizers: ['plain'] } });
@@ -310,4 +310,67 @@ test('the metadata of an embedded resource may be null, or have a default with u
   const body = { ...type, metadata: { name: 'x' }, plain: { ...inner, metadata: null }, labelled: inner };
   const { code, json } = await server.call(`/apis/${group}/v1/wrappers`, { method: 'POST', body });
   assert.deepEqual([code, json.labelled?.metadata.labels], [201, { a: 'b' }]);
+});
+
+test('a recreated CRD is established although an object blocked the deletion of its predecessor', {
+  timeout: 30_000,
+}, async () => {
+  const path = `${crds}/wrecks.${group}`;
+  await establish(server, crdOf('wrecks'));
+  await apply('wrecks', 'v1', 'one', { metadata: { name: 'x', finalizers: ['example.com/keep'] } });
+  await server.call(path, { method: 'DELETE' });
+  await until(async () => (await stored('wrecks')).metadata.deletionTimestamp !== undefined);
+  assert.equal((await patch(path, 'merge', { metadata: { finalizers: null } })).code, 200);
+  const { json } = await establish(server, crdOf('wrecks'));
+  assert.equal(json.metadata.deletionTimestamp, undefined);
+});
+
+test('a terminating CRD that is named like a built-in resource reports OverlappingBuiltInResource', async () => {
+  const crd = crdOf('apiservices', undefined, { group: 'apiregistration.k8s.io' });
+  crd.metadata.finalizers = ['example.com/keep'];
+  await establish(server, crd);
+  const path = `${crds}/${crd.metadata.name}`;
+  await server.call(path, { method: 'DELETE' });
+  await until(async () => (await server.call(path)).json.status.conditions.at(-1).reason === 'OverlappingBuiltInResource');
+});
+
+/** Creates a CRD with the scale subresource and one object. Returns the path of its Scale. */
+async function createScalable(plural: string, paths: Loose, spec: Loose = {}): Promise<string> {
+  const crd = crdOf(plural, { spec: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } });
+  crd.spec.versions[0].subresources = { scale: { statusReplicasPath: '.status.count', ...paths } };
+  await establish(server, crd);
+  assert.equal((await apply(plural, 'v1', 'one', { spec })).code, 201);
+  return `/apis/${group}/v1/${plural}/x/scale`;
+}
+
+test('a scale patch without replicas does not set an unset replica count to zero', async () => {
+  const scale = await createScalable('rafts', { specReplicasPath: '.spec.count' });
+  assert.equal((await patch(scale, 'merge', {})).code, 400);
+  assert.deepEqual((await stored('rafts')).spec, {});
+  assert.equal((await patch(scale, 'merge', { spec: { replicas: 0 } })).code, 200);
+  assert.deepEqual((await stored('rafts')).spec, { count: 0 });
+});
+
+test('the paths of the scale subresource may name fields that are not valid JSONPath', async () => {
+  const paths = { specReplicasPath: '.spec.count[', labelSelectorPath: '.spec.pods[' };
+  const { json } = await server.call(await createScalable('punts', paths, { 'count[': 2, 'pods[': 'app=punt' }));
+  assert.deepEqual([json.spec.replicas, json.status.selector], [2, 'app=punt']);
+});
+
+test('__proto__ in a specReplicasPath is an ordinary field name', async () => {
+  const scale = await createScalable('skiffs', { specReplicasPath: '.spec.__proto__.skiffCount' });
+  assert.equal((await patch(scale, 'merge', { spec: { replicas: 2 } })).json.spec.replicas, 2);
+  assert.equal('skiffCount' in {}, false);
+});
+
+test('ratcheting allows reordering a map list that violates a new limit or rule, but not changing it', async () => {
+  const items = { type: 'object', required: ['id'], properties: { id: text } };
+  const oars = { type: 'array', items, 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['id'] };
+  await establish(server, crdOf('galleys', { oars }));
+  await apply('galleys', 'v1', 'one', { oars: [{ id: 'a' }, { id: 'b' }] });
+  const stricter = { ...oars, minItems: 3, 'x-kubernetes-validations': [{ rule: 'self.size() > 2' }] };
+  await change('galleys', { '0/schema/openAPIV3Schema/properties/oars': stricter });
+  const update = (...ids: string[]) => patch(`/apis/${group}/v1/galleys/x`, 'merge', { oars: ids.map((id) => ({ id })) });
+  assert.equal((await update('b', 'a')).code, 200);
+  assert.equal((await update('b', 'c')).code, 422);
 });

@@ -13,7 +13,7 @@ import { CustomResources } from './custom-resources.js';
 
 const crds = kinds.customResourceDefinitions;
 
-/** A registry whose CRD controller starts only when the test says so. */
+/** A registry whose CRD controller is started explicitly by the test. */
 function open(t: TestContext) {
   const registries = new Registries();
   const stop = new AbortController();
@@ -35,7 +35,7 @@ function open(t: TestContext) {
     client,
     start: (registry: Registry = client.registry) => new CustomResources({ registry, ...options }).load(),
     create: (plural: string) => client.create(crds, cronTabs({ plural, kind: plural.toUpperCase(), shortNames: ['shared'] })),
-    /** The plurals of the CRDs with accepted names, once every CRD has been decided. */
+    /** The plurals of the CRDs with accepted names, once every CRD has a NamesAccepted condition. */
     async accepted(): Promise<string[]> {
       const list = async () => (await client.list(crds)).items;
       await until(async () => (await list()).every(({ status }: Loose) => status.conditions !== undefined));
@@ -56,7 +56,7 @@ test('only one of several new CRDs gets a name, and the next gets it once it is 
   await until(async () => (await accepted()).length === 2);
 });
 
-test('a starting server does not give away the name of a CRD that it loads later', async (t) => {
+test('a starting server does not assign a name that belongs to a CRD that it has not loaded yet', async (t) => {
   const { client, start, create, accepted } = open(t);
   await create('as');
   const owner = await create('bs');

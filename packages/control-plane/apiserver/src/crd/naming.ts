@@ -15,20 +15,20 @@ export function acceptNames(crd: CustomResourceDefinition, others: readonly Cust
   const wanted = crd.spec.names;
   const accepted: Partial<CustomResourceDefinitionNames> = crd.status?.acceptedNames ?? {};
   const conflicts: Condition[] = [];
-  const judge = (reason: string, problems: readonly string[]) => {
+  const accept = (reason: string, problems: readonly string[]) => {
     if (problems.length > 0) conflicts.push({ type: 'NamesAccepted', status: 'False', reason, message: aggregate(problems) });
     return problems.length === 0;
   };
   const one = (name: 'plural' | 'singular' | 'kind' | 'listKind', reason: string, among: ReadonlySet<string>) => {
     const want = wanted[name] ?? '';
     const problems = want !== accepted[name] && among.has(want) ? [inUse(want)] : [];
-    return judge(reason, problems) ? want : (accepted[name] ?? '');
+    return accept(reason, problems) ? want : (accepted[name] ?? '');
   };
   const fresh = (wanted.shortNames ?? []).filter((name) => accepted.shortNames?.includes(name) !== true);
   const plural = one('plural', 'PluralConflict', taken.resources);
   const singular = one('singular', 'SingularConflict', taken.resources);
   const shortProblems = fresh.filter((name) => taken.resources.has(name)).map(inUse);
-  const shortNames = judge('ShortNamesConflict', shortProblems) ? wanted.shortNames : accepted.shortNames;
+  const shortNames = accept('ShortNamesConflict', shortProblems) ? wanted.shortNames : accepted.shortNames;
   const kind = one('kind', 'KindConflict', taken.kinds);
   const listKind = one('listKind', 'ListKindConflict', taken.kinds);
   return {

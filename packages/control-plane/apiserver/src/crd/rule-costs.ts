@@ -20,15 +20,17 @@ const namedRulesMax = 4;
  */
 export function costErrors(root: RuleNode, path: string, unchanged: boolean): FieldError[] {
   const costs = costsOf(root, { path, root: true, occurrences: 1, sizes: new SchemaSizes() });
-  const dear = unchanged ? [] : costs.filter(({ cost }) => cost > ruleCostMax);
-  const errors = dear.map((rule) => forbidden(rule.path, tooDear(`estimated ${rule.what} cost`, rule.cost, ruleCostMax)));
+  const overLimit = unchanged ? [] : costs.filter(({ cost }) => cost > ruleCostMax);
+  const errors = overLimit.map((rule) =>
+    forbidden(rule.path, overBudgetMessage(`estimated ${rule.what} cost`, rule.cost, ruleCostMax)),
+  );
   const total = costs.reduce((sum, { cost }) => sum + cost, 0);
   if (total <= schemaCostMax) return errors;
-  const dearest = costs.filter(({ cost }) => cost >= schemaCostMax / 100).sort((a, b) => b.cost - a.cost);
-  const blame = 'contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema';
-  errors.push(...dearest.slice(0, namedRulesMax).map((rule) => forbidden(rule.path, blame)));
+  const costliest = costs.filter(({ cost }) => cost >= schemaCostMax / 100).sort((a, b) => b.cost - a.cost);
+  const detail = 'contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema';
+  errors.push(...costliest.slice(0, namedRulesMax).map((rule) => forbidden(rule.path, detail)));
   const all = 'x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema';
-  errors.push(forbidden(path, tooDear(all, total, schemaCostMax)));
+  errors.push(forbidden(path, overBudgetMessage(all, total, schemaCostMax)));
   return errors;
 }
 
@@ -38,7 +40,7 @@ interface RuleCost {
   readonly cost: number;
 }
 
-interface Spot {
+interface Position {
   readonly path: string;
   readonly root: boolean;
   /**
@@ -48,28 +50,28 @@ interface Spot {
   readonly sizes: SchemaSizes;
 }
 
-function costsOf(node: RuleNode, spot: Spot): RuleCost[] {
+function costsOf(node: RuleNode, position: Position): RuleCost[] {
   const { schema, properties, additional, items } = node;
   const below = (inner: RuleNode | undefined, step: string): RuleCost[] => {
     if (inner === undefined) return [];
-    const occurrences = together(spot.occurrences, elementsMax(schema));
-    return costsOf(inner, { ...spot, path: `${spot.path}.${step}`, root: false, occurrences });
+    const occurrences = boundedProduct(position.occurrences, elementsMax(schema));
+    return costsOf(inner, { ...position, path: `${position.path}.${step}`, root: false, occurrences });
   };
   return [
     ...below(additional, 'additionalProperties'),
     ...[...properties].flatMap(([name, property]) => below(property, `properties[${name}]`)),
     ...below(items, 'items'),
-    ...ownCosts(node, spot),
+    ...ownCosts(node, position),
   ];
 }
 
-function ownCosts({ schema, rules }: RuleNode, spot: Spot): RuleCost[] {
-  const root = spot.root || schema['x-kubernetes-embedded-resource'] === true;
-  const declared = spot.sizes.declared(schema, root);
-  const occurrences = spot.occurrences ?? spot.sizes.occurrencesMax(schema, root);
+function ownCosts({ schema, rules }: RuleNode, position: Position): RuleCost[] {
+  const root = position.root || schema['x-kubernetes-embedded-resource'] === true;
+  const declared = position.sizes.declared(schema, root);
+  const occurrences = position.occurrences ?? position.sizes.occurrencesMax(schema, root);
   return rules.flatMap(({ rule, program, message }): RuleCost[] => {
     const index = schema['x-kubernetes-validations']?.indexOf(rule);
-    const path = `${spot.path}.x-kubernetes-validations[${index}]`;
+    const path = `${position.path}.x-kubernetes-validations[${index}]`;
     const cost = times(program.estimatedCost(declared), occurrences);
     const own: RuleCost = { path: `${path}.rule`, what: 'rule', cost };
     if (message === undefined) return [own];
@@ -85,11 +87,11 @@ function elementsMax(schema: StructuralSchema): number | undefined {
   return limit === undefined ? undefined : Math.max(0, Number(limit));
 }
 
-function together(a: number | undefined, b: number | undefined): number | undefined {
+function boundedProduct(a: number | undefined, b: number | undefined): number | undefined {
   return a === undefined || b === undefined ? undefined : times(a, b);
 }
 
-function tooDear(what: string, cost: number, limit: number): string {
+function overBudgetMessage(what: string, cost: number, limit: number): string {
   const factor = cost / limit;
   const text = factor > 100 ? 'more than 100x' : `${factor.toFixed(factor < 1.5 ? 6 : 1)}x`;
   const advice =

@@ -1,4 +1,4 @@
-import { additionalSchema, type StructuralSchema } from '@flotilla/api';
+import { additionalSchema, ruleForm, type StructuralSchema } from '@flotilla/api';
 import { type CelType, structuralType } from '@flotilla/cel';
 import { type CompiledRule, compileRule, type Rule } from './rule.js';
 
@@ -15,7 +15,8 @@ export interface RuleNode {
 /** A rule that failed to compile. */
 export interface BrokenRule {
   readonly path: string;
-  readonly rule: Rule;
+  /** The bad value to print in the error. */
+  readonly value: unknown;
   readonly detail: string;
 }
 
@@ -28,7 +29,7 @@ export function ruleTree(schema: StructuralSchema, path: string, broken: BrokenR
   return nodeOf(schema, { path, root: true, uncorrelatable: undefined }, broken);
 }
 
-interface Spot {
+interface Position {
   readonly path: string;
   readonly root: boolean;
   /**
@@ -38,24 +39,24 @@ interface Spot {
   readonly uncorrelatable: string | undefined;
 }
 
-function nodeOf(schema: StructuralSchema | undefined, spot: Spot, broken: BrokenRule[]): RuleNode | undefined {
+function nodeOf(schema: StructuralSchema | undefined, position: Position, broken: BrokenRule[]): RuleNode | undefined {
   if (schema === undefined) return undefined;
-  const { path } = spot;
+  const { path } = position;
   const properties = new Map<string, RuleNode>();
-  const below = { ...spot, root: false };
+  const below = { ...position, root: false };
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
     const node = nodeOf(property, { ...below, path: `${path}.properties[${name}]` }, broken);
     if (node !== undefined) properties.set(name, node);
   }
   const additional = nodeOf(additionalSchema(schema), { ...below, path: `${path}.additionalProperties` }, broken);
-  const uncorrelatable = spot.uncorrelatable ?? (schema['x-kubernetes-list-type'] === 'map' ? undefined : path);
+  const uncorrelatable = position.uncorrelatable ?? (schema['x-kubernetes-list-type'] === 'map' ? undefined : path);
   const items = nodeOf(schema.items, { ...below, path: `${path}.items`, uncorrelatable }, broken);
   const given = schema['x-kubernetes-validations'] ?? [];
-  const type = given.length > 0 || properties.size > 0 || additional !== undefined || items !== undefined;
-  if (!type) return undefined;
-  const self = structuralType({ ...schema }, spot.root) ?? dynamic;
+  const hasRules = given.length > 0 || properties.size > 0 || additional !== undefined || items !== undefined;
+  if (!hasRules) return undefined;
+  const self = structuralType({ ...schema }, position.root) ?? dynamic;
   const rules = given.flatMap((rule, index) => {
-    const compiled = compileAt(rule, self, spot);
+    const compiled = compileAt(rule, self, position);
     if ('program' in compiled) return [compiled];
     broken.push({ ...compiled, path: `${path}.x-kubernetes-validations[${index}].${compiled.path}` });
     return [];
@@ -65,15 +66,15 @@ function nodeOf(schema: StructuralSchema | undefined, spot: Spot, broken: Broken
 
 const dynamic: CelType = { kind: 'primitive', name: 'dyn' };
 
-function compileAt(rule: Rule, type: CelType, { uncorrelatable }: Spot): CompiledRule | BrokenRule {
+function compileAt(rule: Rule, type: CelType, { uncorrelatable }: Position): CompiledRule | BrokenRule {
   const compiled = compileRule(rule, type);
-  if ('detail' in compiled) return { path: compiled.member, rule, detail: compiled.detail };
+  if ('detail' in compiled) return { path: compiled.member, value: ruleForm(rule), detail: compiled.detail };
   if (compiled.usesOldSelf && uncorrelatable !== undefined) {
     const detail = `oldSelf cannot be used on the uncorrelatable portion of the schema within ${uncorrelatable}`;
-    return { path: 'rule', rule, detail };
+    return { path: 'rule', value: rule.rule, detail };
   }
   if (!compiled.usesOldSelf && rule.optionalOldSelf !== undefined) {
-    return { path: 'optionalOldSelf', rule, detail: 'may not be set if oldSelf is not used in rule' };
+    return { path: 'optionalOldSelf', value: rule.optionalOldSelf, detail: 'may not be set if oldSelf is not used in rule' };
   }
   return compiled;
 }

@@ -22,7 +22,7 @@ const size = (value: number, rule: object = { rule: 'self > 1' }) => ({
   'x-kubernetes-validations': [rule],
 });
 
-test('a default must pass the rules of its schema and of those below', () => {
+test('a default must pass the rules of its schema and of nested schemas', () => {
   assert.deepEqual(errorsOf(crdWith({ size: size(2) })), []);
   assert.deepEqual(errorsOf(crdWith({ size: size(1) })), ['.properties[size].default: Invalid value: 1: failed rule: self > 1']);
   const sizes = { type: 'array', maxItems: 2, default: [2, 0], items: size(2) };
@@ -48,4 +48,39 @@ test('an established CRD may keep an invalid conversion caBundle', () => {
   crd.spec.conversion = { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig } };
   crd.status.conditions = [{ type: 'Established', status: 'True' }];
   assert.deepEqual(errorsOf(crd, crd), []);
+});
+
+test('an unchanged version keeps a rule above the cost limit when a version with the same schema changes', () => {
+  const rules = [{ rule: 'self.all(x, self.all(y, x <= y))' }];
+  const old = crdWith({
+    sizes: { type: 'array', maxItems: 2_000, items: { type: 'integer' }, 'x-kubernetes-validations': rules },
+  });
+  const v2 = { ...old.spec.versions[0], name: 'v2', storage: false, selectableFields: [] };
+  const updated = crdWith({});
+  for (const crd of [old, updated]) crd.spec.versions.push(v2);
+  assert.match(errorsOf(updated)?.join() ?? '', /estimated rule cost exceeds budget/);
+  assert.deepEqual(errorsOf(updated, old), []);
+});
+
+test('the error for a transition rule in an atomic list quotes only the expression', () => {
+  const sizes = { type: 'array', items: size(1, { rule: 'self >= oldSelf' }) };
+  assert.match(errorsOf(crdWith({ sizes }))?.join() ?? '', /Invalid value: "self >= oldSelf": oldSelf cannot be used/);
+});
+
+test('rejects identical selectableFields in versions with different schemas, as Kubernetes does', () => {
+  const crd = crdWith({});
+  crd.spec.versions.push({ ...crdWith({ size: size(2) }).spec.versions[0], name: 'v2', storage: false });
+  assert.match(errorsOf(crd)?.join() ?? '', /^spec.selectableFields: .* when validations.schema is included$/);
+});
+
+test('the schema of metadata may have an example and externalDocs', () => {
+  const metadata = { type: 'object', example: { name: 'nightly' }, externalDocs: { url: 'https://example.com' } };
+  assert.deepEqual(errorsOf(crdWith({ metadata })), []);
+});
+
+test("the scheme of a conversion webhook's URL is case-insensitive", () => {
+  const crd = crdWith({});
+  const webhook = { conversionReviewVersions: ['v1'], clientConfig: { url: 'HTTPS://example.com' } };
+  crd.spec.conversion = { strategy: 'Webhook', webhook };
+  assert.deepEqual(errorsOf(crd), []);
 });

@@ -7,7 +7,6 @@ import {
   type FieldError,
   invalid,
   kinds,
-  ruleForm,
   type StructuralSchema,
   schemasOf,
 } from '@flotilla/api';
@@ -34,7 +33,8 @@ function withRules(definition: Definition): Definition {
       const before = schemasOf(stored?.spec.versions ?? []);
       const broken = schemasOf(spec?.versions ?? []).flatMap((placed) => {
         if (errors.some(({ field }) => field === 'spec.versions' || field.startsWith(placed.path))) return [];
-        const unchanged = before.some(({ version, schema }) => version === placed.version && equalJson(schema, placed.schema));
+        const storedVersion = stored?.spec.versions.find(({ name }) => name === placed.version);
+        const unchanged = equalJson(storedVersion?.schema?.openAPIV3Schema, placed.schema);
         return brokenRules(placed.path, placed.schema, unchanged, before);
       });
       return [...errors, ...broken, ...caBundleErrors(draft as unknown as CustomResourceDefinition, stored)];
@@ -47,13 +47,13 @@ type StoredSchemas = readonly { readonly schema: StructuralSchema }[];
 function brokenRules(path: string, schema: StructuralSchema, unchanged: boolean, before: StoredSchemas): FieldError[] {
   const broken: BrokenRule[] = [];
   const rules = ruleTree(schema, path, broken);
-  const errors = broken.map((found) => invalid(found.path, blamed(found.path, found.rule), found.detail));
+  const errors = broken.map((found) => invalid(found.path, found.value, found.detail));
   if (rules === undefined) return errors;
   errors.push(...costErrors(rules, path, unchanged));
   return errors.length > 0 || unchanged ? errors : newDefaultErrors(path, rules, before);
 }
 
-/** The defaults that fail their rules, except those that already fail alike in the stored CRD. */
+/** The defaults that fail their rules, except those that have the same error in the stored CRD. */
 function newDefaultErrors(path: string, rules: RuleNode, before: StoredSchemas): FieldError[] {
   const errors = defaultErrors(rules);
   if (errors.length === 0) return [];
@@ -64,13 +64,4 @@ function newDefaultErrors(path: string, rules: RuleNode, before: StoredSchemas):
   return errors
     .filter((error) => !tolerated.some(({ field, message }) => field === error.field && message === error.message))
     .map((error) => ({ ...error, field: `${path}${error.field}` }));
-}
-
-/**
- * The bad value to report. Like Kubernetes, prints the whole rule as a Go struct, except in errors
- * about `optionalOldSelf`.
- */
-function blamed(path: string, rule: BrokenRule['rule']): unknown {
-  if (path.endsWith('.optionalOldSelf')) return rule.optionalOldSelf;
-  return ruleForm(rule);
 }

@@ -105,10 +105,10 @@ async function create(name: string): Promise<Loose> {
 
 test('converts an object to the requested version once and caches the result', async () => {
   const stored = await create('a');
-  assert.deepEqual(asked(), [], 'the version of the store needs no webhook');
+  assert.deepEqual(asked(), [], 'the storage version needs no conversion');
   await server.call(path('v1'));
   const { json } = await server.call(path('v1beta1', 'a'));
-  assert.deepEqual(json.spec, { hostPort: 'a:1' }, 'and nothing that its schema does not have');
+  assert.deepEqual(json.spec, { hostPort: 'a:1' }, 'unknown fields are pruned');
   assert.deepEqual(json.metadata, stored.metadata);
   await server.call(path('v1beta1', 'a'));
   assert.deepEqual(asked(), ['a']);

@@ -44,7 +44,7 @@ export function webhookConversion(
   const convert = async (objects: readonly KubernetesObject[], to: string): Promise<readonly KubernetesObject[]> => {
     const apiVersion = `${group}/${to}`;
     const others = objects.filter((object) => object.apiVersion !== apiVersion);
-    const converted = others.length === 0 ? [] : await ask(crd, others, apiVersion, tools);
+    const converted = others.length === 0 ? [] : await callWebhook(crd, others, apiVersion, tools);
     const byOriginal = new Map(others.map((object, i) => [object, converted[i]]));
     return objects.map((object) => shape(to).fromStorage(byOriginal.get(object) ?? object));
   };
@@ -74,7 +74,7 @@ class ConversionError extends StatusError {
  * Calls the webhook and records metrics.
  * @throws StatusError 500 if the conversion fails
  */
-async function ask(
+async function callWebhook(
   crd: CustomResourceDefinition,
   objects: readonly KubernetesObject[],
   apiVersion: string,

@@ -1,6 +1,5 @@
 import { goText } from '../apply/go-text.js';
 import { structuralApplySchema } from '../apply/structural-apply-schema.js';
-import { JsonPath } from '../columns/json-path.js';
 import { type Conversion, type Definition, metadataParts, type ScaleRules, type Subresource, type Verb } from '../definition.js';
 import { type FieldError, fieldErrorText, invalid } from '../errors/field-error.js';
 import { isInt64 } from '../exact-json.js';
@@ -16,7 +15,7 @@ import { validateEmbedded } from '../structural/validate-embedded.js';
 import { validateValue } from '../structural/validate-value.js';
 import { compareVersions } from '../values/compare-versions.js';
 import { finalizerWarnings } from './finalizer-warnings.js';
-import { printerColumns } from './printer-columns.js';
+import { printerColumns, tryJsonPath } from './printer-columns.js';
 import { publishedModel } from './published-schema.js';
 import { selectableFields } from './selectable-fields.js';
 
@@ -207,9 +206,15 @@ function goTypeOf(value: unknown): string {
   return typeof value === 'number' ? 'float64' : typeof value === 'boolean' ? 'bool' : typeof value;
 }
 
+/** Reads a path of the scale subresource: field names between dots, with no other syntax. */
+function valueAt(object: object, path: string): unknown {
+  const names = path.split('.').slice(1);
+  return names.reduce<unknown>((at, name) => (isRecord(at) && Object.hasOwn(at, name) ? at[name] : undefined), object);
+}
+
 function checkReplicas(object: object, path: string | undefined): FieldError[] {
   if (path === undefined) return [];
-  const [value] = JsonPath.parse(path).find(object);
+  const value = valueAt(object, path);
   if (value === undefined || value === null) return [];
   if (!isInt64(value)) {
     return [invalid(path, 0, `${path} accessor error: ${goText(value)} is of the type ${goTypeOf(value)}, expected int64`)];
@@ -223,13 +228,14 @@ function scaleRules(scale: {
   readonly statusReplicasPath: string;
   readonly labelSelectorPath?: string;
 }): ScaleRules<KubernetesObject> {
-  const { specReplicasPath, statusReplicasPath, labelSelectorPath } = scale;
-  const selector = labelSelectorPath === undefined || labelSelectorPath === '' ? undefined : JsonPath.parse(labelSelectorPath);
+  const { specReplicasPath, statusReplicasPath, labelSelectorPath = '' } = scale;
+  const selector = labelSelectorPath === '' ? undefined : tryJsonPath(labelSelectorPath);
   return {
     specReplicasPath,
     statusReplicasPath,
     selector(object) {
-      const [value] = selector?.find(object) ?? [];
+      // Stored CRDs may rely on JSONPath syntax, such as a list index.
+      const value = valueAt(object, labelSelectorPath) ?? selector?.find(object)[0];
       return typeof value === 'string' ? value : '';
     },
   };

@@ -13,7 +13,7 @@ import { parseTime } from '../values/time.js';
 export function printerColumns(given: readonly CustomResourceColumnDefinition[] | undefined): readonly Column[] {
   const columns: Column[] = [nameColumn];
   for (const one of given === undefined || given.length === 0 ? [ageByPath] : given) {
-    const path = parsed(one.jsonPath);
+    const path = tryJsonPath(one.jsonPath);
     if (path === undefined) break;
     columns.push(printerColumn(one, path));
   }
@@ -39,7 +39,8 @@ function printerColumn(given: CustomResourceColumnDefinition, path: JsonPath): C
   };
 }
 
-function parsed(jsonPath: string): JsonPath | undefined {
+/** @returns undefined for a malformed path, which CRD validation mostly accepts */
+export function tryJsonPath(jsonPath: string): JsonPath | undefined {
   try {
     return JsonPath.parse(jsonPath);
   } catch {

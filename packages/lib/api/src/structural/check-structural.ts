@@ -99,7 +99,7 @@ function checkMeta(path: string, schema: StructuralSchema, level: Level): FieldE
 function restrictsNamesOnly(metadata: StructuralSchema): boolean {
   const { type, default: byDefault, properties = {}, ...rest } = metadata;
   const named = Object.keys(properties).every((name) => name === 'name' || name === 'generateName');
-  return named && Object.keys(rest).length === 0;
+  return named && Object.keys(rest).every((keyword) => keyword === 'example' || keyword === 'externalDocs');
 }
 
 const intOrString = [{ type: 'integer' }, { type: 'string' }];

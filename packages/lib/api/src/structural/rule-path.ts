@@ -1,4 +1,4 @@
-import { additionalSchema, propertySchema, type StructuralSchema } from './structural-schema.js';
+import { additionalSchema, childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
 
 /**
  * Splits a rule's fieldPath, such as `.spec.x['y']`, into names. Returns undefined if it is
@@ -27,4 +27,16 @@ export function schemaAtPath(path: string, schema: StructuralSchema): Structural
 
 export function isValidRulePath(path: string, schema: StructuralSchema): boolean {
   return rulePathNames(path) !== undefined && schemaAtPath(path, schema) !== undefined;
+}
+
+/** Formats a rule's fieldPath for an error: properties after dots, and map keys in brackets. */
+export function ruleErrorPath(path: string, schema: StructuralSchema): string {
+  let at: StructuralSchema | undefined = schema;
+  let text = '';
+  for (const name of rulePathNames(path) ?? []) {
+    const property: StructuralSchema | undefined = propertySchema(at, name);
+    text = property === undefined ? `${text}[${name}]` : childPath(text, name);
+    at = property ?? additionalSchema(at);
+  }
+  return text;
 }

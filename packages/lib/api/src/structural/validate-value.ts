@@ -1,6 +1,6 @@
 import { type FieldError, fieldErrorsMax, invalid, required, tooMany } from '../errors/field-error.js';
-import { jsonText } from '../exact-json.js';
-import { equalJson, isNumber, isRecord } from '../json.js';
+import { isNumber, isRecord } from '../json.js';
+import { isUnchanged, listMapKey } from './is-unchanged.js';
 import { checkEnum, checkNumber, checkString, checkType, type Place } from './scalar-rules.js';
 import { additionalSchema, childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
 import { merged, resultOf, type ValueResult } from './value-result.js';
@@ -25,7 +25,7 @@ export function validateValue(schema: StructuralSchema, value: unknown, options:
 }
 
 function judge(schema: StructuralSchema, value: unknown, old: unknown, place: Place): ValueResult {
-  if (old !== undefined && equalJson(value, old)) return resultOf([]);
+  if (old !== undefined && isUnchanged(schema, value, old)) return resultOf([]);
   const results = [resultOf(checkType(schema, value, place))];
   if (value !== null) {
     results.push(validateJunctors(schema, value, old, place));
@@ -47,7 +47,7 @@ function judgeList(schema: StructuralSchema, items: readonly unknown[], old: unk
     let errors = 0;
     for (const [index, item] of items.entries()) {
       const at = { ...place, field: `${field}[${index}]`, path: `${path}[${index}]` };
-      const result = judge(itemSchema, item, before?.get(keyText(schema, item)), at);
+      const result = judge(itemSchema, item, before?.get(listMapKey(schema, item)), at);
       results.push(result);
       errors += result.errors.length;
       if (errors >= fieldErrorsMax) break;
@@ -72,14 +72,9 @@ function counterparts(schema: StructuralSchema, old: unknown): ReadonlyMap<strin
   return new Map(
     old
       .filter(isRecord)
-      .map((item) => [keyText(schema, item), item] as const)
+      .map((item) => [listMapKey(schema, item), item] as const)
       .reverse(),
   );
-}
-
-function keyText(schema: StructuralSchema, item: unknown): string | undefined {
-  if (!isRecord(item)) return undefined;
-  return jsonText((schema['x-kubernetes-list-map-keys'] ?? []).map((key) => (Object.hasOwn(item, key) ? item[key] : null)));
 }
 
 function judgeObject(schema: StructuralSchema, value: Record<string, unknown>, old: unknown, place: Place): ValueResult {

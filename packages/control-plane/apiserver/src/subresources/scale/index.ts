@@ -18,7 +18,7 @@ import type { NamedTarget, ObjectAnswer, WriteOptions } from '../../requests/reg
 import { handler } from '../subresource.js';
 import { admitScale } from './admit-scale.js';
 import { applyScale } from './apply-scale.js';
-import { scaleDefinition, scaleOf, withReplicas } from './scale.js';
+import { patchScale, scaleDefinition, scaleOf, withReplicas } from './scale.js';
 
 /** `/scale`: reads and writes the replica count of any scalable kind as an autoscaling/v1 Scale. */
 export const scale = handler({
@@ -38,7 +38,9 @@ export const scale = handler({
   async patch(context, definition, request) {
     if (request.contentType === applyPatchType) return applyScale(context, definition, request);
     const type = patchType(request.contentType, definition);
-    return write(context, definition, request, (current) => patched(scaleDefinition, type, current, request));
+    return write(context, definition, request, (old) =>
+      patchScale(definition, old, (current) => patched(scaleDefinition, type, current, request)),
+    );
   },
 });
 
@@ -46,10 +48,10 @@ async function write(
   context: RegistryContext,
   definition: Definition,
   request: NamedTarget & { readonly options: WriteOptions },
-  wanted: (current: Scale) => Draft<Scale>,
+  wanted: (old: KubernetesObject) => Draft<Scale>,
 ): Promise<ObjectAnswer> {
   const written = await writeLoop(context, definition, request, request.options.dryRun, async (old) => {
-    const target = cloneJson(wanted(scaleOf(definition, old))) as Draft<Scale>; // a copy has the type of its original
+    const target = cloneJson(wanted(old)) as Draft<Scale>; // a copy has the type of its original
     await admitScale(context, definition, request, target, old);
     const draft = withReplicas(definition, old, target);
     const self = { ...request, subresource: undefined, admitted: true };

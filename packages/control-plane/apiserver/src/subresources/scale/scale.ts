@@ -7,6 +7,7 @@ import {
   isRecord,
   type KubernetesObject,
   type Scale,
+  setMember,
   statusErrors,
 } from '@flotilla/api';
 
@@ -19,7 +20,7 @@ export const scaleDefinition = { group: 'autoscaling', version: 'v1', kind: 'Sca
 export function scaleOf(definition: Definition, object: KubernetesObject): Scale {
   const rules = rulesOf(definition);
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
-  const replicas = numberAt(object, rules.specReplicasPath);
+  const replicas = numberAt(object, rules.specReplicasPath) ?? 0;
   const selector = rules.selector(object);
   return {
     kind: 'Scale',
@@ -27,7 +28,7 @@ export function scaleOf(definition: Definition, object: KubernetesObject): Scale
     // Drops undefined fields.
     metadata: cloneJson({ name, namespace, uid, resourceVersion, creationTimestamp }) as Scale['metadata'],
     spec: replicas === 0 ? {} : { replicas },
-    status: { replicas: numberAt(object, rules.statusReplicasPath), ...(selector === '' ? {} : { selector }) },
+    status: { replicas: numberAt(object, rules.statusReplicasPath) ?? 0, ...(selector === '' ? {} : { selector }) },
   };
 }
 
@@ -70,15 +71,35 @@ export function configOfScale(definition: Definition, scale: Record<string, unkn
   return config;
 }
 
+/**
+ * Patches an object's Scale.
+ * @throws StatusError BadRequest if a custom resource has no replica count and the patch sets none,
+ *   which would otherwise scale it to zero
+ */
+export function patchScale(
+  definition: Definition,
+  object: KubernetesObject,
+  patch: (current: Scale) => Draft<Scale>,
+): Draft<Scale> {
+  const { specReplicasPath } = rulesOf(definition);
+  const current = scaleOf(definition, object);
+  if (definition.schema === undefined || numberAt(object, specReplicasPath) !== undefined) return patch(current);
+  // Decoding drops a zero, so only an invalid count can mark the field as unset.
+  const unset = -1;
+  const scale = patch({ ...current, spec: { replicas: unset } });
+  if (scale.spec?.replicas !== unset) return scale;
+  throw statusErrors.badRequest(`the spec replicas field ${JSON.stringify(specReplicasPath)} cannot be empty`);
+}
+
 function rulesOf(definition: Definition) {
   if (definition.scale === undefined) throw statusErrors.notFoundPath();
   return definition.scale;
 }
 
-function numberAt(object: object, path: string): number {
+function numberAt(object: object, path: string): number | undefined {
   let value: unknown = object;
   for (const name of members(path)) value = isRecord(value) ? value[name] : undefined;
-  return typeof value === 'number' ? value : 0;
+  return typeof value === 'number' ? value : undefined;
 }
 
 function setAt(object: object, path: string, value: number): void {
@@ -86,12 +107,12 @@ function setAt(object: object, path: string, value: number): void {
   const last = names.pop() ?? '';
   let target = object as Record<string, unknown>; // every object of the API is a record
   for (const name of names) {
-    const next = target[name];
+    const next = Object.hasOwn(target, name) ? target[name] : undefined;
     const record = isRecord(next) ? next : {};
-    target[name] = record;
+    setMember(target, name, record);
     target = record;
   }
-  target[last] = value;
+  setMember(target, last, value);
 }
 
 /** `.spec.replicas` → `['spec', 'replicas']` */

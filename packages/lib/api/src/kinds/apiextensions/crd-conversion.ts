@@ -38,7 +38,7 @@ function checkUrl(field: string, text: string): FieldError[] {
     /^(?:([a-z][a-z0-9+.-]*):)?(?:\/\/(?:([^/@?#]*)@)?([^/?#]*))?[^?#]*(?:\?([^#]*))?(?:#(.*))?$/i.exec(text) ?? [];
   const form = '; desired format: https://host[/path]';
   const errors: FieldError[] = [];
-  if (scheme !== 'https') errors.push(invalid(field, scheme, `'https' is the only allowed URL scheme${form}`));
+  if (scheme.toLowerCase() !== 'https') errors.push(invalid(field, scheme, `'https' is the only allowed URL scheme${form}`));
   if (host === '') errors.push(invalid(field, host, `host must be specified${form}`));
   if (user !== '') errors.push(invalid(field, user, 'user information is not permitted in the URL'));
   if (fragment !== '') errors.push(invalid(field, fragment, 'fragments are not permitted in the URL'));

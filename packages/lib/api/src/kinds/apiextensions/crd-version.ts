@@ -144,7 +144,9 @@ function checkSelectable(
 ): FieldError[] {
   if (fields.length === 0) return [];
   if (schema === undefined) {
-    return [invalid(path, '', 'may only be set when `version.schema.openAPIV3Schema` is not included')];
+    const isShared = path === 'spec.selectableFields';
+    const when = isShared ? 'validations.schema is included' : '`version.schema.openAPIV3Schema` is not included';
+    return [invalid(path, '', `may only be set when ${when}`)];
   }
   const seen = new Set<string>();
   const errors = fields.flatMap(({ jsonPath = '' }, index) => {
