@@ -76,3 +76,22 @@ test('a failed eviction is retried without a new countdown', async (t) => {
   await eventually('the pod is deleted', () => storage.list(kinds.pods, namespace).length === 0);
   assert.equal(failures, 3);
 });
+
+test('a node that registers again without its taint cancels the countdown', async (t) => {
+  const { cluster, client, stop } = await startControllers([taintEvictionController]);
+  t.after(stop);
+  const { storage } = cluster;
+  const taints = [{ key: 'k', effect: 'NoExecute' }];
+  storage.create(kinds.nodes, '', { metadata: { name: 'n' }, spec: { taints } });
+  const spec = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }], tolerations: [tolerate(60)] };
+  storage.create(kinds.pods, namespace, { metadata: { name: 'p' }, spec });
+  await cluster.sleep(40_000);
+  storage.delete(kinds.nodes, '', 'n', {});
+  storage.create(kinds.nodes, '', { metadata: { name: 'n' }, spec: {} });
+  await cluster.sleep(10_000);
+  await client.resource(kinds.nodes).patch('n', { spec: { taints } }, { type: 'merge' });
+  await cluster.sleep(50_000);
+  assert.equal(storage.list(kinds.pods, namespace).length, 1);
+  await cluster.sleep(20_000);
+  assert.equal(storage.list(kinds.pods, namespace).length, 0);
+});

@@ -53,7 +53,7 @@ export const taintEvictionController: Controller = {
     };
     return newController('taint-eviction-controller', { workers })
       .for(pods, { ...matching(isOnTaintedNode), delete: (pod) => leaving.has(keyOf(pod)) })
-      .watches(nodes, podsOn, only('create', 'update'), { create: isTainted }, changed(noExecuteTaintsOf))
+      .watches(nodes, podsOn, only('create', 'update'), changed(noExecuteTaintsOf))
       .complete((key, signal) => reconcile(key, deps, signal));
   },
 };
