@@ -131,9 +131,15 @@ export class ServedResources {
   }
 }
 
+/**
+ * The verbs that decide whether a resource is watched. A terminating CRD loses others, and
+ * restarting its watch then would miss the deletions of its objects.
+ */
+const watchVerbs = ['get', 'list', 'watch', 'delete'];
+
 /** A change in any of these fields counts as a different resource. */
 function identity({ group, version, plural, kind, namespaced, verbs }: ServedResource): string {
-  return [group, version, plural, kind, namespaced, ...verbs].join('/');
+  return [group, version, plural, kind, namespaced, ...watchVerbs.filter((verb) => verbs.includes(verb))].join('/');
 }
 
 function groupVersionOf({ group, version }: ServedResource): string {

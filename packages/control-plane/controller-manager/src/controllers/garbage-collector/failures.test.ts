@@ -141,3 +141,52 @@ test('a dependent that is updated before every patch is still orphaned, and keep
   await eventually('the owner is deleted', () => find('owner') === undefined);
   assert.deepEqual(find('busy')?.metadata.ownerReferences, [other]);
 });
+
+/** Creates a Secret with one dependent. `rediscover` waits for the next discovery. */
+async function startWithSecretOwner(t: TestContext) {
+  const started = await start(t);
+  const { cluster, storage, create } = started;
+  const { metadata } = storage.create(kinds.secrets, namespace, { metadata: { name: 'owner' } });
+  create('dependent', [{ apiVersion: 'v1', kind: 'Secret', name: 'owner', uid: metadata.uid }]);
+  await cluster.sleep(60_000);
+  const rediscover = () => cluster.sleep(31_000);
+  return { ...started, rediscover };
+}
+
+test('a resource that loses its write verbs, as that of a terminating CRD does, keeps its watch', async (t) => {
+  const { cluster, rediscover } = await startWithSecretOwner(t);
+  const countRequests = () => cluster.requests.filter((line) => line.includes('/secrets')).length;
+  const before = countRequests();
+  cluster.definitions.delete(kinds.secrets);
+  cluster.definitions.add({ ...kinds.secrets, verbs: ['watch', 'list', 'get', 'delete'] });
+  await rediscover();
+  assert.equal(countRequests(), before);
+});
+
+test('a dependent is deleted if its owner was deleted between two watches of its resource', async (t) => {
+  const { cluster, storage, find, rediscover } = await startWithSecretOwner(t);
+  cluster.definitions.delete(kinds.secrets);
+  await rediscover();
+  assert.ok(find('dependent'));
+  storage.delete(kinds.secrets, namespace, 'owner', {});
+  cluster.definitions.add(kinds.secrets);
+  await rediscover();
+  assert.equal(find('dependent'), undefined);
+});
+
+test('a foreground deletion ends if its last dependent was deleted between two watches', async (t) => {
+  const { cluster, storage, create, find } = await start(t);
+  const ownerReferences = [{ ...referenceTo(create('owner')), blockOwnerDeletion: true }];
+  storage.create(kinds.secrets, namespace, { metadata: { name: 'dependent', ownerReferences } });
+  cluster.fault = (line) => (line.startsWith('DELETE') ? refused : undefined);
+  await cluster.sleep(1_000);
+  storage.delete(kinds.configMaps, namespace, 'owner', { propagationPolicy: 'Foreground' });
+  await cluster.sleep(1_000);
+  cluster.definitions.delete(kinds.secrets);
+  await cluster.sleep(31_000);
+  assert.ok(find('owner'));
+  storage.delete(kinds.secrets, namespace, 'dependent', {});
+  cluster.definitions.add(kinds.secrets);
+  await cluster.sleep(31_000);
+  assert.equal(find('owner'), undefined);
+});

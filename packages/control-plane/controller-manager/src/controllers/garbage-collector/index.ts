@@ -24,7 +24,7 @@ export const garbageCollector: Controller = {
     // foreground deletion too.
     const waitingOwnersOf = ({ metadata }: Persisted) =>
       (metadata.ownerReferences ?? []).flatMap(({ uid }) => resources.deletingInForeground(uid).map(keyOf));
-    const collect = (resource: ServedResource, gone: AbortSignal) => {
+    const collect = (resource: ServedResource, gone: AbortSignal, stopped: AbortSignal) => {
       if (!isCollectable(resource)) {
         if (!resource.verbs.includes('get')) return;
         for (const key of resources.addUnwatched(resource)) queue.add(key);
@@ -50,6 +50,10 @@ export const garbageCollector: Controller = {
         },
       });
       const remove = () => {
+        // The resource may return, as in another version. Deletions until then cause no event.
+        for (const object of stopped.aborted ? [] : informer.list()) {
+          for (const key of [...dependentsOf(object), ...waitingOwnersOf(object)]) resources.awaitKind(resource, key);
+        }
         resources.remove(resource);
         stopWatch();
         informers.release(informer);
@@ -69,7 +73,7 @@ export const garbageCollector: Controller = {
     };
     const run = controller.complete((key, signal) => reconcile(key, deps, signal));
     return (signal) => {
-      served.follow(collect);
+      served.follow((resource, gone) => collect(resource, gone, signal));
       return run(signal);
     };
   },

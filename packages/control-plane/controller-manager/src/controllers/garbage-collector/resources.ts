@@ -36,14 +36,14 @@ export class GarbageResources {
   readonly #clock: Clock;
   readonly #cached = new Map<ServedResource, Cached>();
   readonly #unwatched = new Set<ServedResource>();
-  /** Keys of objects whose owners are of a kind that is not served, by that kind. */
+  /** Keys of objects whose owners or dependents are of a kind that is not served, by that kind. */
   readonly #waiting = new Map<string, Set<string>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** @returns the keys of objects that were waiting for this owner kind to be served */
+  /** @returns the keys of objects that were waiting for this kind to be served */
   add(resource: ServedResource, informer: Informer<KubernetesObject>): Iterable<string> {
     this.#cached.set(resource, { informer, awaitedUntilMs: this.#clock.monotonicMs() + awaitedMs });
     informer.addIndex(foregroundIndex, (object) => (isDeletingInForeground(object) ? [object.metadata.uid] : []));
@@ -94,7 +94,12 @@ export class GarbageResources {
 
   /** Registers a key that `add` returns once the owner's kind is served. */
   awaitOwner({ apiVersion, kind }: OwnerReference, key: string): void {
-    const text = kindText(parseApiVersion(apiVersion).group, kind);
+    this.awaitKind({ group: parseApiVersion(apiVersion).group, kind }, key);
+  }
+
+  /** Registers a key that `add` returns once this kind is served. */
+  awaitKind({ group, kind }: Pick<ServedResource, 'group' | 'kind'>, key: string): void {
+    const text = kindText(group, kind);
     const waiting = this.#waiting.get(text) ?? new Set();
     this.#waiting.set(text, waiting.add(key));
   }
