@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { type JobSpec, type JobStatus, kinds, type Persisted, type Pod } from '@flotilla/api';
+import { type Job, type JobSpec, type JobStatus, kinds, type Persisted, type Pod } from '@flotilla/api';
 import type { Informer } from '@flotilla/client';
 import { FakeCluster } from '@flotilla/client/testing';
 import { controllerReference, timestamp } from '@flotilla/controller-kit';
@@ -88,7 +88,7 @@ function startedJob(t: TestContext, jobSpec: Partial<JobSpec>, jobStatus: JobSta
     delays,
     cachedJob,
     sync: () => reconcile('default/sums', deps, t.signal),
-    status: () => storage.get(kinds.jobs, namespace, 'sums').status,
+    status: () => (storage.get(kinds.jobs, namespace, 'sums') as Job).status,
     forbid(request: RegExp) {
       cluster.fault = (line) => (request.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
     },

@@ -138,7 +138,7 @@ test('a pod that another client deletes during a scale-down does not stall the s
 test('a change to Retain reaches the claim of a pod that cannot be created', async (t) => {
   const { cluster, create, change, reject, claims, pods, settle } = await start(t);
   await create({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
-  cluster.storage.delete(kinds.pods, namespace, 'db-0', { gracePeriodSeconds: 0 });
+  cluster.storage.delete(kinds.pods, namespace, 'db-0', {});
   reject(/^Pod\//);
   await settle();
   await change({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } });
