@@ -209,6 +209,6 @@ test('the maxLength of metadata.name bounds a cost if the schema declares all im
     return new SchemaSizes().declared({ type: 'object', properties: { metadata, ...more } }, true)(['self', 'metadata', 'name']);
   };
   const bounded = new SchemaSizes().declared(text(10), false)(['self']);
-  assert.deepEqual(sizeOfName({ apiVersion: text(undefined), kind: text(undefined) }), bounded);
+  assert.deepEqual(sizeOfName({ apiVersion: { type: 'string' }, kind: { type: 'string' } }), bounded);
   assert.notDeepEqual(sizeOfName({}), bounded);
 });
