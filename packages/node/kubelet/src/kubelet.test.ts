@@ -185,6 +185,21 @@ test('an unknown image causes ImagePullBackOff with a message that explains the 
   );
 });
 
+test('counts pod starts and sandbox failures, separately for pods with a user namespace', { timeout }, async (t) => {
+  const subject = await testNode(t);
+  await started(subject);
+  const count = async (name: string) =>
+    Number(new RegExp(`^kubelet_started_${name}_total (\\d+)$`, 'm').exec((await subject.get('/metrics', 'admin')).body)?.[1]);
+  subject.addPod('plain', script(forever));
+  await subject.untilPod('plain', isReady);
+  await until(async () => (await count('pods')) === 1);
+  const others = ['pods_errors', 'user_namespaced_pods', 'user_namespaced_pods_errors'];
+  assert.deepEqual(await Promise.all(others.map(count)), [0, 0, 0]);
+  // The process runtime has no user namespaces, so the sandbox fails.
+  subject.addPod('isolated', script(forever, { hostUsers: false }));
+  for (const name of others) await until(async () => (await count(name)) > 0);
+});
+
 test('a restarted kubelet adopts running pods and removes those deleted while it was down', { timeout }, async (t) => {
   const subject = await testNode(t);
   const stop = await started(subject);

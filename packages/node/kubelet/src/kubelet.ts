@@ -15,6 +15,7 @@ import { makeEviction } from './eviction/make-eviction.js';
 import { lastStatusTimeoutMs, statusRetry } from './limits.js';
 import type { EndedLogs } from './logs/ended-logs.js';
 import { measuredRuntime } from './metrics/measured-runtime.js';
+import { podStartCounter } from './metrics/pod-starts.js';
 import { podTimes } from './metrics/pod-times.js';
 import { ProbeResults } from './metrics/probe-results.js';
 import { registerMetrics } from './metrics/register-metrics.js';
@@ -383,6 +384,7 @@ export class Kubelet {
       credentials: this.#deps.credentials,
       claims: this.#claims,
       csi: this.#csi.volumes,
+      countStart: podStartCounter(this.#deps.metrics),
       untilStartable: (pod) => this.#backupHolds.untilStartable(pod),
       services: () => this.#services.list(),
       nodeAllocatable: () => this.#agent.allocatable,

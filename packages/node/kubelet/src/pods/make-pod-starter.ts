@@ -7,6 +7,7 @@ import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
 import type { NodeCredentials } from '../credentials/node-credentials.js';
 import { crashLoopBackoff } from '../limits.js';
+import type { CountPodStart } from '../metrics/pod-starts.js';
 import type { NodeHost } from '../node-host.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { ClaimedVolumes } from '../volumes/claims.js';
@@ -34,6 +35,7 @@ export interface PodStarterParts {
   readonly credentials: NodeCredentials | undefined;
   readonly claims: ClaimedVolumes;
   readonly csi: Csi['volumes'];
+  readonly countStart: CountPodStart;
   untilStartable(pod: Pod): Promise<void>;
   services(): readonly Service[];
   nodeAllocatable(): Readonly<Record<string, string>>;
@@ -51,6 +53,7 @@ export function makePodStarter({
   credentials,
   claims,
   csi,
+  countStart,
   untilStartable,
   services,
   nodeAllocatable,
@@ -118,6 +121,7 @@ export function makePodStarter({
     containers,
     backoff,
     logs,
+    countStart,
     cgroups: settings,
     node: { nodeName, hostIp, dns, resolvConf },
     runtimeHandler: async ({ spec: { runtimeClassName: name = '' } }) =>

@@ -3,6 +3,7 @@ import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { type ContainerRuntime, type PodSandbox, StopDeadline } from '@flotilla/runtimes';
 import { attachPollMs, postStartTimeoutMs } from '../limits.js';
 import type { PodLogs } from '../logs/pod-logs.js';
+import type { CountPodStart } from '../metrics/pod-starts.js';
 import type { EventSink } from '../pod-model/event-sink.js';
 import type { Plan, Start } from '../pod-model/plan.js';
 import { backoffKey, graceMs, podKey, podUid, type RuntimePod } from '../pod-model/pod-state.js';
@@ -27,6 +28,7 @@ export interface PodStarterDeps {
   readonly containers: ContainerStarter;
   readonly backoff: RestartBackoff;
   readonly node: NodeIdentity;
+  readonly countStart: CountPodStart;
   readonly cgroups: CgroupSettings;
   /** The runtime handler of the pod's RuntimeClass. */
   runtimeHandler(pod: Pod): Promise<string>;
@@ -73,6 +75,7 @@ export class PodStarter {
         const failure = context.signal.aborted ? undefined : await this.#startOne(pod, start, sandbox, volumes, context);
         if (failure !== undefined) failures.push(failure);
       }
+      if (known === undefined) this.#deps.countStart(pod, failures.length === 0 ? 'started' : 'container failed');
       return failures;
     } catch (error) {
       if (error instanceof VolumePending)
@@ -114,6 +117,7 @@ export class PodStarter {
         userNamespace: pod.spec.hostUsers === false ? allocateIdRange(volumes.podDir(pod)) : undefined,
       });
     } catch (error) {
+      this.#deps.countStart(pod, 'sandbox failed');
       throw new Error(`Failed to create pod sandbox: ${errorMessage(error)}`, { cause: error });
     }
   }
