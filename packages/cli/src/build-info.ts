@@ -10,13 +10,13 @@ interface Build {
 /** Set by the bundler; see `scripts/bundle.mjs`. */
 const build = (globalThis as { readonly flotillaBuild?: Build }).flotillaBuild;
 
-export interface BuildFacts extends Build {
+export interface BuildMetadata extends Build {
   /** The package's version. */
   readonly version: string;
 }
 
 /** The version, commit and build date of this installation. */
-export function buildFacts(): BuildFacts {
+export function buildMetadata(): BuildMetadata {
   const { version } = JSON.parse(readFileSync(join(checkoutRoot, 'package.json'), 'utf8')) as { readonly version: string };
   return { version, gitCommit: build?.gitCommit ?? '', buildDate: build?.buildDate ?? '' };
 }

@@ -57,7 +57,7 @@ export class Configuration {
     await this.#compileIngresses();
     try {
       // Keep the previous plan until all Gateway API informers have synced.
-      if (this.#deps.gatewayKinds.hasSynced) this.plan = await this.#look();
+      if (this.#deps.gatewayKinds.hasSynced) this.plan = await this.#computePlan();
     } catch (error) {
       this.#deps.log.error({ err: error }, 'failed to process the Gateway API objects; serving the previous configuration');
     }
@@ -103,7 +103,7 @@ export class Configuration {
     accessWatches.update(this.ingresses.map(({ annotations }) => annotations.access));
   }
 
-  async #look(): Promise<Plan> {
+  async #computePlan(): Promise<Plan> {
     const { gatewayKinds, certificates } = this.#deps;
     const objects = gatewayKinds.objects();
     const compile: CompilePattern = objects.routes.some(({ route }) => hasPatterns(route))

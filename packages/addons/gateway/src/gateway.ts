@@ -81,7 +81,7 @@ export class Gateway {
     for (const { destination, isDue } of mirrors) {
       if (!isDue()) continue;
       try {
-        const { backend, url, change } = this.#deps.router.wayTo(destination, missingCode, path, request);
+        const { backend, url, change } = this.#deps.router.forwardTargetOf(destination, missingCode, path, request);
         this.#mirrors.copy({ request, url, change }, backend.endpoints);
       } catch (error) {
         if (!(error instanceof LocalReply)) throw error; // an unavailable mirror does not affect the client

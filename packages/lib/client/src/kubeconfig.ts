@@ -83,8 +83,8 @@ async function parseYaml(bytes: Buffer): Promise<unknown> {
 
 /** Whether two configurations are equal, ignoring `source`. */
 export function sameConnection(a: ConnectionConfig, b: ConnectionConfig): boolean {
-  const facts = ({ source, ...rest }: ConnectionConfig) => JSON.stringify(rest);
-  return facts(a) === facts(b);
+  const serialize = ({ source, ...rest }: ConnectionConfig) => JSON.stringify(rest);
+  return serialize(a) === serialize(b);
 }
 
 async function connectionOf(

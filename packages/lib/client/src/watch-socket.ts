@@ -17,7 +17,7 @@ export class WatchSocket implements WatchFeed {
   readonly #stream: EventStream;
   readonly #fail: (error: unknown) => void;
   #plain: IncomingMessage | undefined;
-  #heard = true;
+  #receivedSincePing = true;
   #cancelPing: () => void;
 
   constructor(
@@ -59,11 +59,11 @@ export class WatchSocket implements WatchFeed {
 
   #listen(): void {
     this.#socket.on('message', (data) => {
-      this.#heard = true;
+      this.#receivedSincePing = true;
       this.#stream.push(data.toString());
     });
     this.#socket.on('pong', () => {
-      this.#heard = true;
+      this.#receivedSincePing = true;
     });
     this.#socket.on('unexpected-response', (_request, response) => {
       this.#plain = response;
@@ -94,11 +94,11 @@ export class WatchSocket implements WatchFeed {
    */
   #ping(): void {
     if (this.#socket.readyState === WebSocket.OPEN) {
-      if (!this.#heard) {
+      if (!this.#receivedSincePing) {
         this.#fail(new Error(`the server did not respond to a ping within ${pingTimeoutMs} ms`));
         return;
       }
-      this.#heard = false;
+      this.#receivedSincePing = false;
       this.#socket.ping();
     }
     this.#cancelPing = this.#clock.after(pingTimeoutMs, () => this.#ping());

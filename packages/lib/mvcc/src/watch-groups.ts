@@ -40,7 +40,7 @@ export class WatchGroups<Watch> {
   }
 
   /** Returns the groups that have a synced watch and cover one of the changed keys. */
-  concerned(changes: readonly HistoryEvent[]): ReadonlySet<WatchGroup<Watch>> {
+  affectedBy(changes: readonly HistoryEvent[]): ReadonlySet<WatchGroup<Watch>> {
     const groups = new Set<WatchGroup<Watch>>();
     for (const { key } of changes) {
       for (const group of this.#byKey.get(key) ?? []) if (group.synced.size > 0) groups.add(group);

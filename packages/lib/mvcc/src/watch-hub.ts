@@ -93,7 +93,7 @@ export class WatchHub {
 
   /** Delivers a newly applied revision to the synced watches. */
   publish(revision: number, changes: readonly HistoryEvent[]): void {
-    for (const group of this.#groups.concerned(changes)) {
+    for (const group of this.#groups.affectedBy(changes)) {
       const response = group.response(revision, changes);
       if (response === undefined) continue;
       for (const entry of group.synced) if (entry.next <= revision) this.#deliver(entry, response);

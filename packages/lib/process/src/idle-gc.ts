@@ -49,8 +49,8 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Canc
     left--;
     settling = periodsToSettle;
   };
-  const look = () => {
-    cancel = clock.after(periodMs, look);
+  const poll = () => {
+    cancel = clock.after(periodMs, poll);
     if (heap.busyPart() >= idleUtilizationMax) {
       settling = 0; // memory use under load must not become the baseline
       return;
@@ -65,7 +65,7 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Canc
       collect();
     }
   };
-  cancel = clock.after(periodMs, look);
+  cancel = clock.after(periodMs, poll);
   return () => cancel();
 }
 

@@ -57,7 +57,7 @@ export function leaderGauge({ registry }: Metrics, lease: string): (leading: boo
     labelNames: ['name'],
     registers: [registry],
   });
-  const tell = (leading: boolean) => gauge.set({ name: lease }, leading ? 1 : 0);
-  tell(false);
-  return tell;
+  const setLeading = (leading: boolean) => gauge.set({ name: lease }, leading ? 1 : 0);
+  setLeading(false);
+  return setLeading;
 }

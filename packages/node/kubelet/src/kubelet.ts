@@ -23,7 +23,7 @@ import { terminationCounter } from './metrics/terminations.js';
 import { NodeAgent } from './node/node-agent.js';
 import { nodeEvents } from './node/node-events.js';
 import { NodeImages } from './node/node-images.js';
-import { nodeFacts } from './node/node-info.js';
+import { nodeProperties } from './node/node-info.js';
 import type { Readiness } from './node/node-object.js';
 import { PodCidr } from './node/pod-cidr.js';
 import { RuntimeMonitor } from './node/runtime-monitor.js';
@@ -260,7 +260,7 @@ export class Kubelet {
     });
     this.#hasListedPods = true;
     void this.#staticPods.run(signal);
-    await this.#monitor.insist(() => workers.removeOrphans(), signal);
+    await this.#monitor.retryOnRuntimeError(() => workers.removeOrphans(), signal);
   }
 
   /** Starts static pods, which need no API server. */
@@ -298,7 +298,7 @@ export class Kubelet {
       ready: async (pod) => {
         const ownNetwork = pod.spec.hostNetwork !== true;
         await (ownNetwork ? this.#monitor.untilReady(signal) : this.#monitor.untilRuntimeReady(signal));
-        await this.#monitor.insist(() => this.#workers.removeSameNamePods(pod), signal);
+        await this.#monitor.retryOnRuntimeError(() => this.#workers.removeSameNamePods(pod), signal);
       },
     });
   }
@@ -315,8 +315,8 @@ export class Kubelet {
   #runtimeReady(): Promise<void> {
     const { signal } = this.#deps;
     return new Promise((resolve, reject) => {
-      const look = (node: Node) => void this.#seeNode(node).catch(reject);
-      this.#nodes.addHandler({ added: look, updated: (_before, node) => look(node) });
+      const onNode = (node: Node) => void this.#seeNode(node).catch(reject);
+      this.#nodes.addHandler({ added: onNode, updated: (_before, node) => onNode(node) });
       this.#monitor.untilReady(signal).then(resolve, reject);
     });
   }
@@ -330,7 +330,7 @@ export class Kubelet {
     const { client, clock, random, log } = this.#deps;
     const images = new NodeImages(this.#runtime, this.#config.settings.nodeStatusMaxImages, clock);
     return new NodeAgent({
-      facts: nodeFacts(this.#config, this.#runtime, this.#host.readMachineInfo()),
+      facts: nodeProperties(this.#config, this.#runtime, this.#host.readMachineInfo()),
       rootDir: this.#config.rootDir,
       readMachine: this.#host.readMachine,
       statusIntervalMs: this.#config.nodeStatusUpdateMs,

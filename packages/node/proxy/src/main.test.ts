@@ -116,16 +116,16 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
 
   first.kill('SIGKILL');
   await once(first, 'exit');
-  assert.equal(await podB.say(connection, 'without a proxy'), 'without a proxy');
-  assert.equal(await podB.say(await podB.open(service, 80), 'a new one'), 'a new one');
+  assert.equal(await podB.roundTrip(connection, 'without a proxy'), 'without a proxy');
+  assert.equal(await podB.roundTrip(await podB.open(service, 80), 'a new one'), 'a new one');
   await run('nft', ['add', 'chain', 'ip', 'flotilla-services', 'of-the-last-one']);
   const second = startProxy(hostPid, options);
   t.after(() => second.kill('SIGKILL'));
   await eventually('the restarted proxy has written its rules', async () => !(await isThere(['of-the-last-one'])), startMs);
-  assert.equal(await podB.say(connection, 'with the next one'), 'with the next one');
+  assert.equal(await podB.roundTrip(connection, 'with the next one'), 'with the next one');
   second.kill('SIGTERM');
   await once(second, 'exit');
-  assert.equal(await podB.say(connection, 'after its end'), 'after its end');
+  assert.equal(await podB.roundTrip(connection, 'after its end'), 'after its end');
 
   const [code] = await once(startProxy(hostPid, { ...options, cleanup: true }), 'exit');
   assert.equal(code, 0);

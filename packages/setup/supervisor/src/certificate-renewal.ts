@@ -16,7 +16,7 @@ export interface RenewalDeps {
 export function keepCertificatesValid({ clock, log, everyMs, isDue, renew }: RenewalDeps): Cancel {
   let cancel: Cancel = () => {};
   let ended = false;
-  const look = async () => {
+  const check = async () => {
     let delayMs = everyMs;
     try {
       if (isDue(clock.wallMs())) {
@@ -27,9 +27,9 @@ export function keepCertificatesValid({ clock, log, everyMs, isDue, renew }: Ren
       log.warn({ err: error }, 'failed to renew certificates; retrying');
       delayMs = Math.min(everyMs, renewalRetryMs);
     }
-    if (!ended) cancel = clock.after(delayMs, () => void look());
+    if (!ended) cancel = clock.after(delayMs, () => void check());
   };
-  void look();
+  void check();
   return () => {
     ended = true;
     cancel();

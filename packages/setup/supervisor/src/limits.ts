@@ -25,7 +25,7 @@ export const controlAttemptsMax = 5;
 export const childPollMs = 1;
 
 /** The certificate check interval: short enough to renew one-day certificates in time. */
-export const renewalLookMs = 3_600_000;
+export const renewalCheckMs = 3_600_000;
 /** The retry delay after a failed renewal, as when the cluster is not up yet. */
 export const renewalRetryMs = 30_000;
 

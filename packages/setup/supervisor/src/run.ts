@@ -15,7 +15,7 @@ import { nodeSetup } from './checks/node-setup.js';
 import type { ComposeHost } from './compose/compose-host.js';
 import { serveControl } from './control/control-server.js';
 import { NamespaceHosts } from './hosts/local-hosts.js';
-import { renewalLookMs } from './limits.js';
+import { renewalCheckMs } from './limits.js';
 import { closeInheritedDescriptors } from './processes/inherited-descriptors.js';
 import { forwardToJournal } from './processes/journal.js';
 import { keepLogsRotated } from './processes/log-rotation.js';
@@ -145,7 +145,7 @@ function renewalOf(state: StateDir, machine: MachineHooks | undefined, log: Logg
   return keepCertificatesValid({
     clock: systemClock,
     log,
-    everyMs: renewalLookMs,
+    everyMs: renewalCheckMs,
     isDue: (nowMs) =>
       readCertificates(state.pki).some((certificate) => isDue(certificate, nowMs)) || machine?.needsCertificates() === true,
     renew: () => promisify(execFile)(executable, [...leading, 'certs', 'renew', '--state-dir', state.root]),

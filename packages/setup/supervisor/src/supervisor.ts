@@ -6,7 +6,7 @@ import type { ProxyReport } from './checks/check.js';
 import { stageProbeIntervalMs, stageTimeoutMs, terminationSlackMs } from './limits.js';
 import { Prober, type Role } from './prober.js';
 import { FaultLab, type NetworkFaults } from './processes/fault-injection.js';
-import { type HostEntrance, ManagedProcess } from './processes/managed-process.js';
+import { type HostAccess, ManagedProcess } from './processes/managed-process.js';
 import { endLeftovers } from './processes/orphans.js';
 import { stopPods } from './processes/stop-pods.js';
 import { longestGraceMs, terminatingPods } from './processes/terminating-pods.js';
@@ -36,7 +36,7 @@ export interface SupervisorOptions {
   readonly specs: readonly ProcessSpec[];
   readonly output: 'files' | 'inherit';
   readonly command: readonly [executable: string, ...args: string[]];
-  readonly hosts?: HostEntrance;
+  readonly hosts?: HostAccess;
   /** Default: `hosts`. */
   readonly network?: NetworkFaults | undefined;
   readonly clock: Clock;

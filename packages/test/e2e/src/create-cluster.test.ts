@@ -41,7 +41,7 @@ spec:
 `,
       );
     const create = async () => {
-      const { code, stdout, stderr } = await machines.fromLaptop(
+      const { code, stdout, stderr } = await machines.fromWorkstation(
         'create',
         'cluster',
         '-f',

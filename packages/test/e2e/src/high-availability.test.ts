@@ -139,7 +139,7 @@ vrrp_instance api {
       network: { loadBalancerAddresses: [`${serviceIp}/30`] },
     };
     const file = write('cluster.yaml', JSON.stringify({ kind: 'Cluster', spec }));
-    const { code, stdout, stderr } = await machines.fromLaptop(
+    const { code, stdout, stderr } = await machines.fromWorkstation(
       'create',
       'cluster',
       '-f',

@@ -19,7 +19,7 @@ const writesResumeMsMax = 5_000;
  * A reachable machine whose API server is unhealthy keeps the virtual IP until it detects the
  * failure.
  */
-const sickResumeMsMax = 10_000;
+const unhealthyResumeMsMax = 10_000;
 
 /** A Deployment that keeps its data in a directory that outlives its machine. */
 const pod = (shared: string) => `apiVersion: apps/v1
@@ -146,7 +146,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     console.log(`nothing sent arrives: writes resumed after ${resumedMs} ms, the pod moved after ${Date.now() - cutAtMs} ms`);
     const starts = () => readFileSync(join(folder, 'starts'), 'utf8').trim().split('\n');
     await eventually('the rescheduled pod still has its data', () => assert.equal(starts().length, 2));
-    await Promise.all([machines.mend(leader), machines.connected(lost, true)]);
+    await Promise.all([machines.heal(leader), machines.connected(lost, true)]);
     await whole();
     recordDuration('writes resume when the leader cannot send', resumedMs, writesResumeMsMax);
   });
@@ -157,8 +157,8 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await machines.cutOneWay(leader, 'received');
     const resumedMs = await writer.writesSince(cutAtMs);
     console.log(`nothing arrives at the leader: writes resumed after ${resumedMs} ms`);
-    recordDuration('writes resume when the leader cannot receive', resumedMs, sickResumeMsMax);
-    await machines.mend(leader);
+    recordDuration('writes resume when the leader cannot receive', resumedMs, unhealthyResumeMsMax);
+    await machines.heal(leader);
     await whole();
   });
 
@@ -202,7 +202,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     await machines.output('cp3', 'rm', '/var/lib/filler');
     await whole();
     console.log(`there is room: all are well after ${Date.now() - roomAtMs} ms`);
-    recordDuration('writes resume when a disk is full', resumedMs, sickResumeMsMax);
+    recordDuration('writes resume when a disk is full', resumedMs, unhealthyResumeMsMax);
   });
 
   test('the virtual IP of two balancers fails over when one is powered off', async () => {

@@ -24,7 +24,7 @@ async function survives(t: TestContext, faults: Faults): Promise<void> {
   });
   await recorder.progress();
   await faults(cluster, recorder);
-  cluster.network?.mend();
+  cluster.network?.heal();
   await cluster.healthy();
   await recorder.progress();
   await recorder.stop();
@@ -77,7 +77,7 @@ test('stays consistent with an isolated leader and with one-way partitions', (t)
           assert.ok(leads.includes(true));
         });
       }
-      network.mend();
+      network.heal();
       await recorder.progress();
     }
   }));
@@ -115,7 +115,7 @@ test('stays consistent under random combined faults', (t) =>
       await victim.kill('SIGKILL');
       victim.start();
       await recorder.progress(20);
-      network.mend();
+      network.heal();
       await recorder.progress(20);
     }
   }));

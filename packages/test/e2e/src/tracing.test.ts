@@ -22,7 +22,7 @@ after(async () => {
 });
 
 /** The expected spans, each with its parent span. */
-const journey = [
+const expectedSpans = [
   ['apiserver /api/v1/namespaces/{:namespace}/pods', ''],
   ['etcd etcdserverpb.KV/Txn', 'apiserver etcdserverpb.KV/Txn'],
   ['kube-scheduler Scheduling', 'apiserver /api/v1/namespaces/{:namespace}/pods'],
@@ -50,10 +50,10 @@ test('the trace with the UID of a pod covers its startup and links to the traces
       return found === undefined ? spanId : `${found.service} ${found.name}`;
     };
     const told = spans.map(({ spanId, parentSpanId }) => [nameOf(spanId), nameOf(parentSpanId)] as const);
-    const tellings = journey.map(([step]) => told.filter(([name]) => name === step));
+    const tellings = expectedSpans.map(([step]) => told.filter(([name]) => name === step));
     assert.deepEqual(
       tellings.map(([first]) => first),
-      journey,
+      expectedSpans,
       told.join('\n'),
     );
     // The store also receives requests that are not about the pod.

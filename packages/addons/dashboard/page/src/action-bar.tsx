@@ -52,10 +52,10 @@ export function ActionBar({ resource, object, reload }: ActionBarProps) {
       .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
     const warning = lost.length === 0 ? '' : ` These pods have no controller and will not be recreated: ${lost.join(', ')}.`;
     if (!confirm(`Evict all pods from ${name}?${warning}`)) return;
-    const tell = (text: string) => setSaid({ text, isError: false });
+    const showMessage = (text: string) => setSaid({ text, isError: false });
     const stop = new AbortController();
     setDraining(stop);
-    void run('Draining', () => drain(resource, object, tell, stop.signal))().then(() => setDraining(undefined));
+    void run('Draining', () => drain(resource, object, showMessage, stop.signal))().then(() => setDraining(undefined));
   };
   const askDelete = () => {
     if (!confirm(`Delete ${resource.kind} ${name}?`)) return;

@@ -72,7 +72,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
   }, [rows, wide, showsNamespace]);
   const shown = rows.slice(window.first, window.first + window.count);
 
-  const look = () => {
+  const measure = () => {
     const element = scroller.current;
     if (element === null) return;
     const top = Math.floor(element.scrollTop / rowPixels / rowsAtOnce) * rowsAtOnce;
@@ -80,7 +80,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
     const count = Math.ceil(element.clientHeight / rowPixels) + rowsAtOnce + 2 * spareRows;
     if (first !== window.first || count !== window.count) setWindow({ first, count });
   };
-  useEffect(look);
+  useEffect(measure);
   const open = ({ object: { metadata } }: Row) => go(inTheSameMoment(objectPath(resource, metadata.namespace, metadata.name)));
   const onKeyDown = (event: KeyboardEvent) => {
     const step = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 }[event.key];
@@ -130,7 +130,7 @@ function List({ resource, namespace, table, atMs }: ShownListProps) {
       {table.error.value !== undefined && <p class="problem">{table.error.value}</p>}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a table that is longer than the page is scrolled by keys */}
       {/* biome-ignore lint/a11y/noStaticElementInteractions: the same; each row has a link besides */}
-      <div class="rows" ref={scroller} onScroll={look} onKeyDown={onKeyDown} tabIndex={0}>
+      <div class="rows" ref={scroller} onScroll={measure} onKeyDown={onKeyDown} tabIndex={0}>
         <table aria-rowcount={rows.length + 1} style={{ width: `max(100%, ${widths.reduce((sum, width) => sum + width, 0)}ch)` }}>
           <colgroup>
             {widths.map((width, index) => (

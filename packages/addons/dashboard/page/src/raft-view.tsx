@@ -5,7 +5,7 @@ import { changes, type Member, memberName } from './raft-changes.js';
 const everyMs = 700;
 /** The number of log entries drawn. */
 const shownEntries = 40;
-const newsMax = 30;
+const eventsMax = 30;
 
 /** The live Raft state: each member's role, term, log position and vote. */
 export function RaftView() {
@@ -16,21 +16,21 @@ export function RaftView() {
     let before: readonly Member[] = [];
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isOpen = true;
-    const look = async () => {
+    const poll = async () => {
       try {
         const now = document.visibilityState === 'visible' ? await ask<readonly Member[]>('/raft/members') : before;
         const time = new Date().toISOString().slice(11, 21);
         const news = changes(before, now).map((text) => `${time} ${text}`);
         before = now;
         setMembers(now);
-        if (news.length > 0) setSaid((lines) => [...news, ...lines].slice(0, newsMax));
+        if (news.length > 0) setSaid((lines) => [...news, ...lines].slice(0, eventsMax));
         setError(undefined);
       } catch (failure) {
         setError((failure as Error).message);
       }
-      if (isOpen) timer = setTimeout(look, everyMs);
+      if (isOpen) timer = setTimeout(poll, everyMs);
     };
-    void look();
+    void poll();
     return () => {
       isOpen = false;
       clearTimeout(timer);

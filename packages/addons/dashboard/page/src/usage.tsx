@@ -30,9 +30,9 @@ function useUsage(path: string, read: (answer: KubeObject) => readonly Measured[
       lastMs = atMs;
       setUsage((before) => new Map(measured.map((one) => [one.name, pointsOf(one, before.get(one.name) ?? [], atMs)])));
     };
-    const look = () => void load().catch(() => {}); // without metrics, no charts are shown
-    look();
-    const timer = setInterval(() => document.visibilityState === 'visible' && look(), everyMs);
+    const poll = () => void load().catch(() => {}); // without metrics, no charts are shown
+    poll();
+    const timer = setInterval(() => document.visibilityState === 'visible' && poll(), everyMs);
     return () => clearInterval(timer);
   }, [path]);
   return usage;

@@ -29,13 +29,13 @@ export function servePodPage(pages: PodPages, name: string, request: IncomingMes
     return;
   }
   if (page === undefined || !isLetIn(page, request.headers)) {
-    tell(response, 403, 'This link has expired. Open the pod or Service in the dashboard to get a new one.');
+    sendText(response, 403, 'This link has expired. Open the pod or Service in the dashboard to get a new one.');
     return;
   }
   response.once('close', pages.use(name));
   passOn(page, request, response).catch((error: unknown) => {
     if (response.headersSent) response.destroy();
-    else tell(response, 502, `Cannot reach the pod: ${networkErrorText(error)}`);
+    else sendText(response, 502, `Cannot reach the pod: ${networkErrorText(error)}`);
   });
 }
 
@@ -109,7 +109,7 @@ function cookiesOf({ cookie = '' }: IncomingHttpHeaders): readonly (readonly [na
   });
 }
 
-function tell(response: ServerResponse, code: number, text: string): void {
+function sendText(response: ServerResponse, code: number, text: string): void {
   const headers = {
     'content-type': 'text/plain; charset=utf-8',
     'cache-control': 'no-store',

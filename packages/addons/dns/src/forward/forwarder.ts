@@ -108,17 +108,17 @@ export class Forwarder {
     const { clock, onAnswer } = this.#options;
     const startMs = clock.monotonicMs();
     const exchange: Exchange = query.transport === 'udp' ? exchangeUdp : exchangeTcp;
-    const tell = (code?: number) =>
+    const recordResult = (code?: number) =>
       onAnswer?.(serverAddressText(upstream.address), code, (clock.monotonicMs() - startMs) / 1_000);
     try {
       const message = await exchange(upstream.address, this.#request(query), timeoutMs, clock);
       upstream.failures = 0;
-      tell(message.flags & rcodeMask);
+      recordResult(message.flags & rcodeMask);
       return message;
     } catch (error) {
       upstream.failures++;
       upstream.failedAtMs = clock.monotonicMs();
-      tell();
+      recordResult();
       throw error;
     }
   }

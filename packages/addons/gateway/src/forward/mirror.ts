@@ -17,7 +17,7 @@ export interface Copied {
 export class Mirrors {
   readonly #agent = new Agent({ keepAlive: true });
   readonly #roundRobin = new RoundRobin();
-  #underWay = 0;
+  #inFlight = 0;
 
   /**
    * Call before the request body is read. The copy is sent once the body is complete, and is
@@ -25,7 +25,7 @@ export class Mirrors {
    */
   copy({ request, url, change }: Copied, endpoints: readonly Endpoint[]): void {
     const [endpoint] = this.#roundRobin.order(endpoints);
-    if (endpoint === undefined || this.#underWay >= mirrorsMax) return;
+    if (endpoint === undefined || this.#inFlight >= mirrorsMax) return;
     const send = (body: Buffer) => {
       try {
         this.#send(endpoint, { request, url, change }, body);
@@ -59,9 +59,9 @@ export class Mirrors {
       ...(body.length > 0 && { 'content-length': body.length }),
     };
     const copy = ask({ host, port, method, path: url ?? request.url, headers, agent: this.#agent, timeout: idleTimeoutMs });
-    this.#underWay++;
+    this.#inFlight++;
     copy.once('timeout', () => copy.destroy());
-    copy.once('close', () => this.#underWay--);
+    copy.once('close', () => this.#inFlight--);
     copy.on('error', () => {});
     copy.on('response', (answer) => answer.on('error', () => {}).resume());
     copy.end(body);

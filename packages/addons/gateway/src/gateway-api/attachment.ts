@@ -1,11 +1,11 @@
 import { matchesLabelSelector, type Persisted } from '@flotilla/api';
 import { bad, good, type Verdict } from './conditions.js';
 import { intersection } from './hostnames.js';
-import { type JudgedListener, servedKinds } from './listeners.js';
+import { servedKinds, type ValidatedListener } from './listeners.js';
 import type { Gateway, HTTPRoute, ParentRef, RouteKind } from './types.js';
 
 export interface Attachment {
-  readonly listener: JudgedListener;
+  readonly listener: ValidatedListener;
   /** The intersection of the listener's and the route's hostnames. */
   readonly hosts: readonly string[];
 }
@@ -23,7 +23,7 @@ export function attach(
   kind: RouteKind,
   route: Persisted<HTTPRoute>,
   { sectionName, port }: ParentRef,
-  { gateway, listeners }: { readonly gateway: Persisted<Gateway>; readonly listeners: readonly JudgedListener[] },
+  { gateway, listeners }: { readonly gateway: Persisted<Gateway>; readonly listeners: readonly ValidatedListener[] },
   labelsOf: LabelsOf,
 ): Attached {
   const refuse = (reason: string, message: string) => ({ verdict: bad('Accepted', reason, message), attachments: [] });
@@ -48,7 +48,12 @@ export function attach(
   return { verdict: good('Accepted'), attachments };
 }
 
-function allows({ listener }: JudgedListener, { metadata }: Persisted<Gateway>, namespace: string, labelsOf: LabelsOf): boolean {
+function allows(
+  { listener }: ValidatedListener,
+  { metadata }: Persisted<Gateway>,
+  namespace: string,
+  labelsOf: LabelsOf,
+): boolean {
   const { from = 'Same', selector } = listener.allowedRoutes?.namespaces ?? {};
   if (from === 'All') return true;
   if (from === 'Same') return namespace === metadata.namespace;

@@ -1,6 +1,6 @@
 import type { Persisted } from '@flotilla/api';
 import { bad, good, type Verdict } from './conditions.js';
-import type { JudgedListener } from './listeners.js';
+import type { ValidatedListener } from './listeners.js';
 import { rejectionOf } from './rejections.js';
 import type { Gateway } from './types.js';
 
@@ -10,7 +10,7 @@ import type { Gateway } from './types.js';
  */
 export function gatewayConditions(
   gateway: Persisted<Gateway>,
-  listeners: readonly JudgedListener[],
+  listeners: readonly ValidatedListener[],
   addresses: readonly string[],
   problem?: string,
 ): readonly Verdict[] {
@@ -23,7 +23,7 @@ export function gatewayConditions(
 }
 
 /** A Gateway is accepted if at least one of its listeners is. */
-function acceptedOf(listeners: readonly JudgedListener[]): Verdict {
+function acceptedOf(listeners: readonly ValidatedListener[]): Verdict {
   const invalid = listeners.filter(({ isAccepted }) => !isAccepted).map(({ listener }) => listener.name);
   if (invalid.length === 0 && listeners.length > 0) return good('Accepted');
   const message = listeners.length === 0 ? 'there are no listeners' : `not accepted: ${invalid.join(', ')}`;
@@ -32,7 +32,7 @@ function acceptedOf(listeners: readonly JudgedListener[]): Verdict {
 
 function programmedOf(
   { spec }: Persisted<Gateway>,
-  listeners: readonly JudgedListener[],
+  listeners: readonly ValidatedListener[],
   addresses: readonly string[],
   problem: string | undefined,
 ): Verdict {

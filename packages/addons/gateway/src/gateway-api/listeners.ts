@@ -8,7 +8,7 @@ import { rejectionOf } from './rejections.js';
 import { apiGroup, type Gateway, type GroupKindRef, type Listener } from './types.js';
 
 /** A listener with its validation results. */
-export interface JudgedListener {
+export interface ValidatedListener {
   readonly listener: Listener;
   /** In lower case; '' for every host. */
   readonly hostname: string;
@@ -30,17 +30,17 @@ export interface ListenerDeps {
 
 export const servedKinds: readonly string[] = ['HTTPRoute', 'GRPCRoute'];
 
-export function judgeListeners(gateway: Persisted<Gateway>, deps: ListenerDeps): readonly JudgedListener[] {
+export function validateListeners(gateway: Persisted<Gateway>, deps: ListenerDeps): readonly ValidatedListener[] {
   const listeners = gateway.spec.listeners ?? [];
-  return listeners.map((listener) => judge(gateway, listener, listeners, deps));
+  return listeners.map((listener) => validateListener(gateway, listener, listeners, deps));
 }
 
-function judge(
+function validateListener(
   gateway: Persisted<Gateway>,
   listener: Listener,
   all: readonly Listener[],
   { grants, hasOwnAddress, secretProblemOf }: ListenerDeps,
-): JudgedListener {
+): ValidatedListener {
   const { protocol, allowedRoutes } = listener;
   const asked = allowedRoutes?.kinds ?? [];
   const isKnown = ({ group = apiGroup, kind = '' }: GroupKindRef) => group === apiGroup && servedKinds.includes(kind);

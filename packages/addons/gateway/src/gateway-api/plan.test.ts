@@ -135,7 +135,7 @@ test('the older object wins when an Ingress and an HTTPRoute have the same host 
 });
 
 /** Lists each listener's failing conditions, such as `http: Accepted/PortUnavailable`. */
-function complaints({ gateways }: Plan): readonly string[] {
+function failingConditions({ gateways }: Plan): readonly string[] {
   return gateways.flatMap(({ listeners }) =>
     listeners.map(({ listener, verdicts }) => {
       const wrong = verdicts.filter(({ type, isTrue }) => isTrue === (type === 'Conflicted'));
@@ -209,7 +209,7 @@ const grant = object<ReferenceGrant>(
 );
 for (const [what, given, expected] of listeners)
   test(`computes listener conditions for ${what}`, () =>
-    assert.deepEqual(complaints(plan(web(...given), [], { grants: [grant] })), expected));
+    assert.deepEqual(failingConditions(plan(web(...given), [], { grants: [grant] })), expected));
 
 const selector = { matchLabels: { name: 'picked' } };
 const attachments: readonly (readonly [string, Partial<Listener>, Persisted<HTTPRoute>, string])[] = [

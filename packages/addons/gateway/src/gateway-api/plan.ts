@@ -7,7 +7,7 @@ import type { CertificateClaim } from '../tls/certificates.js';
 import { type Attached, attach, type LabelsOf } from './attachment.js';
 import { type CompiledRoute, compileRoute } from './compile-route.js';
 import { Grants, isWellFormed } from './grants.js';
-import { type JudgedListener, judgeListeners } from './listeners.js';
+import { type ValidatedListener, validateListeners } from './listeners.js';
 import { byClaimToSharedAddress, type Placement, type PlacementDeps, Placer } from './placement.js';
 import { classVerdict } from './rejections.js';
 import { routeRules } from './route-rules.js';
@@ -34,7 +34,7 @@ export interface GatewayObjects {
 export interface PlannedGateway {
   readonly gateway: Persisted<Gateway>;
   readonly placement: Placement;
-  readonly listeners: readonly JudgedListener[];
+  readonly listeners: readonly ValidatedListener[];
   /** The ports of its own Service; none if it uses the shared address. */
   readonly entries: readonly Entry[];
   /** How many routes each listener has, by its name. */
@@ -120,7 +120,7 @@ class Planner {
     const placement = this.#placer.place(gateway, gatewayClass);
     const hasOwnAddress = placement === 'OwnService';
     const { secretProblemOf } = this.#deps;
-    const listeners = judgeListeners(gateway, { grants: this.#grants, hasOwnAddress, secretProblemOf });
+    const listeners = validateListeners(gateway, { grants: this.#grants, hasOwnAddress, secretProblemOf });
     const all = hasOwnAddress ? listeners.flatMap(({ entry }) => entry ?? []) : [];
     const entries = [...new Map(all.map((entry) => [entry.id, entry])).values()];
     this.gateways.set(keyOf(gateway), { gateway, placement, listeners, entries, attachedRoutes: new Map() });
@@ -163,7 +163,7 @@ export function isServed({ problems, ruleCount }: CompiledRoute): boolean {
 }
 
 /** Deduplicates by listener, since several parentRefs may select the same one. */
-function uniqueListeners<A extends { readonly listener: JudgedListener }>(attachments: readonly A[]): Iterable<A> {
+function uniqueListeners<A extends { readonly listener: ValidatedListener }>(attachments: readonly A[]): Iterable<A> {
   return new Map(attachments.map((one) => [one.listener, one])).values();
 }
 

@@ -3,7 +3,7 @@ import { type Owner, ownerOf, type Rule } from '../routing/rule.js';
 import type { Attachment } from './attachment.js';
 import type { RoutePart } from './compile-route.js';
 import { covers } from './hostnames.js';
-import type { JudgedListener } from './listeners.js';
+import type { ValidatedListener } from './listeners.js';
 import type { HTTPRoute } from './types.js';
 
 /** A hostname on one entry, excluding `others`, which belong to more specific listeners. */
@@ -22,7 +22,7 @@ export function routeRules(
   kind: Owner['kind'],
   route: Persisted<HTTPRoute>,
   parts: readonly RoutePart[],
-  attachments: readonly (Attachment & { readonly siblings: readonly JudgedListener[] })[],
+  attachments: readonly (Attachment & { readonly siblings: readonly ValidatedListener[] })[],
 ): readonly Rule[] {
   const owner = ownerOf(kind, route);
   const sites = new Map<string, Site>();

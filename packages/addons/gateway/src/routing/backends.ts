@@ -33,12 +33,12 @@ export class Backends {
     const port = service.port?.name ?? service.port?.number;
     const known = this.#found.get(key)?.get(port);
     if (known !== undefined) return known;
-    const found = this.#look(key, service);
+    const found = this.#resolveBackend(key, service);
     if (typeof found !== 'string') this.#found.set(key, (this.#found.get(key) ?? new Map()).set(port, found));
     return found;
   }
 
-  #look(key: string, service: IngressServiceBackend): Backend | string {
+  #resolveBackend(key: string, service: IngressServiceBackend): Backend | string {
     const found = this.#services.get(key);
     if (found === undefined) return `service "${key}" not found`;
     const { name, number } = service.port ?? {};

@@ -20,7 +20,7 @@ export interface Found {
 }
 
 /** The backend for a request, and the changes to apply when forwarding it. */
-export interface Way {
+export interface ForwardTarget {
   readonly backend: Backend;
   /** The rewritten path and query; undefined to keep the client's. */
   readonly url: string | undefined;
@@ -77,16 +77,16 @@ export class Router {
    * Picks and resolves the rule's next backend by weight.
    * @throws LocalReply
    */
-  next({ rule, path, decodedPath }: Found, request: IncomingMessage): Way {
+  next({ rule, path, decodedPath }: Found, request: IncomingMessage): ForwardTarget {
     const { action } = rule;
     const destination = action.choose();
     if (destination === undefined) throw new LocalReply(action.missingCode, 'the rule for this request has no backends');
-    const way = this.wayTo(destination, action.missingCode, path, request);
+    const way = this.forwardTargetOf(destination, action.missingCode, path, request);
     return action.rewrite === undefined ? way : { ...way, url: action.rewrite(decodedPath, queryOf(request.url)) };
   }
 
   /** @throws LocalReply */
-  wayTo(destination: Destination, missingCode: number, path: string, request: IncomingMessage): Way {
+  forwardTargetOf(destination: Destination, missingCode: number, path: string, request: IncomingMessage): ForwardTarget {
     const { namespace, backend, change } = destination;
     const found = resolveBackend(destination, this.#backends);
     if ('reason' in found) throw new LocalReply(missingCode, found.message);

@@ -31,7 +31,7 @@ interface Flags {
   readonly ignorePreflightErrors: readonly string[];
 }
 
-const say = (line: string) => console.log(line);
+const print = (line: string) => console.log(line);
 
 export const initStore: Subcommand = {
   name: 'init-store',
@@ -56,14 +56,14 @@ export const initStore: Subcommand = {
       name: 'StoreCA',
       problem: () => (needsCa ? `${ca} does not exist; copy store-ca.crt and store-ca.key from another store host` : undefined),
     };
-    say('[preflight] Running pre-flight checks');
+    print('[preflight] Running pre-flight checks');
     await runChecks(
       [rootCheck, caCheck, ...portChecks(state, storeHostProcesses(storeHost, state))],
       flags.ignorePreflightErrors,
-      say,
+      print,
     );
     const { ensureStoreHostPki } = await import('@flotilla/cluster/generate-pki');
-    say(
+    print(
       `[certs] ${await ensureStoreHostPki(state.pki, host, systemClock.wallMs())} certificates and keys written to "${state.pki}"`,
     );
 
@@ -80,7 +80,7 @@ export const initStore: Subcommand = {
         const { pki, data } = state;
         state.save({ cluster: clusterOfStoreHost(storeHost), specs: storeHostProcesses(storeHost, { pki, data }), storeHost });
       }
-      say(`[etcd] store run by ${await startService(state)}`);
+      print(`[etcd] store run by ${await startService(state)}`);
       await storeListens(state, host);
       if (storeHost.state === 'existing') {
         await others.promote(host);
@@ -89,7 +89,7 @@ export const initStore: Subcommand = {
     } finally {
       await others.close();
     }
-    say(`\nThis machine runs the store member ${host.name}. The store serves clients once a majority of its members run.`);
+    print(`\nThis machine runs the store member ${host.name}. The store serves clients once a majority of its members run.`);
     return 0;
   },
 };

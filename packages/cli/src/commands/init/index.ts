@@ -69,7 +69,7 @@ type Flags = MachineFlags &
 
 const nothing: KubeadmConfig = { cluster: {}, init: {}, join: {} };
 const withheld = '<value withheld>';
-const say = (line: string) => console.log(line);
+const print = (line: string) => console.log(line);
 
 export const init: Subcommand = {
   name: 'init',
@@ -129,55 +129,55 @@ export const init: Subcommand = {
     const { pki, data } = state;
     const specs = machineProcesses(machine, { pki, data });
 
-    if (!skipped.includes('preflight')) say('[preflight] Running pre-flight checks');
+    if (!skipped.includes('preflight')) print('[preflight] Running pre-flight checks');
     checkPreparedRestore(state, { cluster: clusterOf(machine), specs });
     refuseOtherCluster(state, machine);
     const checks = [...machineChecks(state, machine, specs, dryRun), ...storeChecks(state, machine, true)];
-    if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, say);
+    if (!skipped.includes('preflight')) await runChecks(checks, options.ignored, print);
     if (dryRun) {
-      say(dryRunReport(state, specs));
+      print(dryRunReport(state, specs));
       return 0;
     }
     const cluster = clusterOf(machine);
     const { ensureStatePki } = await import('@flotilla/cluster/generate-pki');
     const written = await ensureStatePki(state, cluster, systemClock.wallMs());
-    say(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"; existing valid files were kept`);
+    print(`[certs] ${written} certificates, keys and kubeconfig files written to "${pki}"; existing valid files were kept`);
     await configureMachine(state, machine);
-    say(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
+    print(`[control-plane] ${specs.map(({ name }) => name).join(', ')} run by ${await startService(state)}`);
 
     return withClient(connectAsAdmin(pki), async (client) => {
-      say('[wait-control-plane] Waiting for the API server');
+      print('[wait-control-plane] Waiting for the API server');
       await controlPlaneReady(state, client);
       const { settings, host, taints } = machine;
       await retryWhileBusy('store the configuration', () => uploadSettings(client, settings));
-      say('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace');
+      print('[upload-config] Storing the configuration used in ConfigMap "kubeadm-config" in the "kube-system" Namespace');
       if (uploadsCerts) {
         await retryWhileBusy('store the certificates', () => uploadCertificates(client, pki, key, settings.externalStore));
-        say('[upload-certs] Storing the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace');
+        print('[upload-certs] Storing the certificates in Secret "kubeadm-certs" in the "kube-system" Namespace');
       }
       await nodeReady(state, client, host.name);
       await retryWhileBusy('label this node', () => markControlPlane(client, host.name, taints));
-      say(
+      print(
         `[mark-control-plane] The node ${host.name} is a control plane${taints.length > 0 ? `, with the taints [${taints.join(' ')}]` : ''}`,
       );
       await retryWhileBusy('store the rules for joining', () => openForMachines(client, settings, pki));
       const [usable = ''] = await Promise.all(
         tokens.map(({ token, options: given }) => retryWhileBusy('store a token', () => createToken(client, token, given))),
       );
-      say(
+      print(
         '[bootstrap-token] Configured RBAC rules so that machines can join with a token and get their certificates automatically',
       );
       await retryWhileBusy('apply the add-ons', async () =>
         applyAddons(client, cluster, pki, addonsEverywhere(await controlPlaneHosts(client, machine, pki))),
       );
       const except = settings.disabledAddons === undefined ? '' : ` (disabled: ${settings.disabledAddons.join(', ')})`;
-      say(`[addons] Applied essential addons: cluster DNS, metrics, ingress, volumes${except}`);
+      print(`[addons] Applied essential addons: cluster DNS, metrics, ingress, volumes${except}`);
       const authority = readFileSync(join(pki, `${certificateNames.ca}.crt`), 'utf8');
       const command = (...more: [] | [string]) =>
         joinCommand(settings.controlPlaneEndpoint, flags.skipTokenPrint ? withheld : usable, authority, ...more);
-      await printWarnings(state, say);
+      await printWarnings(state, print);
       const forControlPlanes = uploadsCerts ? command(flags.skipCertificateKeyPrint ? withheld : certificateKey) : undefined;
-      if (!skipped.includes('show-join-command')) say(goodbye(state.kubeconfig, command(), forControlPlanes));
+      if (!skipped.includes('show-join-command')) print(goodbye(state.kubeconfig, command(), forControlPlanes));
       return 0;
     });
   },

@@ -59,7 +59,7 @@ interface JoinPlan {
 }
 
 const nothing: KubeadmConfig = { cluster: {}, init: {}, join: {} };
-const say = (line: string) => console.log(line);
+const print = (line: string) => console.log(line);
 
 export const join: Subcommand = {
   name: 'join',
@@ -95,9 +95,9 @@ export const join: Subcommand = {
     const plan = await readPlan(endpoint, flags, config);
     const certificateKey = readCertificateKey(flags, config);
     const options = readMachineOptions(flags, config.join);
-    const check = (checks: readonly Check[]) => runChecks(skipped.includes('preflight') ? [] : checks, options.ignored, say);
+    const check = (checks: readonly Check[]) => runChecks(skipped.includes('preflight') ? [] : checks, options.ignored, print);
 
-    if (!skipped.includes('preflight')) say('[preflight] Running pre-flight checks');
+    if (!skipped.includes('preflight')) print('[preflight] Running pre-flight checks');
     const { info, clusterMs } = await plan.discover();
     await check([clockCheck(systemClock.wallMs(), clusterMs)]);
     const { id, secret } = plan.token;
@@ -116,12 +116,12 @@ export const join: Subcommand = {
       const specs = machineProcesses(machine, { pki, data });
       await check([...machineChecks(state, machine, specs, dryRun), ...storeChecks(state, machine, false)]);
       if (dryRun) {
-        say(dryRunReport(state, specs));
+        print(dryRunReport(state, specs));
         return 0;
       }
-      if (certificateKey === undefined) await joinAsNode(state, machine, { info, bootstrap: client }, say);
-      else await joinAsControlPlane(state, machine, { bootstrap: client, key: certificateKey }, say);
-      await printWarnings(state, say);
+      if (certificateKey === undefined) await joinAsNode(state, machine, { info, bootstrap: client }, print);
+      else await joinAsControlPlane(state, machine, { bootstrap: client, key: certificateKey }, print);
+      await printWarnings(state, print);
       return 0;
     });
   },

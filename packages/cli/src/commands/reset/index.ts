@@ -30,7 +30,7 @@ import type { Subcommand } from '../command.js';
 import { wipe } from '../down/index.js';
 import { stopCluster } from '../down/stop-cluster.js';
 
-const say = (line: string) => console.log(line);
+const print = (line: string) => console.log(line);
 
 export const reset: Subcommand = {
   name: 'reset',
@@ -44,7 +44,7 @@ export const reset: Subcommand = {
         `${state.root} contains a local cluster created by "flotilla up"; delete it with "flotilla down --wipe"`,
       );
     if (saved === undefined && !existsSync(state.pki)) {
-      say(`[reset] Nothing to do: ${state.root} contains no cluster`);
+      print(`[reset] Nothing to do: ${state.root} contains no cluster`);
       return 0;
     }
     if (options['force'] !== true && !(await confirmed(state))) return 1;
@@ -53,12 +53,12 @@ export const reset: Subcommand = {
     removeService();
     await withProgress(() => 'Stopping pods and processes', stopCluster(state, { force: true, remove: true }));
     removePodCgroups();
-    say('[reset] Stopped all processes and pods');
+    print('[reset] Stopped all processes and pods');
     const { status } = spawnSync(flotillaCommand[0], [...flotillaCommand.slice(1), 'proxy', '--cleanup'], { stdio: 'ignore' });
-    if (status === 0) say('[reset] Removed rules and routes of Services and pods');
+    if (status === 0) print('[reset] Removed rules and routes of Services and pods');
     if (saved?.machine !== undefined) removeHostsEntry();
     await wipe(state);
-    say(`[reset] Deleted ${state.root}`);
+    print(`[reset] Deleted ${state.root}`);
     return 0;
   },
 };
@@ -88,9 +88,9 @@ async function leaveStore({ pki }: StateDir, { host, members }: StoreHost): Prom
     pki,
   );
   try {
-    if (await store.remove(host)) say(`[reset] Removed the member ${host.name} from the store`);
+    if (await store.remove(host)) print(`[reset] Removed the member ${host.name} from the store`);
   } catch (error) {
-    say(
+    print(
       `[reset] Failed to remove the member ${host.name} (${errorMessage(error)}); use "etcdctl member remove" on another store host`,
     );
   } finally {
@@ -105,7 +105,7 @@ async function leaveStore({ pki }: StateDir, { host, members }: StoreHost): Prom
 async function leave(state: StateDir, machine: Machine): Promise<void> {
   const { host, controlPlane } = machine;
   if (!controlPlane) {
-    say(`[reset] The node ${host.name} is still registered in the cluster; delete it with: kubectl delete node ${host.name}`);
+    print(`[reset] The node ${host.name} is still registered in the cluster; delete it with: kubectl delete node ${host.name}`);
     return;
   }
   try {
@@ -113,10 +113,10 @@ async function leave(state: StateDir, machine: Machine): Promise<void> {
       if (!hasStoreMember(machine)) {
         const others = (await controlPlaneHosts(client, machine, state.pki)).filter(({ name }) => name !== host.name);
         if (others.length === 0)
-          return say("[reset] The cluster's data stays in the external store; delete it there before reusing the store");
+          return print("[reset] The cluster's data stays in the external store; delete it there before reusing the store");
         await client.resource<Node>(resourceTypes.nodes).delete(host.name);
         await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(others), ['EndpointSlice']);
-        return say(`[reset] Removed the node ${host.name} from the cluster`);
+        return print(`[reset] Removed the node ${host.name} from the cluster`);
       }
       const members = new StoreMembers(await apiServerAddresses(client), state.pki);
       try {
@@ -126,13 +126,13 @@ async function leave(state: StateDir, machine: Machine): Promise<void> {
         await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(left), ['EndpointSlice']);
         await stopAllButStore(state); // before the member is removed: an API server without its store waits for it
         await members.remove(host);
-        say(`[reset] Removed the node ${host.name} and its store member from the cluster`);
+        print(`[reset] Removed the node ${host.name} and its store member from the cluster`);
       } finally {
         await members.close();
       }
     });
   } catch (error) {
-    say(
+    print(
       `[reset] Failed to leave the cluster (${errorMessage(error)}); remove the node and the store member ${host.name} from another control plane`,
     );
   }

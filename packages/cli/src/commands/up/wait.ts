@@ -8,7 +8,7 @@ const pollMs = 100;
 /** Looking for a failing process probes all of them, which would slow their start if it were done at every poll. */
 const failureCheckMs = 2_000;
 /** A process that has crashed this often during startup will not recover. */
-const hopelessRestarts = 4;
+const startupRestartsMax = 4;
 /** Without `--timeout`: how long to wait without progress, and in total. */
 const stalledMs = 120_000;
 const waitMsMax = 30 * 60_000;
@@ -81,7 +81,7 @@ async function checkProgress(context: WaitContext): Promise<void> {
   // A failed request shows no progress, and the wait itself reports what is wrong.
   const observed = (await context.observe?.().catch(() => undefined)) ?? [];
   for (const milestone of [...processMilestones(processes ?? []), ...observed]) context.deadline.reached(milestone);
-  const hopeless = processes?.find(({ restarts, healthy }) => restarts >= hopelessRestarts && !healthy);
+  const hopeless = processes?.find(({ restarts, healthy }) => restarts >= startupRestartsMax && !healthy);
   if (hopeless === undefined) return;
   throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(context.state, hopeless.name)}`);
 }

@@ -29,7 +29,7 @@ import {
 } from '@flotilla/machine';
 import { ConfigError, progressPrefix, withProgress } from '@flotilla/process';
 import { stopProcesses } from '@flotilla/supervisor';
-import { buildFacts } from '../../build-info.js';
+import { buildMetadata } from '../../build-info.js';
 import type { Subcommand, SubcommandGroup } from '../command.js';
 
 const plan: Subcommand = {
@@ -37,7 +37,7 @@ const plan: Subcommand = {
   description: 'Show the installed and running versions, and the order in which to upgrade machines',
   async run(_, options) {
     const { state, saved } = openMachine(options['stateDir']);
-    const { version, gitCommit, buildDate } = buildFacts();
+    const { version, gitCommit, buildDate } = buildMetadata();
     console.log(`Installed here   ${version}, built ${buildDate || 'from a checkout'}`);
     if (saved.storeHost !== undefined) {
       console.log(
@@ -104,7 +104,7 @@ const apply: Subcommand = {
     console.log(`[upgrade] Processes run by ${await startService(state)}`);
     await allHealthy(state);
     if (machine?.controlPlane === true) await upgradeAddons(machine, pki);
-    console.log(`[upgrade] ${(machine ?? storeHost)?.host.name} runs ${buildFacts().version}`);
+    console.log(`[upgrade] ${(machine ?? storeHost)?.host.name} runs ${buildMetadata().version}`);
     return 0;
   },
 };

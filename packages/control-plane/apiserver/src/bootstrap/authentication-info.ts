@@ -24,11 +24,11 @@ export interface AuthenticationInfoOptions {
  */
 export async function keepAuthenticationInfo(options: AuthenticationInfoOptions): Promise<void> {
   const { registry, authentication, tls, clock, log, signal } = options;
-  const tell = () => ensureAuthenticationInfo(registry, authentication.info(tls.current().ca), clock.wallMs(), signal);
-  await tell();
+  const publish = () => ensureAuthenticationInfo(registry, authentication.info(tls.current().ca), clock.wallMs(), signal);
+  await publish();
   let told = Promise.resolve();
   const again = () => {
-    told = told.then(tell).catch((error: unknown) => {
+    told = told.then(publish).catch((error: unknown) => {
       if (!signal.aborted) log.warn({ err: error }, 'failed to update the ConfigMap extension-apiserver-authentication');
     });
   };

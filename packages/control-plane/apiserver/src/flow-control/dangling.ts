@@ -28,7 +28,7 @@ export class DanglingConditions {
     this.#levels = levels;
   }
 
-  look(schemas: Iterable<FlowSchema>): void {
+  sync(schemas: Iterable<FlowSchema>): void {
     for (const schema of schemas) {
       const condition = this.#wanted(schema);
       const present = schema.status?.conditions?.find(({ type }) => type === condition.type);

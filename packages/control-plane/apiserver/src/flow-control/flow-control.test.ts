@@ -7,7 +7,7 @@ import { type Call, configMap, TestServer, tlsOf } from '../testing/api-servers.
 import { adminPair, type KeyPair, nodePair } from '../testing/certificates.js';
 
 let server: TestServer;
-const people = 'flow_schema="people"';
+const schemaLabel = 'flow_schema="people"';
 const inDefault = '/api/v1/namespaces/default';
 const bob: Call = { as: null, headers: { authorization: 'Bearer secret-of-bob' } };
 
@@ -92,16 +92,16 @@ async function metricIs(name: string, labels: string, wanted: number): Promise<v
 test('a noisy client gets 429 and starves neither kubelets nor other users of its priority level', async () => {
   const authorization = 'Bearer secret-of-bob';
   const running = [1, 2, 3].map(() => slowWrite({ authorization }));
-  await metricIs('apiserver_flowcontrol_current_executing_requests', people, 3);
+  await metricIs('apiserver_flowcontrol_current_executing_requests', schemaLabel, 3);
   // Fill the flow's hand: 2 queues of length 10.
   const waiting = Array.from({ length: 20 }, () => slowWrite({ authorization }));
-  await metricIs('apiserver_flowcontrol_current_inqueue_requests', people, 20);
+  await metricIs('apiserver_flowcontrol_current_inqueue_requests', schemaLabel, 20);
   const refused = await server.call(`${inDefault}/configmaps`, bob);
   assert.equal(refused.code, 429);
   assert.equal(refused.headers['retry-after'], '1');
   assert.equal(refused.json.message, 'Too many requests, please try again later.');
   assert.equal(
-    await metric('apiserver_flowcontrol_rejected_requests_total', `${people},priority_level="people",reason="queue-full"`),
+    await metric('apiserver_flowcontrol_rejected_requests_total', `${schemaLabel},priority_level="people",reason="queue-full"`),
     1,
   );
 
@@ -112,7 +112,7 @@ test('a noisy client gets 429 and starves neither kubelets nor other users of it
   let bobsDone = 0;
   for (const { response } of waiting) response.then(() => (bobsDone += 1)).catch(() => undefined);
   const alice = server.call(`${inDefault}/configmaps`, { headers: { 'impersonate-user': 'alice' } });
-  await metricIs('apiserver_flowcontrol_current_inqueue_requests', people, 21);
+  await metricIs('apiserver_flowcontrol_current_inqueue_requests', schemaLabel, 21);
   running[0]?.request.end('{}');
   // Finish the queued requests, so that each frees its seat once dispatched.
   for (const { request } of waiting) request.end('{}');
@@ -120,17 +120,17 @@ test('a noisy client gets 429 and starves neither kubelets nor other users of it
   assert.ok(bobsDone <= 10, `the other client waited for ${bobsDone} of 20`);
   for (const { request } of running.slice(1)) request.end('{}');
   await Promise.all([...running, ...waiting].map(({ response }) => response));
-  await metricIs('apiserver_flowcontrol_current_executing_requests', people, 0);
+  await metricIs('apiserver_flowcontrol_current_executing_requests', schemaLabel, 0);
 });
 
 test('a request leaves its queue when the client disconnects', async () => {
   const authorization = 'Bearer secret-of-bob';
   const running = [1, 2, 3].map(() => slowWrite({ authorization }));
-  await metricIs('apiserver_flowcontrol_current_executing_requests', people, 3);
+  await metricIs('apiserver_flowcontrol_current_executing_requests', schemaLabel, 3);
   const waiting = slowWrite({ authorization });
-  await metricIs('apiserver_flowcontrol_current_inqueue_requests', people, 1);
+  await metricIs('apiserver_flowcontrol_current_inqueue_requests', schemaLabel, 1);
   waiting.request.destroy();
-  await metricIs('apiserver_flowcontrol_current_inqueue_requests', people, 0);
+  await metricIs('apiserver_flowcontrol_current_inqueue_requests', schemaLabel, 0);
   for (const { request } of running) request.end('{}');
   await Promise.all(running.map(({ response }) => response));
 });

@@ -18,7 +18,7 @@ export async function followFlowConfig(
   const changed = (specs: boolean) => {
     if (!loaded) return;
     if (specs) control.configure(schemas.values(), levels.values());
-    dangling.look(schemas.values());
+    dangling.sync(schemas.values());
   };
   await Promise.all([
     // The casts are safe: the registry returns decoded and validated objects of each kind.

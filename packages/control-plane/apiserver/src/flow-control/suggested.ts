@@ -8,7 +8,7 @@ const group = (name: string): Subject => ({ kind: 'Group', group: { name } });
 const account = (name: string): Subject => ({ kind: 'ServiceAccount', serviceAccount: { name, namespace: 'kube-system' } });
 
 const controllerManager = user('system:kube-controller-manager');
-const everybody = [group('system:unauthenticated'), group('system:authenticated')];
+const allUsers = [group('system:unauthenticated'), group('system:authenticated')];
 
 function resources(verbs: string, apiGroup: string, names: string, clusterScope = false) {
   return {
@@ -98,7 +98,7 @@ export const suggestedPriorityLevels: readonly PriorityLevelConfiguration[] = [
 
 export const suggestedFlowSchemas: readonly FlowSchema[] = [
   schema('probes', 'exempt', 2, undefined, {
-    subjects: everybody,
+    subjects: allUsers,
     nonResourceRules: [{ verbs: ['get'], nonResourceURLs: ['/healthz', '/readyz', '/livez'] }],
   }),
   schema('system-leader-election', 'leader-election', 100, 'ByUser', {
@@ -114,5 +114,5 @@ export const suggestedFlowSchemas: readonly FlowSchema[] = [
   schema('kube-scheduler', 'workload-high', 800, 'ByNamespace', { subjects: [user('system:kube-scheduler')], ...everything }),
   schema('kube-system-service-accounts', 'workload-high', 900, 'ByNamespace', { subjects: [account('*')], ...everything }),
   schema('service-accounts', 'workload-low', 9000, 'ByUser', { subjects: [group('system:serviceaccounts')], ...everything }),
-  schema('global-default', 'global-default', 9900, 'ByUser', { subjects: everybody, ...everything }),
+  schema('global-default', 'global-default', 9900, 'ByUser', { subjects: allUsers, ...everything }),
 ];

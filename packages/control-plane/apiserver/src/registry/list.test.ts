@@ -9,7 +9,7 @@ import { continueToken } from './continue-token.js';
 const names = (list: Loose): string[] => list.items.map((item: Loose) => item.metadata.name);
 const numbered = (count: number): string[] => Array.from({ length: count }, (_, i) => `cm-${String(i).padStart(2, '0')}`);
 
-for (const [way, open] of Registries.ways)
+for (const [way, open] of Registries.configurations)
   describe(`list ${way}`, () => {
     const registries = open(2);
     const client = registries.at();
@@ -178,7 +178,7 @@ test('fills the cache and serves exact lists across several store pages', async 
   await registries.close();
 });
 
-for (const [way, open] of Registries.ways)
+for (const [way, open] of Registries.configurations)
   describe(`several API servers, ${way}`, () => {
     const registries = open(3);
     before(() => registries.at().namespace());

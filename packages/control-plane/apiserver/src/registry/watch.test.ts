@@ -8,7 +8,7 @@ import { type Client, configMap, failure, type Loose, pod, Registries, seen, tak
 
 const revisionOf = (object: Loose): string => object.metadata.resourceVersion;
 
-for (const [way, open] of Registries.ways)
+for (const [way, open] of Registries.configurations)
   describe(`watch ${way}`, () => {
     const registries = open(2);
     const client = registries.at();
@@ -149,7 +149,7 @@ for (const [way, open] of Registries.ways)
   });
 
 describe('watch and the store’s history', () => {
-  for (const [way, open] of Registries.ways)
+  for (const [way, open] of Registries.configurations)
     test(`a compacted resourceVersion gets 410, ${way}`, async () => {
       const registries = open(2);
       const client = registries.at();
@@ -199,7 +199,7 @@ describe('watch and the store’s history', () => {
   });
 });
 
-for (const [way, open] of Registries.ways)
+for (const [way, open] of Registries.configurations)
   describe(`bookmarks ${way}`, () => {
     test('keep the resourceVersion of an idle watcher fresh', async () => {
       const clock = new ManualClock();

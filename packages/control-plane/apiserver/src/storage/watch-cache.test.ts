@@ -97,7 +97,7 @@ test('a get reads the store while the cache relists', { timeout: 30_000 }, async
   assert.match(await failure(future), /^504 Timeout: .*Too large resource version: 999999/);
 });
 
-for (const [way, openRegistries] of Registries.ways) {
+for (const [way, openRegistries] of Registries.configurations) {
   test(`a watch ${way} gets a bookmark before its timeout`, { timeout: 30_000 }, async (t) => {
     const clock = new ManualClock();
     const registries = openRegistries(1, clock);

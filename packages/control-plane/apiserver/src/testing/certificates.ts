@@ -34,7 +34,7 @@ export const rotatedProxyPair: KeyPair = authority.issue({ commonName: 'front-pr
 export const extensionPair: KeyPair = authority.issue({ commonName: 'sample', hosts: ['sample.default.svc'] });
 
 /** Claims system:masters, but is signed by an untrusted CA. */
-export const strangerPair: KeyPair = new TestAuthority('other-ca').issue({
+export const untrustedPair: KeyPair = new TestAuthority('other-ca').issue({
   commonName: 'stranger',
   organizations: ['system:masters'],
 });

@@ -75,7 +75,7 @@ export class Registries {
   }
 
   /** The two configurations for serving lists and watches: with and without watch caches. */
-  static readonly ways: readonly (readonly [name: string, open: (count: number, clock?: Clock) => Registries])[] = [
+  static readonly configurations: readonly (readonly [name: string, open: (count: number, clock?: Clock) => Registries])[] = [
     ['from caches', (count, clock) => new Registries(count, clock)],
     ['from the store', (count, clock) => new Registries(count, clock, undefined, undefined, undefined, undefined, 0)],
   ];

@@ -64,7 +64,7 @@ export class Election {
     this.#lastAuthenticated = sender;
     if ('reply' in opened && opened.reply !== undefined) this.#effects.send(opened.reply);
     const message = opened.payload && this.#decode(opened.payload, sender);
-    if (message !== undefined) this.#perform(this.router.heard(message, nowMs));
+    if (message !== undefined) this.#perform(this.router.onAdvertisement(message, nowMs));
   }
 
   #decode(payload: Buffer, sender: string): Message | undefined {

@@ -42,7 +42,7 @@ class Network {
     for (const advert of adverts)
       for (const host of this.hosts)
         if (host !== from && !host.cut && !from.cut && !this.#drops())
-          this.#deliver(host, host.act(host.router.heard(advert, this.nowMs)));
+          this.#deliver(host, host.act(host.router.onAdvertisement(advert, this.nowMs)));
   }
 
   #measure(): void {

@@ -71,7 +71,7 @@ export class VirtualRouter {
     return was === 'master' ? ['advertise'] : ['take', 'advertise', 'announce'];
   }
 
-  heard(other: Advertisement, nowMs: number): readonly Action[] {
+  onAdvertisement(other: Advertisement, nowMs: number): readonly Action[] {
     if (this.#role === 'fault') return [];
     if (this.#role === 'master') {
       if (other.priority === 0) return ['advertise'];

@@ -160,7 +160,7 @@ export class SimTransport implements Transport {
   #checkPeers(): void {
     const { id: self, host, random, network, ports } = this.#options;
     let pingDueMs = host.clock.monotonicMs() + peerPingMs;
-    const look = () => {
+    const checkPeers = () => {
       const pinging = host.clock.monotonicMs() >= pingDueMs;
       if (pinging) pingDueMs += peerPingMs;
       for (const { id, life } of [...this.#links.values()]) {
@@ -170,9 +170,9 @@ export class SimTransport implements Transport {
         if (life === undefined) this.#dial(id);
         else if (pinging && !answers) this.#lost(id);
       }
-      this.#cancelTimer = host.clock.after(randomInt(random, 4, 8) * dialBackoff.baseMs, look);
+      this.#cancelTimer = host.clock.after(randomInt(random, 4, 8) * dialBackoff.baseMs, checkPeers);
     };
-    look();
+    checkPeers();
   }
 
   #transmit(to: bigint, packet: Omit<Packet, 'from' | 'fromLife'>, once: boolean): boolean {

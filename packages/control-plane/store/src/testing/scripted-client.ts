@@ -72,7 +72,7 @@ export class ScriptedClient {
         this.error = error.message;
       },
     });
-    this.said();
+    this.takeFrames();
     this.send(hello);
   }
 
@@ -116,7 +116,7 @@ export class ScriptedClient {
    * Describes the frames sent since the last call, e.g. `DATA 1 end x` or
    * `GOAWAY 1 PROTOCOL_ERROR`.
    */
-  said(): readonly string[] {
+  takeFrames(): readonly string[] {
     return this.take().map(({ type, flags, streamId, payload }) => this.#describe(type, flags, streamId, payload));
   }
 

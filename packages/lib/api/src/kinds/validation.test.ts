@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../definition.js';
-import { complaint, refusal } from '../testing/refusal.js';
+import { refusal, validationMessage } from '../testing/refusal.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../validation/names.js';
 import { kinds } from './kinds.js';
 
@@ -398,7 +398,7 @@ const statuses: readonly [Definition, string, object, object, string][] = [
 
 for (const [definition, name, body, status, message] of statuses) {
   test(`validates the status of a ${definition.kind} with ${name}`, () => {
-    assert.equal(complaint(definition, body, { status }, 'status'), message);
+    assert.equal(validationMessage(definition, body, { status }, 'status'), message);
   });
 }
 

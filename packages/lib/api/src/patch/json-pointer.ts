@@ -19,7 +19,7 @@ export function elementAt(root: unknown, path: readonly string[]): unknown {
   for (const part of path) {
     if (Array.isArray(value)) value = value[index(part, value.length)];
     else if (isRecord(value) && Object.hasOwn(value, part)) value = value[part];
-    else throw nothingThere();
+    else throw missingPathError();
   }
   return value;
 }
@@ -78,7 +78,7 @@ export function removeAt(root: unknown, path: readonly string[]): number {
 function parentOf(root: unknown, path: readonly string[]) {
   const parent = elementAt(root, path.slice(0, -1));
   const last = path[path.length - 1];
-  if (last === undefined || !(Array.isArray(parent) || isRecord(parent))) throw nothingThere();
+  if (last === undefined || !(Array.isArray(parent) || isRecord(parent))) throw missingPathError();
   return { parent: parent as unknown[] | Record<string, unknown>, last };
 }
 
@@ -89,10 +89,10 @@ function parentOf(root: unknown, path: readonly string[]) {
 function index(part: string, end: number): number {
   const number = /^-?(0|[1-9]\d{0,8})$/.test(part) ? Number(part) : end;
   const at = number < 0 ? end + number : number;
-  if (at < 0 || at >= end) throw nothingThere();
+  if (at < 0 || at >= end) throw missingPathError();
   return at;
 }
 
-function nothingThere(): RangeError {
+function missingPathError(): RangeError {
   return new RangeError('missing value');
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created } from '../testing/refusal.js';
+import { created, validationMessage } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1' };
 const keys = { matchLabelKeys: ['hash', 'absent'], mismatchLabelKeys: ['tenant'] };
@@ -48,7 +48,10 @@ test('does not merge matchLabelKeys in pod templates', () => {
 test('rejects a key that is in both matchLabelKeys and labelSelector', () => {
   const constraint = { ...spread, labelSelector: { matchLabels: { hash: 'y' } }, matchLabelKeys: ['hash'] };
   assert.equal(
-    complaint(kinds.pods, { metadata: { labels }, spec: { containers: [container], topologySpreadConstraints: [constraint] } }),
+    validationMessage(kinds.pods, {
+      metadata: { labels },
+      spec: { containers: [container], topologySpreadConstraints: [constraint] },
+    }),
     'spec.topologySpreadConstraints[0][0]: Invalid value: "hash": exists in both matchLabelKeys and labelSelector',
   );
 });
@@ -56,7 +59,10 @@ test('rejects a key that is in both matchLabelKeys and labelSelector', () => {
 test('rejects matchLabelKeys without a labelSelector', () => {
   const { labelSelector: _, ...constraint } = { ...spread, matchLabelKeys: ['hash'] };
   assert.equal(
-    complaint(kinds.pods, { metadata: { labels }, spec: { containers: [container], topologySpreadConstraints: [constraint] } }),
+    validationMessage(kinds.pods, {
+      metadata: { labels },
+      spec: { containers: [container], topologySpreadConstraints: [constraint] },
+    }),
     'spec.topologySpreadConstraints[0].matchLabelKeys: Forbidden: must not be specified when labelSelector is not set',
   );
 });

@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created } from '../testing/refusal.js';
+import { created, validationMessage } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1' };
 const pod = (spec: object) => ({ spec: { containers: [container], ...spec } });
 const storedSpec = (spec: object) => Reflect.get(created(kinds.pods, pod(spec)), 'spec');
-const errorOf = (spec: object) => complaint(kinds.pods, pod(spec));
+const errorOf = (spec: object) => validationMessage(kinds.pods, pod(spec));
 
 test('an image volume gets its pull policy from its tag, and needs a reference only in a pod', () => {
   const volumes = (image: object) => ({ volumes: [{ name: 'v', image }] });
   const policyOf = (reference: string) => storedSpec(volumes({ reference })).volumes[0].image.pullPolicy;
   assert.deepEqual(['i', 'i:latest', 'i:1'].map(policyOf), ['Always', 'Always', 'IfNotPresent']);
   assert.equal(errorOf(volumes({})), 'spec.volumes[0].image.reference: Required value');
-  assert.equal(complaint(kinds.podTemplates, { template: pod(volumes({})) }), '');
+  assert.equal(validationMessage(kinds.podTemplates, { template: pod(volumes({})) }), '');
   assert.match(errorOf(volumes({ reference: 'i', pullPolicy: 'Often' })), /image.pullPolicy: Unsupported value: "Often"/);
 });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created } from '../testing/refusal.js';
+import { created, validationMessage } from '../testing/refusal.js';
 
 const seccomp = 'seccomp.security.alpha.kubernetes.io/pod';
 const seccompOfC = 'container.seccomp.security.alpha.kubernetes.io/c';
@@ -62,10 +62,10 @@ const cases: readonly [string, object, string][] = [
 ];
 
 for (const [name, pod, wanted] of cases) {
-  test(`validates pod annotations: ${name}`, () => assert.equal(complaint(kinds.pods, pod), wanted));
+  test(`validates pod annotations: ${name}`, () => assert.equal(validationMessage(kinds.pods, pod), wanted));
   test(`validates pod template annotations: ${name}`, () => {
     const path = wanted.replaceAll('metadata.annotations', 'template.annotations').replaceAll(/^spec/g, 'template.spec');
-    assert.equal(complaint(kinds.podTemplates, { template: pod }), path);
+    assert.equal(validationMessage(kinds.podTemplates, { template: pod }), path);
   });
 }
 
@@ -90,7 +90,7 @@ for (const [what, before, now, which] of changes) {
   for (const path of ['main', 'status']) {
     test(`${path} update: may not ${what} ${which}`, () =>
       assert.equal(
-        complaint(kinds.pods, podOf(before), { metadata: { annotations: now } }, path),
+        validationMessage(kinds.pods, podOf(before), { metadata: { annotations: now } }, path),
         `metadata.annotations[${appArmorOfC}]: Forbidden: may not ${what} ${which}`,
       ));
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created, updated } from '../testing/refusal.js';
+import { created, updated, validationMessage } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1' };
 const podOf = (members: object) => created(kinds.pods, { spec: { containers: [container], ...members } });
@@ -136,5 +136,5 @@ for (const [name, status, wanted] of addresses) {
 }
 
 test('rejects an empty PodTemplate because it has no containers', () => {
-  assert.equal(complaint(kinds.podTemplates, {}), 'template.spec.containers: Required value');
+  assert.equal(validationMessage(kinds.podTemplates, {}), 'template.spec.containers: Required value');
 });

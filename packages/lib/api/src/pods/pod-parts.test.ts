@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created, updated } from '../testing/refusal.js';
+import { created, updated, validationMessage } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1', resources: { requests: { cpu: '1', memory: '1Gi' } } };
 const pod = { metadata: { labels: { a: 'b' } }, spec: { containers: [container] } };
@@ -46,7 +46,7 @@ const ephemeral: readonly [string, object, object, string][] = [
 
 for (const [name, metadata, members, wanted] of ephemeral) {
   test(`/ephemeralcontainers rejects an invalid container: ${name}`, () =>
-    assert.equal(complaint(kinds.pods, { ...pod, metadata }, spec(members), 'ephemeralcontainers'), wanted));
+    assert.equal(validationMessage(kinds.pods, { ...pod, metadata }, spec(members), 'ephemeralcontainers'), wanted));
 }
 
 test('ephemeral containers cannot be removed, changed, added to a mirror pod or set on create', () => {
@@ -56,11 +56,11 @@ test('ephemeral containers cannot be removed, changed, added to a mirror pod or 
   assert.throws(refused([{ ...debug, image: 'other:1' }]), /existing ephemeral containers "d" may not be changed/);
   const mirror = { metadata: { annotations: { 'kubernetes.io/config.mirror': 'x' } }, spec: { ...pod.spec, nodeName: 'n' } };
   assert.match(
-    complaint(kinds.pods, mirror, spec({ nodeName: 'n', ephemeralContainers: [debug] }), 'ephemeralcontainers'),
+    validationMessage(kinds.pods, mirror, spec({ nodeName: 'n', ephemeralContainers: [debug] }), 'ephemeralcontainers'),
     /static pods do not support ephemeral containers/,
   );
   assert.equal(
-    complaint(kinds.pods, spec({ ephemeralContainers: [debug] })),
+    validationMessage(kinds.pods, spec({ ephemeralContainers: [debug] })),
     'spec.ephemeralContainers: Forbidden: cannot be set on create',
   );
 });
@@ -161,7 +161,7 @@ const resizes: readonly [string, object, object, string][] = [
 ];
 
 for (const [name, body, change, wanted] of resizes) {
-  test(`validates a /resize request: ${name}`, () => assert.equal(complaint(kinds.pods, body, change, 'resize'), wanted));
+  test(`validates a /resize request: ${name}`, () => assert.equal(validationMessage(kinds.pods, body, change, 'resize'), wanted));
 }
 
 test('/resize changes pod-level CPU and memory, but not huge pages', () => {
@@ -169,7 +169,7 @@ test('/resize changes pod-level CPU and memory, but not huge pages', () => {
   assert.deepEqual([Reflect.get(now, 'spec').resources, now.metadata.generation], [{ requests: { cpu: '2' } }, 2]);
   const pages = (amount: string) => spec({ resources: { limits: { cpu: '2', 'hugepages-2Mi': amount } } });
   assert.match(
-    complaint(kinds.pods, pages('2Mi'), pages('4Mi'), 'resize'),
+    validationMessage(kinds.pods, pages('2Mi'), pages('4Mi'), 'resize'),
     /only cpu and memory resources are mutable at pod-level/,
   );
 });
@@ -196,7 +196,7 @@ test('/status rejects restarting a finished container, changing the QoS class, a
     () => updated(kinds.pods, over, { status: { containerStatuses: [running] } }, 'status'),
     /status\.containerStatuses\[0\]\.state: Forbidden: may not be transitioned to non-terminated state/,
   );
-  const said = (status: object) => complaint(kinds.pods, pod, { status }, 'status');
+  const said = (status: object) => validationMessage(kinds.pods, pod, { status }, 'status');
   assert.equal(said({ containerStatuses: [running] }), '');
   assert.equal(said({ qosClass: 'Guaranteed' }), 'status.qosClass: Invalid value: "Guaranteed": field is immutable');
   assert.equal(

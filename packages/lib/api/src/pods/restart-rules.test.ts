@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created, updated } from '../testing/refusal.js';
+import { created, updated, validationMessage } from '../testing/refusal.js';
 import { restartAction } from './restart-rules.js';
 
 const container = { name: 'c', image: 'i:1' };
@@ -50,7 +50,7 @@ test('validates the restart policy and rules of app and init containers', () => 
   for (const [fields, problem] of table) {
     for (const list of ['containers', 'initContainers']) {
       const spec = { containers: [{ ...container, name: 'main' }], [list]: [{ ...container, ...fields }] };
-      assert.equal(complaint(kinds.pods, { spec }), problem && `spec.${list}[0].${problem}`);
+      assert.equal(validationMessage(kinds.pods, { spec }), problem && `spec.${list}[0].${problem}`);
     }
   }
 });
@@ -59,7 +59,7 @@ test('an ephemeral container cannot have a restart policy', () => {
   const spec = { containers: [container] };
   const ephemeralContainers = [{ ...container, name: 'd', restartPolicy: 'Always' }];
   assert.equal(
-    complaint(kinds.pods, { spec }, { spec: { ...spec, ephemeralContainers } }, 'ephemeralcontainers'),
+    validationMessage(kinds.pods, { spec }, { spec: { ...spec, ephemeralContainers } }, 'ephemeralcontainers'),
     'spec.ephemeralContainers[0].restartPolicy: Forbidden: cannot be set for an Ephemeral Container',
   );
 });

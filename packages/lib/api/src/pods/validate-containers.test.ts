@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint } from '../testing/refusal.js';
+import { validationMessage } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1' };
 const from = (valueFrom: object) => ({ containers: [{ ...container, env: [{ name: 'A', valueFrom }] }] });
@@ -101,7 +101,7 @@ const cases: readonly [string, object, string][] = [
 
 for (const [name, members, wanted] of cases) {
   test(`validates a pod with ${name}`, () =>
-    assert.equal(complaint(kinds.pods, { spec: { containers: [container], ...members } }), wanted));
+    assert.equal(validationMessage(kinds.pods, { spec: { containers: [container], ...members } }), wanted));
 }
 
 const wholes: readonly [string, object, object, string][] = [
@@ -133,7 +133,10 @@ const wholes: readonly [string, object, object, string][] = [
 
 for (const [name, resources, ofContainer, wanted] of wholes) {
   test(`rejects invalid pod-level resources: ${name}`, () =>
-    assert.equal(complaint(kinds.pods, { spec: { containers: [{ ...container, resources: ofContainer }], resources } }), wanted));
+    assert.equal(
+      validationMessage(kinds.pods, { spec: { containers: [{ ...container, resources: ofContainer }], resources } }),
+      wanted,
+    ));
 }
 
 test('the pod-level resources of a template may omit a resource that its containers request', () => {
@@ -141,19 +144,19 @@ test('the pod-level resources of a template may omit a resource that its contain
     containers: [{ ...container, resources: { requests: { memory: '1Gi' } } }],
     resources: { requests: { cpu: '1' } },
   };
-  assert.equal(complaint(kinds.podTemplates, { template: { spec } }), '');
+  assert.equal(validationMessage(kinds.podTemplates, { template: { spec } }), '');
 });
 
 test('rejects resource claims in a mirror pod', () => {
   const metadata = { annotations: { 'kubernetes.io/config.mirror': 'x' } };
   const spec = { containers: [container], nodeName: 'n', resourceClaims: [{ name: 'a', resourceClaimName: 'b' }] };
-  assert.equal(complaint(kinds.pods, { metadata, spec }), ': Forbidden: static pods do not support resource claims');
+  assert.equal(validationMessage(kinds.pods, { metadata, spec }), ': Forbidden: static pods do not support resource claims');
 });
 
 test('the pod-deletion-cost annotation must be an int32 in the syntax that Kubernetes accepts', () => {
   const key = 'controller.kubernetes.io/pod-deletion-cost';
   const said = (cost: string) =>
-    complaint(kinds.pods, { metadata: { annotations: { [key]: cost } }, spec: { containers: [container] } });
+    validationMessage(kinds.pods, { metadata: { annotations: { [key]: cost } }, spec: { containers: [container] } });
   for (const cost of ['0', '-0', '-05', '2147483647', '-2147483648']) assert.equal(said(cost), '');
   for (const cost of ['', '+1', '05', '1.5', '2147483648', '-']) {
     assert.equal(said(cost), `metadata.annotations[${key}]: Invalid value: ${JSON.stringify(cost)}: must be a 32bit integer`);

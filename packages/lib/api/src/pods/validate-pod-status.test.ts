@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created, updated } from '../testing/refusal.js';
+import { created, updated, validationMessage } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1' };
 const pod = { spec: { containers: [container], resourceClaims: [{ name: 'gpu', resourceClaimName: 'x' }] } };
@@ -37,14 +37,15 @@ const cases: readonly [string, object, string][] = [
 ];
 
 for (const [name, status, wanted] of cases) {
-  test(`validates a pod status with ${name}`, () => assert.equal(complaint(kinds.pods, pod, { status }, 'status'), wanted));
+  test(`validates a pod status with ${name}`, () =>
+    assert.equal(validationMessage(kinds.pods, pod, { status }, 'status'), wanted));
 }
 
 test('rejects a Linux user in a container status of a Windows pod', () => {
   const windows = { spec: { ...pod.spec, os: { name: 'windows' } } };
   const status = { initContainerStatuses: [{ ...running, user: { linux: { uid: 0, gid: 0 } } }] };
   assert.equal(
-    complaint(kinds.pods, windows, { status }, 'status'),
+    validationMessage(kinds.pods, windows, { status }, 'status'),
     'status.initContainerStatuses[0].user.linux: Forbidden: cannot be set for a windows pod',
   );
 });

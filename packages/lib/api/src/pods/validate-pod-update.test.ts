@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created, updated } from '../testing/refusal.js';
+import { created, updated, validationMessage } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1' };
 const silent = {
@@ -13,14 +13,14 @@ const silent = {
 const spec = { containers: [{ ...container, ports: [{ containerPort: 80 }] }] };
 
 test('a pod update may add or omit fields that have zero values', () => {
-  assert.equal(complaint(kinds.pods, { spec: silent }, { spec }), '');
-  assert.equal(complaint(kinds.pods, { spec }, { spec: silent }), '');
+  assert.equal(validationMessage(kinds.pods, { spec: silent }, { spec }), '');
+  assert.equal(validationMessage(kinds.pods, { spec }, { spec: silent }), '');
 });
 
 test('a pod update may not omit a pointer field that was explicitly false', () => {
   const no = { containers: [{ ...container, securityContext: { privileged: false } }] };
   assert.match(
-    complaint(kinds.pods, { spec: no }, { spec: { containers: [container] } }),
+    validationMessage(kinds.pods, { spec: no }, { spec: { containers: [container] } }),
     /^spec: Forbidden: pod updates may not/,
   );
 });
@@ -32,11 +32,11 @@ test('rejects widening the node selection of a gated pod, with Go field names in
   });
   const one = { key: 'a', operator: 'Exists' };
   assert.equal(
-    complaint(kinds.pods, { spec: { ...gated, nodeSelector: { a: 'b' } } }, { spec: gated }),
+    validationMessage(kinds.pods, { spec: { ...gated, nodeSelector: { a: 'b' } } }, { spec: gated }),
     'spec.nodeSelector: Invalid value: null: only additions to spec.nodeSelector are allowed (no mutations or deletions)',
   );
   assert.equal(
-    complaint(
+    validationMessage(
       kinds.pods,
       { spec: { ...gated, affinity: affinity(one) } },
       { spec: { ...gated, affinity: affinity({ ...one, key: 'b' }) } },

@@ -27,7 +27,7 @@ export function chargeQuotas(
   const usage = quotaUsageOf(request.resource, request.object, nowMs);
   const charged: ResourceQuota[] = [];
   for (const quota of quotas) {
-    const names = concernedNames(quota, request);
+    const names = matchingResourceNames(quota, request);
     if (names.length === 0) {
       charged.push(quota);
       continue;
@@ -41,7 +41,7 @@ export function chargeQuotas(
   return { quotas: charged };
 }
 
-function concernedNames({ spec = {}, status }: ResourceQuota, { resource, object }: QuotaRequest): readonly string[] {
+function matchingResourceNames({ spec = {}, status }: ResourceQuota, { resource, object }: QuotaRequest): readonly string[] {
   const names = quotaNamesOf(resource, Object.keys(status?.hard ?? {}));
   return names.length > 0 && inQuotaScopes(spec, resource, object) ? names : [];
 }

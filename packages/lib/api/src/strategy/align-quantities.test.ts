@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '../kinds/kinds.js';
-import { complaint } from '../testing/refusal.js';
+import { validationMessage } from '../testing/refusal.js';
 
 const claim = (storage: string) => ({ spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } } } });
 const pod = (memory: string, value = 'v') => ({
@@ -22,11 +22,11 @@ for (const [definition, body] of [
   [kinds.statefulSets, statefulSet],
 ] as const) {
   test(`an immutable quantity of a ${definition.kind} may change its notation, but not its value`, () => {
-    assert.equal(complaint(definition, body('1Gi'), body('1073741824')), '');
-    assert.match(complaint(definition, body('1Gi'), body('1073741825')), /^spec: Forbidden/);
+    assert.equal(validationMessage(definition, body('1Gi'), body('1073741824')), '');
+    assert.match(validationMessage(definition, body('1Gi'), body('1073741825')), /^spec: Forbidden/);
   });
 }
 
 test('strings that look like equal quantities still differ', () => {
-  assert.match(complaint(kinds.pods, pod('1Gi', '1Ki'), pod('1Gi', '1024')), /^spec: Forbidden/);
+  assert.match(validationMessage(kinds.pods, pod('1Gi', '1Ki'), pod('1Gi', '1024')), /^spec: Forbidden/);
 });

@@ -21,24 +21,24 @@ export interface ValidateOptions {
  */
 export function validateValue(schema: StructuralSchema, value: unknown, options: ValidateOptions = {}): readonly FieldError[] {
   const field = options.field ?? '';
-  return judge(schema, value, options.old, { field, path: '', whole: field === '' ? '<nil>' : field }).errors;
+  return validateNode(schema, value, options.old, { field, path: '', whole: field === '' ? '<nil>' : field }).errors;
 }
 
-function judge(schema: StructuralSchema, value: unknown, old: unknown, place: Place): ValueResult {
+function validateNode(schema: StructuralSchema, value: unknown, old: unknown, place: Place): ValueResult {
   if (old !== undefined && isUnchanged(schema, value, old)) return resultOf([]);
   const results = [resultOf(checkType(schema, value, place))];
   if (value !== null) {
     results.push(validateJunctors(schema, value, old, place));
     if (typeof value === 'string') results.push(resultOf(checkString(schema, value, place)));
     if (isNumber(value)) results.push(resultOf(checkNumber(schema, value, place)));
-    if (Array.isArray(value)) results.push(judgeList(schema, value, old, place));
+    if (Array.isArray(value)) results.push(validateList(schema, value, old, place));
   }
   if (schema.enum !== undefined) results.push(resultOf(checkEnum(schema, value, place)));
-  if (isRecord(value)) results.push(judgeObject(schema, value, old, place));
+  if (isRecord(value)) results.push(validateObject(schema, value, old, place));
   return merged(results);
 }
 
-function judgeList(schema: StructuralSchema, items: readonly unknown[], old: unknown, place: Place): ValueResult {
+function validateList(schema: StructuralSchema, items: readonly unknown[], old: unknown, place: Place): ValueResult {
   const { field, path } = place;
   const { items: itemSchema, minItems, maxItems } = schema;
   const results: ValueResult[] = [];
@@ -47,7 +47,7 @@ function judgeList(schema: StructuralSchema, items: readonly unknown[], old: unk
     let errors = 0;
     for (const [index, item] of items.entries()) {
       const at = { ...place, field: `${field}[${index}]`, path: `${path}[${index}]` };
-      const result = judge(itemSchema, item, before?.get(listMapKey(schema, item)), at);
+      const result = validateNode(itemSchema, item, before?.get(listMapKey(schema, item)), at);
       results.push(result);
       errors += result.errors.length;
       if (errors >= fieldErrorsMax) break;
@@ -77,7 +77,7 @@ function counterparts(schema: StructuralSchema, old: unknown): ReadonlyMap<strin
   );
 }
 
-function judgeObject(schema: StructuralSchema, value: Record<string, unknown>, old: unknown, place: Place): ValueResult {
+function validateObject(schema: StructuralSchema, value: Record<string, unknown>, old: unknown, place: Place): ValueResult {
   const { field, path } = place;
   const { minProperties, maxProperties } = schema;
   const results: ValueResult[] = [];
@@ -97,7 +97,7 @@ function judgeObject(schema: StructuralSchema, value: Record<string, unknown>, o
       path: property === undefined ? `${path}.${name}` : childPath(path, name),
     };
     const before = isRecord(old) && Object.hasOwn(old, name) ? old[name] : undefined;
-    if (member !== undefined) results.push(judge(member, value[name], before, at));
+    if (member !== undefined) results.push(validateNode(member, value[name], before, at));
     else if (schema.additionalProperties === false) {
       results.push(resultOf([invalid(field, name, `${at.path} in body is a forbidden property`)]));
     }
@@ -116,14 +116,14 @@ function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown
   const results: ValueResult[] = [];
   const whole = (detail: string) => results.push(resultOf([invalid(place.whole, '', `${JSON.stringify(place.path)} ${detail}`)]));
   if (anyOf.length > 0) {
-    const judged = anyOf.map((alternative) => judge(alternative, value, undefined, place));
+    const judged = anyOf.map((alternative) => validateNode(alternative, value, undefined, place));
     if (!judged.some(isValid)) {
       whole('must validate at least one schema (anyOf)');
       results.push(...furthest(judged));
     }
   }
   if (oneOf.length > 0) {
-    const judged = oneOf.map((alternative) => judge(alternative, value, undefined, place));
+    const judged = oneOf.map((alternative) => validateNode(alternative, value, undefined, place));
     const valid = judged.filter(isValid).length;
     if (valid !== 1) {
       const found = valid === 0 ? 'Found none valid' : `Found ${valid} valid alternatives`;
@@ -132,13 +132,13 @@ function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown
     }
   }
   if (allOf.length > 0) {
-    const judged = allOf.map((part) => judge(part, value, old, place));
+    const judged = allOf.map((part) => validateNode(part, value, old, place));
     results.push(...judged);
     if (!judged.every(isValid)) {
       whole(`must validate all the schemas (allOf)${judged.some(isValid) ? '' : '. None validated'}`);
     }
   }
-  if (not !== undefined && isValid(judge(not, value, undefined, place))) whole('must not validate the schema (not)');
+  if (not !== undefined && isValid(validateNode(not, value, undefined, place))) whole('must not validate the schema (not)');
   return merged(results);
 }
 

@@ -68,6 +68,6 @@ export function refusal(definition: Definition, body: object, change?: object, p
 }
 
 /** Like `refusal`, without the kind and name prefix. */
-export function complaint(definition: Definition, body: object, change?: object, path = 'main'): string {
+export function validationMessage(definition: Definition, body: object, change?: object, path = 'main'): string {
   return refusal(definition, body, change, path).replace(/^.*? is invalid: /, '');
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../definition.js';
 import { kinds } from '../kinds/kinds.js';
-import { complaint } from '../testing/refusal.js';
+import { validationMessage } from '../testing/refusal.js';
 
 const { configMaps, endpoints, persistentVolumes } = kinds;
 const known = 'name is neither a standard finalizer name nor is it fully qualified';
@@ -50,16 +50,19 @@ const cases: readonly [string, Definition, object, string][] = [
   ['a two-character generateName that ends in a dash', configMaps, { generateName: '.-' }, ''],
 ];
 for (const [name, definition, metadata, wanted] of cases) {
-  test(`validates metadata with ${name}`, () => assert.equal(complaint(definition, { metadata }), wanted));
+  test(`validates metadata with ${name}`, () => assert.equal(validationMessage(definition, { metadata }), wanted));
 }
 
 test('rejects a DNS subdomain where a DNS label is required', () => {
   const body = { subsets: [{ addresses: [{ ip: '10.0.0.1', hostname: 'a.b' }] }] };
-  assert.equal(complaint(endpoints, body), 'subsets[0].addresses[0].hostname: Invalid value: "a.b": must not contain dots');
+  assert.equal(
+    validationMessage(endpoints, body),
+    'subsets[0].addresses[0].hostname: Invalid value: "a.b": must not contain dots',
+  );
 });
 
 test('an empty CSI driver name is reported only as required', () => {
   const spec = { accessModes: ['ReadWriteOnce'], capacity: { storage: '1' }, csi: { volumeHandle: 'h' } };
-  const text = complaint(persistentVolumes, { spec });
+  const text = validationMessage(persistentVolumes, { spec });
   assert.match(text, /^spec\.csi\.driver: Required value$/);
 });

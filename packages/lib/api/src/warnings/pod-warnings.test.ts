@@ -6,7 +6,7 @@ import { created, updated } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i:1' };
 const needed = 'requiredDuringSchedulingIgnoredDuringExecution';
-const wished = 'preferredDuringSchedulingIgnoredDuringExecution';
+const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';
 const withPorts = (...ports: object[]) => ({ containers: [{ ...container, ports }] });
 const withEnv = (...env: object[]) => ({ containers: [{ ...container, env }] });
 const withVolume = (source: object) => ({ volumes: [{ name: 'v', ...source }], serviceAccountName: 'a' });
@@ -16,7 +16,7 @@ const instead = 'deprecated since v1.14; use "kubernetes.io/os" instead';
 const nodes = (expression: object) => ({
   nodeAffinity: {
     [needed]: { nodeSelectorTerms: [{ matchExpressions: [{ key: label, operator: 'Exists' }] }] },
-    [wished]: [{ weight: 1, preference: { matchExpressions: [expression] } }],
+    [preferredField]: [{ weight: 1, preference: { matchExpressions: [expression] } }],
   },
 });
 
@@ -28,19 +28,19 @@ const cases: readonly [string, object, readonly string[]][] = [
     { affinity: nodes({ key: 'a', operator: 'In', values: ['b c'] }) },
     [
       `spec.affinity.nodeAffinity.${needed}.nodeSelectorTerms[0].matchExpressions[0].key: ${label} is ${instead}`,
-      `spec.affinity.nodeAffinity.${wished}[0].preference.matchExpressions[0].values[0]: b c is invalid, a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')`,
+      `spec.affinity.nodeAffinity.${preferredField}[0].preference.matchExpressions[0].values[0]: b c is invalid, a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')`,
     ],
   ],
   [
     'null label selectors',
     {
-      affinity: { podAntiAffinity: { [wished]: [{ weight: 1, podAffinityTerm: { topologyKey: 'a' } }] } },
+      affinity: { podAntiAffinity: { [preferredField]: [{ weight: 1, podAffinityTerm: { topologyKey: 'a' } }] } },
       topologySpreadConstraints: [{ maxSkew: 1, topologyKey: label, whenUnsatisfiable: 'ScheduleAnyway' }],
     },
     [
       `spec.topologySpreadConstraints[0].topologyKey: ${label} is ${instead}`,
       'spec.topologySpreadConstraints[0].labelSelector: a null labelSelector results in matching no pod',
-      `spec.affinity.podAntiAffinity.${wished}[0].podAffinityTerm.labelSelector: a null labelSelector results in matching no pod`,
+      `spec.affinity.podAntiAffinity.${preferredField}[0].podAffinityTerm.labelSelector: a null labelSelector results in matching no pod`,
     ],
   ],
   [

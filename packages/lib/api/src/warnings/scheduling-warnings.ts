@@ -4,7 +4,7 @@ import { labelValueProblems } from '../validation/names.js';
 import { warnOfLabel } from './deprecated-labels.js';
 
 const needed = 'requiredDuringSchedulingIgnoredDuringExecution';
-const wished = 'preferredDuringSchedulingIgnoredDuringExecution';
+const preferredField = 'preferredDuringSchedulingIgnoredDuringExecution';
 
 /**
  * Warns of deprecated node labels and invalid label values in a pod's scheduling constraints.
@@ -20,8 +20,8 @@ export function warnOfNodes(spec: Draft<PodSpec>, at: string): string[] {
     ...(nodeAffinity?.[needed]?.nodeSelectorTerms ?? []).flatMap((term, index) =>
       warnOfTerm(term, `${field}.${needed}.nodeSelectorTerms[${index}]`, 'checked'),
     ),
-    ...(nodeAffinity?.[wished] ?? []).flatMap(({ preference = {} }, index) =>
-      warnOfTerm(preference, `${field}.${wished}[${index}].preference`, 'unchecked'),
+    ...(nodeAffinity?.[preferredField] ?? []).flatMap(({ preference = {} }, index) =>
+      warnOfTerm(preference, `${field}.${preferredField}[${index}].preference`, 'unchecked'),
     ),
     ...(spec.topologySpreadConstraints ?? []).flatMap(({ topologyKey = '', labelSelector }, index) => {
       const here = `${at}.topologySpreadConstraints[${index}]`;
@@ -63,8 +63,8 @@ function warnOfTerms(affinity: Draft<PodAffinity> | undefined, at: string): stri
     ...(affinity?.[needed] ?? []).flatMap(({ labelSelector }, index) =>
       warnOfSelector(labelSelector, `${at}.${needed}[${index}]`),
     ),
-    ...(affinity?.[wished] ?? []).flatMap(({ podAffinityTerm }, index) =>
-      warnOfSelector(podAffinityTerm?.labelSelector, `${at}.${wished}[${index}].podAffinityTerm`),
+    ...(affinity?.[preferredField] ?? []).flatMap(({ podAffinityTerm }, index) =>
+      warnOfSelector(podAffinityTerm?.labelSelector, `${at}.${preferredField}[${index}].podAffinityTerm`),
     ),
   ];
 }

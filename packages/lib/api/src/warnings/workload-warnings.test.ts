@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../definition.js';
 import { kinds } from '../kinds/kinds.js';
-import { complaint, created, updated } from '../testing/refusal.js';
+import { created, updated, validationMessage } from '../testing/refusal.js';
 
 const container = { name: 'c', image: 'i', resources: { requests: { memory: '1m' } } };
 const template = (more: object = {}) => ({ metadata: { labels: { a: 'b' } }, spec: { containers: [container], ...more } });
@@ -85,7 +85,7 @@ for (const [title, definition, body, wanted] of cases) {
   test(`warns when creating ${title}`, () => {
     const { metadata = {} } = body as { metadata?: object };
     const object = { ...body, metadata: { ...metadata, name: 'a.b' } };
-    assert.equal(complaint(definition, object), '');
+    assert.equal(validationMessage(definition, object), '');
     assert.deepEqual(definition.warnings?.(created(definition, object) as never), wanted);
   });
 }

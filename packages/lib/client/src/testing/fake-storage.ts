@@ -152,7 +152,7 @@ export class FakeStorage {
     copy.metadata.resourceVersion = String(this.revision);
     const object = copy as unknown as Persisted; // name, uid, times and version are set by now
     this.#objects.set(key, object);
-    this.#tell({ revision: this.revision, definition, type, object });
+    this.#notify({ revision: this.revision, definition, type, object });
     return object;
   }
 
@@ -160,7 +160,7 @@ export class FakeStorage {
     this.#objects.delete(key);
     this.revision++;
     const object = { ...old, metadata: { ...old.metadata, resourceVersion: String(this.revision) } };
-    this.#tell({ revision: this.revision, definition, type: 'DELETED', object });
+    this.#notify({ revision: this.revision, definition, type: 'DELETED', object });
     return object;
   }
 
@@ -168,7 +168,7 @@ export class FakeStorage {
     return 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => randomInt(this.#random, 0, 16).toString(16));
   }
 
-  #tell(event: FakeEvent): void {
+  #notify(event: FakeEvent): void {
     this.#history.push(event);
     for (const listener of this.#listeners) listener(event);
   }

@@ -53,7 +53,7 @@ export class HeaderInflater {
  * blocks, which every inflater accepts and which need no compression state.
  */
 export class HeaderWriter {
-  #begun = false;
+  #started = false;
 
   write(headers: Headers): Buffer {
     const plain = Buffer.concat([
@@ -61,8 +61,8 @@ export class HeaderWriter {
       ...[...headers].flat().flatMap((text) => [length32(Buffer.byteLength(text)), Buffer.from(text)]),
     ]);
     if (plain.length > 0xffff) throw new SpdyError(`headers of ${plain.length} bytes are too large`);
-    const prologue = this.#begun ? [] : [Buffer.from([0x78, 0x01])]; // zlib header: deflate, no dictionary
-    this.#begun = true;
+    const prologue = this.#started ? [] : [Buffer.from([0x78, 0x01])]; // zlib header: deflate, no dictionary
+    this.#started = true;
     // The trailing empty block is a sync flush, which makes the inflater emit its output.
     return Buffer.concat([...prologue, storedBlock(plain), storedBlock(Buffer.alloc(0))]);
   }

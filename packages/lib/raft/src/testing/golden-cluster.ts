@@ -9,7 +9,7 @@ export class GoldenCluster {
   readonly members = new Map<NodeId, GoldenMember>();
   readonly network = new GoldenNetwork();
   readonly lines: string[] = [];
-  readonly tell = (line: string) => void this.lines.push(line);
+  readonly print = (line: string) => void this.lines.push(line);
 
   run(command: string): string[] {
     this.lines.length = 0;
@@ -28,7 +28,7 @@ export class GoldenCluster {
 
   work(): void {
     for (const member of this.members.values()) {
-      for (const message of member.work(this.tell)) this.network.send(message, member.state, this.tell);
+      for (const message of member.work(this.print)) this.network.send(message, member.state, this.print);
     }
   }
 
@@ -89,7 +89,7 @@ const scriptCommands: Readonly<Record<string, ScriptCommand>> = {
   },
   campaign: (cluster, [id]) => cluster.member(id).raft.campaign(),
   propose(cluster, [id, ...words]) {
-    cluster.tell(cluster.member(id).raft.propose(Buffer.from(words.join(' '))));
+    cluster.print(cluster.member(id).raft.propose(Buffer.from(words.join(' '))));
   },
   /** change 1 add-learner 4 [add-voter 5 …] */
   change(cluster, [id, ...words]) {
@@ -98,10 +98,10 @@ const scriptCommands: Readonly<Record<string, ScriptCommand>> = {
       // Scripts use valid step types.
       steps.push({ type: words[i] as ConfChangeStep['type'], node: BigInt(words[i + 1] ?? 0) });
     }
-    cluster.tell(cluster.member(id).raft.proposeConfChange({ steps, context: new Uint8Array(0) }));
+    cluster.print(cluster.member(id).raft.proposeConfChange({ steps, context: new Uint8Array(0) }));
   },
   read(cluster, [id, context]) {
-    cluster.tell(cluster.member(id).raft.readIndex(Number(context)) ? 'asked' : 'nobody to ask');
+    cluster.print(cluster.member(id).raft.readIndex(Number(context)) ? 'asked' : 'nobody to ask');
   },
   transfer: (cluster, [id, to]) => cluster.member(id).raft.transferLeadership(BigInt(to ?? 0)),
   /** lost 2 1: member 2 believes that leader 1 is gone */
@@ -115,24 +115,24 @@ const scriptCommands: Readonly<Record<string, ScriptCommand>> = {
   heal: (cluster) => cluster.network.heal(),
   /** Drops all in-flight messages. */
   lose(cluster) {
-    cluster.tell(`lost ${cluster.network.take(() => true).length}`);
+    cluster.print(`lost ${cluster.network.take(() => true).length}`);
   },
   /** quiet append,heartbeat…: omits these message types from the output */
   quiet: (cluster, [types]) => cluster.network.hush((types ?? '').split(',')),
   status(cluster, [id]) {
     const { raft } = cluster.member(id);
     const { role, term, leader, committed, applied, lastIndex, conf, progress } = raft.status();
-    cluster.tell(
+    cluster.print(
       `${role}, term ${term}, leader ${leader}, committed ${committed}, applied ${applied}, last ${lastIndex}${raft.fenced ? ', fenced' : ''}`,
     );
-    cluster.tell(describeConf(conf));
+    cluster.print(describeConf(conf));
     for (const [peer, { match, next, state, inflight }] of progress) {
-      cluster.tell(`  ${peer}: ${state}, match ${match}, next ${next}${inflight > 0 ? `, ${inflight} in flight` : ''}`);
+      cluster.print(`  ${peer}: ${state}, match ${match}, next ${next}${inflight > 0 ? `, ${inflight} in flight` : ''}`);
     }
   },
   log(cluster, [id]) {
     const { log, logStart } = cluster.member(id);
-    cluster.tell([`start ${logStart.index}/${logStart.term}`, ...log.map(describeEntry)].join(', '));
+    cluster.print([`start ${logStart.index}/${logStart.term}`, ...log.map(describeEntry)].join(', '));
   },
-  state: (cluster, [id]) => cluster.tell(cluster.member(id).state.join(' ')),
+  state: (cluster, [id]) => cluster.print(cluster.member(id).state.join(' ')),
 };

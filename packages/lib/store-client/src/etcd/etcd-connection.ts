@@ -180,7 +180,7 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
             error === null ? resolve(revisionOf(answer.header)) : reject(error),
           );
         }),
-      tell: (id, revision) => this.#events.watchResponse(id, { revision, events: [] }, 0),
+      notify: (id, revision) => this.#events.watchResponse(id, { revision, events: [] }, 0),
       end: (id, error) => {
         this.#watches.get(id)?.cancel();
         this.#endWatch(id, error);

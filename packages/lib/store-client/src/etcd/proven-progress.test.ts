@@ -10,24 +10,24 @@ const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const numbers = { createRevision: 0, version: 0, lease: 0n, value: bytes('') };
 
 /** A log of the calls that `ProvenProgress` made. */
-let told: string[];
+let calls: string[];
 let index: WatchCallEvents;
 let memberRevision: number;
 let progress: ProvenProgress;
 
 beforeEach(() => {
-  told = [];
+  calls = [];
   memberRevision = 0;
   progress = new ProvenProgress({
     openWatch({ startRevision }, events) {
-      told.push(`index from ${startRevision}`);
+      calls.push(`index from ${startRevision}`);
       index = events;
-      return { acknowledge() {}, cancel: () => told.push('index ends') };
+      return { acknowledge() {}, cancel: () => calls.push('index ends') };
     },
     revision: async () => memberRevision,
-    tell: (id, revision) => told.push(`${id} at ${revision}`),
-    end: (id, error: StoreError) => told.push(`${id} ends: ${error.code}`),
-    broke: (reason) => told.push(`broke: ${reason}`),
+    notify: (id, revision) => calls.push(`${id} at ${revision}`),
+    end: (id, error: StoreError) => calls.push(`${id} ends: ${error.code}`),
+    broke: (reason) => calls.push(`broke: ${reason}`),
   });
 });
 
@@ -55,42 +55,42 @@ test('reports progress only after the watch has delivered every event up to that
   ] as const) {
     change(revision, key);
   }
-  assert.deepEqual(told, ['index from 1'], 'the index has not come to 12 yet');
+  assert.deepEqual(calls, ['index from 1'], 'the index has not come to 12 yet');
   change(12, 'x');
-  assert.equal(told.length, 1, 'both have a change to deliver');
+  assert.equal(calls.length, 1, 'both have a change to deliver');
   progress.delivered(1, 8);
   progress.delivered(2, 11);
-  assert.deepEqual(told.slice(1), ['1 at 12', '2 at 12']);
+  assert.deepEqual(calls.slice(1), ['1 at 12', '2 at 12']);
   await request(1, 12);
-  assert.equal(told.at(-1), '1 at 12', 'again, without anything new');
+  assert.equal(calls.at(-1), '1 at 12', 'again, without anything new');
 });
 
 test('restarts the index for a watch that starts before it', async () => {
   progress.created(1, { key: bytes('a'), startRevision: 5_000 }, 9_000);
   progress.created(2, { key: bytes('b'), startRevision: 4_500 }, 9_000);
   progress.created(3, { key: bytes('b'), startRevision: 3_000 }, 9_000);
-  assert.deepEqual(told, ['index from 4000', 'index ends', 'index from 2000']);
+  assert.deepEqual(calls, ['index from 4000', 'index ends', 'index from 2000']);
 });
 
 test('compaction cancels only the watches that need the compacted revisions', async () => {
   progress.created(1, { key: bytes('a'), startRevision: 5 }, 200);
   progress.created(2, { key: bytes('b'), startRevision: 150 }, 200);
   index.ended(storeErrors.compacted(100));
-  assert.deepEqual(told, ['index from 1', '1 ends: compacted', 'index ends', 'index from 100']);
+  assert.deepEqual(calls, ['index from 1', '1 ends: compacted', 'index ends', 'index from 100']);
 });
 
 test('sends idle watches a progress notification before the index drops old entries', async () => {
   progress.created(1, { key: bytes('quiet'), startRevision: 1 }, 1);
   for (let revision = 1; revision <= 2 * indexedChanges; revision++) change(revision, 'loud');
-  assert.deepEqual(told.slice(1), [`1 at ${2 * indexedChanges}`]);
+  assert.deepEqual(calls.slice(1), [`1 at ${2 * indexedChanges}`]);
   await request(1, 2 * indexedChanges + 1);
   change(2 * indexedChanges + 1, 'loud');
-  assert.equal(told.at(-1), `1 at ${2 * indexedChanges + 1}`, 'the index still covers it');
+  assert.equal(calls.at(-1), `1 at ${2 * indexedChanges + 1}`, 'the index still covers it');
 });
 
 test('sends no progress notification if the watch on all keys is rejected', async () => {
   progress.created(1, { key: bytes('a'), startRevision: 5 }, 9);
   index.ended(storeErrors.leaseNotFound());
   await request(1, 9);
-  assert.deepEqual(told, ['index from 1']);
+  assert.deepEqual(calls, ['index from 1']);
 });

@@ -11,7 +11,7 @@ export interface ProgressLink {
   /** Fetches the member's current revision. */
   revision(): Promise<number>;
   /** Sends a progress notification: the watch has delivered all events up to `revision`. */
-  tell(id: number, revision: number): void;
+  notify(id: number, revision: number): void;
   /** Ends a watch whose progress can no longer be determined. */
   end(id: number, error: StoreError): void;
   broke(reason: string): void;
@@ -140,7 +140,7 @@ export class ProvenProgress {
     const revision = Math.max(target, watch.next - 1);
     watch.next = revision + 1;
     watch.target = undefined;
-    this.#link.tell(id, revision);
+    this.#link.notify(id, revision);
   }
 
   /** Fetches the member's revision once for all watches that are waiting for it. */

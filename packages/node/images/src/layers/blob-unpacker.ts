@@ -10,7 +10,7 @@ import { fileRights } from './user-namespace.js';
 export class BlobUnpacker {
   readonly #log: Logger;
   readonly #rights = fileRights();
-  #saidOwners = false;
+  #warnedAboutOwnership = false;
 
   constructor(log: Logger) {
     this.#log = log;
@@ -21,7 +21,7 @@ export class BlobUnpacker {
     return {
       diffId,
       fill: async (folder, signal) => {
-        this.#sayOwners();
+        this.#warnAboutOwnership();
         try {
           const unpacked = await unpackLayer(verified(decompress(open(signal)), diffId, 'layer'), folder, this.#rights, signal);
           this.#log.debug(
@@ -36,9 +36,9 @@ export class BlobUnpacker {
     };
   }
 
-  #sayOwners(): void {
-    if (this.#rights.owners || this.#saidOwners) return;
-    this.#saidOwners = true;
+  #warnAboutOwnership(): void {
+    if (this.#rights.owners || this.#warnedAboutOwnership) return;
+    this.#warnedAboutOwnership = true;
     this.#log.warn(
       {},
       'only one user ID is mapped, so it owns all files in images; add a range to /etc/subuid to preserve owners',

@@ -22,7 +22,7 @@ const searchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 /** Tools for `kubectl exec` and probes. Those that the host lacks are omitted. */
 const shellTools = ['cat', 'date', 'env', 'find', 'hostname', 'id', 'ls', 'sleep', 'touch'];
 
-const surroundings: readonly LocalFile[] = [
+const baseFiles: readonly LocalFile[] = [
   { path: '/tmp', folderMode: 0o1777 },
   { path: '/etc/passwd', text: 'root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/nonexistent:/bin/false\n' },
   { path: '/etc/group', text: 'root:x:0:\nnogroup:x:65534:\n' },
@@ -53,7 +53,7 @@ async function ownImage(program: string): Promise<LocalImage> {
   const { name, command, env = [] } = JSON.parse(await readFile(path, 'utf8')) as OwnProgram; // a file that ships with Flotilla
   const found = await Promise.all((ownPrograms[program] ?? []).map(findProgram));
   const programs = [...found.filter((tool) => tool !== undefined), ...(command[0] === 'node' ? [process.execPath] : [])];
-  const files = new Map<string, LocalFile>(surroundings.map((file) => [file.path, file]));
+  const files = new Map<string, LocalFile>(baseFiles.map((file) => [file.path, file]));
   const add = (file: LocalFile) => files.set(file.path, file);
   for (const tool of programs) {
     // Keep the host's path: some programs locate their libraries relative to the executable.

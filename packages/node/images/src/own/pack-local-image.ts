@@ -25,7 +25,7 @@ export interface LocalImage {
 
 /** Builds a single-layer image from local files, and rebuilds it when one of them has changed. */
 export async function packLocalImage(store: ImageStore, { name, files, config }: LocalImage): Promise<StoredImage> {
-  const facts = await Promise.all(files.map(factsOf));
+  const facts = await Promise.all(files.map(fingerprintOf));
   // Hash file metadata only: hashing the contents would take longer than building the image.
   const diffId = digestOf(JSON.stringify(facts));
   const configuration = Buffer.from(
@@ -46,7 +46,7 @@ export async function packLocalImage(store: ImageStore, { name, files, config }:
   return image;
 }
 
-async function factsOf(file: LocalFile): Promise<unknown> {
+async function fingerprintOf(file: LocalFile): Promise<unknown> {
   if (!('source' in file)) return file;
   const { size, mtimeMs, ino, dev } = await stat(file.source);
   return { ...file, size, mtimeMs, ino, dev };

@@ -55,10 +55,10 @@ export class LayerDirectories {
    * @param fill unpacks it into an empty directory; not called if the layer exists
    */
   async ensure(name: string, fill: (folder: string) => Promise<LayerRecord>, signal?: AbortSignal): Promise<void> {
-    const isThere = async () => (await this.sizeBytes(name)) !== undefined;
-    if (await isThere()) return;
+    const exists = async () => (await this.sizeBytes(name)) !== undefined;
+    if (await exists()) return;
     await this.#withFolder(name, signal, async (folder) => {
-      if (await isThere()) return;
+      if (await exists()) return;
       const { sizeBytes, implicitDirectories = [] } = await fill(folder);
       const place = join(this.dir, name);
       await rm(this.#record(name), { force: true });

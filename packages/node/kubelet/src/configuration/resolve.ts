@@ -51,7 +51,7 @@ function resolvePart(schema: ConfigurationSchema, given: Readonly<Record<string,
   for (const [name, member] of Object.entries(schema)) {
     const value = given[name] ?? undefined;
     if (member instanceof NoEffect) {
-      if (!saysNothing(value, member.always)) notes.ineffective.push(path + name);
+      if (!isUnsetOrDefault(value, member.always)) notes.ineffective.push(path + name);
       continue;
     }
     const resolved =
@@ -79,7 +79,7 @@ function mappingAt(value: unknown, path: string): Readonly<Record<string, unknow
   return value;
 }
 
-function saysNothing(value: unknown, always: unknown): boolean {
+function isUnsetOrDefault(value: unknown, always: unknown): boolean {
   return value === undefined || equalJson(value, always) || (typeof always !== 'boolean' && isZero(value));
 }
 

@@ -5,7 +5,7 @@ import { evictionCheckMs, hardEvictionGraceSeconds } from '../limits.js';
 import { isCritical } from '../pod-model/critical.js';
 import type { Termination } from '../pods/pod-worker.js';
 import type { NodeSignals } from './node-signals.js';
-import { isRelieved, judge, noPressure, type PressureState } from './pressure.js';
+import { evaluateThresholds, isRelieved, noPressure, type PressureState } from './pressure.js';
 import { evictionMessage, type PodUse, rankForEviction } from './rank.js';
 import type { Excess } from './storage-usage.js';
 
@@ -60,7 +60,7 @@ export class EvictionManager {
   /** @returns whether a pod was evicted */
   async tryCheck(): Promise<boolean> {
     try {
-      const evicted = await this.look();
+      const evicted = await this.synchronize();
       this.#isBlind = false;
       return evicted;
     } catch (error) {
@@ -75,10 +75,10 @@ export class EvictionManager {
    * @returns whether a pod was evicted
    * @throws Error if node or container statistics are unavailable
    */
-  async look(): Promise<boolean> {
+  async synchronize(): Promise<boolean> {
     const { thresholds, transitionMs, clock, readSignals, recordNodeEvent, log } = this.#options;
     const seen = await readSignals();
-    const pressure = judge(thresholds, seen.observations, this.#state, { nowMs: clock.monotonicMs(), transitionMs });
+    const pressure = evaluateThresholds(thresholds, seen.observations, this.#state, { nowMs: clock.monotonicMs(), transitionMs });
     this.#state = pressure.state;
     this.#setConditions(pressure.conditions);
     if (await this.#evictOverStorageLimit()) return true;

@@ -14,7 +14,7 @@ import { pressureRefusal } from './admit.js';
 import { EvictionManager } from './eviction-manager.js';
 import { readSignals } from './node-signals.js';
 import { podUses } from './pod-usage.js';
-import { judge, noPressure, type Observations, type PressureState } from './pressure.js';
+import { evaluateThresholds, noPressure, type Observations, type PressureState } from './pressure.js';
 import { evictionMessage, type PodUse, rankForEviction } from './rank.js';
 import { hasStorageLimit, storageExcess } from './storage-limits.js';
 
@@ -98,7 +98,7 @@ test('honors soft grace periods, the minimum reclaim and the pressure transition
     [390, { 'memory.available': 16 }, [], undefined],
   ];
   for (const [atSeconds, seen, conditions, act] of steps) {
-    const pressure = judge(all, left(seen), state, { nowMs: atSeconds * 1_000, transitionMs: 300_000 });
+    const pressure = evaluateThresholds(all, left(seen), state, { nowMs: atSeconds * 1_000, transitionMs: 300_000 });
     state = pressure.state;
     assert.deepEqual([...pressure.conditions].sort(), [...conditions].sort(), `conditions at ${atSeconds} s`);
     assert.equal(pressure.act?.signal, act, `at ${atSeconds} s`);
@@ -211,21 +211,21 @@ test('under disk pressure deletes unused images first, then evicts non-critical 
     recordNodeEvent: (reason, message) => done.push(`${reason}: ${message}`),
     onChange: () => done.push([...manager.conditions].join() || 'well'),
   });
-  assert.equal(await manager.look(), true);
+  assert.equal(await manager.synchronize(), true);
   const met = 'EvictionThresholdMet: Attempting to reclaim ephemeral-storage';
   assert.deepEqual(done.splice(0), ['DiskPressure', met, 'images', 'Evicted large 1']);
-  assert.equal(await manager.look(), true);
+  assert.equal(await manager.synchronize(), true);
   assert.deepEqual(done.splice(0), [met, 'images', 'Evicted small 1']);
-  assert.equal(await manager.look(), false, 'nobody is left who may go');
+  assert.equal(await manager.synchronize(), false, 'nobody is left who may go');
   gain = 10;
-  assert.equal(await manager.look(), false);
+  assert.equal(await manager.synchronize(), false);
   assert.deepEqual(done.splice(0), [met, 'images', met, 'images']);
   clock.advance(300_000);
-  assert.equal(await manager.look(), false);
+  assert.equal(await manager.synchronize(), false);
   assert.deepEqual(done.splice(0), ['well']);
   pods = [pod('full')];
   full = 'full';
-  assert.equal(await manager.look(), true);
+  assert.equal(await manager.synchronize(), true);
   assert.deepEqual(done.splice(0), ['Evicted full 1 deserved'], 'that is no disruption');
 });
 
@@ -256,10 +256,10 @@ for (const [signal, condition, order] of [
       recordNodeEvent() {},
       onChange() {},
     });
-    assert.equal(await manager.look(), false);
+    assert.equal(await manager.synchronize(), false);
     assert.deepEqual([...manager.conditions], [condition]);
     clock.advance(60_000);
-    while (await manager.look()) clock.advance(1);
+    while (await manager.synchronize()) clock.advance(1);
     assert.deepEqual(
       evicted,
       order.map((name) => `${name} 5`),

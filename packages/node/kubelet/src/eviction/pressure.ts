@@ -32,7 +32,7 @@ export interface Pressure {
 }
 
 /** Evaluates the thresholds against the observed signals. */
-export function judge(
+export function evaluateThresholds(
   thresholds: readonly Threshold[],
   observations: Observations,
   before: PressureState,

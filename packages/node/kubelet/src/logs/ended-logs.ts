@@ -44,7 +44,7 @@ export class EndedLogs {
 
   constructor(options: EndedLogsOptions) {
     this.#options = options;
-    this.#lookLater();
+    this.#scheduleCheck();
   }
 
   close(): void {
@@ -133,14 +133,14 @@ export class EndedLogs {
     return found.sort((a, b) => a.atMs - b.atMs);
   }
 
-  #lookLater(): void {
+  #scheduleCheck(): void {
     const { clock, log } = this.#options;
     this.#cancel = clock.after(endedLogsTrimMs, async () => {
       const cancel = this.#cancel;
       await this.trim().catch((error: unknown) =>
         log.warn({ error: errorMessage(error) }, 'failed to delete expired container logs'),
       );
-      if (this.#cancel === cancel) this.#lookLater();
+      if (this.#cancel === cancel) this.#scheduleCheck();
     });
   }
 }

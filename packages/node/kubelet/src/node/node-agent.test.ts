@@ -6,9 +6,9 @@ import type { CallOptions, Informer, ResourceClient } from '@flotilla/client';
 import { until } from '@flotilla/testing';
 import { heartbeatTimeoutMs, leaseRenewMs } from '../limits.js';
 import { NodeAgent } from './node-agent.js';
-import type { NodeFacts } from './node-object.js';
+import type { NodeProperties } from './node-object.js';
 
-const facts = {
+const properties = {
   name: 'n1',
   address: '10.0.0.1',
   port: 10_250,
@@ -19,7 +19,7 @@ const facts = {
   providerId: '',
   info: {},
   reserved: () => 0,
-} as unknown as NodeFacts;
+} as unknown as NodeProperties;
 
 const readyOf = (status: NodeStatus | undefined) => status?.conditions?.find(({ type }) => type === 'Ready')?.status;
 
@@ -61,7 +61,7 @@ test('times out a hung Lease renewal, then rereads the Node and restores its Rea
   const informer = { get: () => seen, hasSynced: true } as unknown as Informer<Node>;
   const agent = new NodeAgent({
     capabilities: () => undefined,
-    facts,
+    facts: properties,
     rootDir: '/',
     statusIntervalMs: 3_600_000,
     statusReportMs: 3_600_000,
@@ -113,7 +113,7 @@ test('a status update restores the OS and architecture labels', async (t) => {
     },
   } as unknown as ResourceClient<Node>;
   const agent = new NodeAgent({
-    facts: { ...facts, info: { ...facts.info, architecture: 'arm64' } },
+    facts: { ...properties, info: { ...properties.info, architecture: 'arm64' } },
     rootDir: '/',
     statusIntervalMs: 3_600_000,
     statusReportMs: 3_600_000,

@@ -6,7 +6,7 @@ import { heartbeatTimeoutMs, leaseRenewMs } from '../limits.js';
 import { apiMicroTime } from '../status/api-time.js';
 import { readMachine } from './machine.js';
 import {
-  type NodeFacts,
+  type NodeProperties,
   newNode,
   nodeStatus,
   nodeStatusPatch,
@@ -17,7 +17,7 @@ import {
 import type { RuntimeCapabilities } from './runtime-capabilities.js';
 
 export interface NodeAgentOptions {
-  readonly facts: NodeFacts;
+  readonly facts: NodeProperties;
   readonly rootDir: string;
   readonly readMachine?: typeof readMachine;
   readonly statusIntervalMs: number;

@@ -1,11 +1,15 @@
 import type { ContainerRuntime } from '@flotilla/runtimes';
 import type { KubeletConfig } from '../config.js';
 import { type MachineInfo, readMachineInfo } from './machine.js';
-import type { NodeFacts } from './node-object.js';
+import type { NodeProperties } from './node-object.js';
 import { reservedOf } from './reserved.js';
 
 /** Node properties that are constant while the kubelet runs. */
-export function nodeFacts(config: KubeletConfig, runtime: ContainerRuntime, info: MachineInfo = readMachineInfo()): NodeFacts {
+export function nodeProperties(
+  config: KubeletConfig,
+  runtime: ContainerRuntime,
+  info: MachineInfo = readMachineInfo(),
+): NodeProperties {
   const { settings, thresholds } = config;
   return {
     name: config.nodeName,

@@ -4,16 +4,16 @@ import type { Node, NodeStatus } from '@flotilla/api';
 import { HollowRuntime } from '../testing/hollow-runtime.js';
 import type { Machine } from './machine.js';
 import { nodeEvents } from './node-events.js';
-import { type NodeFacts, newNode, nodeStatus, nodeStatusPatch, statusKey } from './node-object.js';
+import { type NodeProperties, newNode, nodeStatus, nodeStatusPatch, statusKey } from './node-object.js';
 import { readCapabilities } from './runtime-capabilities.js';
 
-const facts = {
+const properties = {
   name: 'node-1',
   address: '10.0.0.1',
   port: 10_250,
   maxPods: 10,
   reserved: () => 0,
-} as Partial<NodeFacts> as NodeFacts;
+} as Partial<NodeProperties> as NodeProperties;
 const machine: Machine = {
   cpus: 2,
   memoryBytes: 2 ** 30,
@@ -25,8 +25,8 @@ const machine: Machine = {
   pidsMax: 100,
   pids: 1,
 };
-const statusAfter = (old: NodeStatus | undefined, more: Partial<NodeFacts> = {}) =>
-  nodeStatus({ ...facts, ...more }, machine, { ready: true, message: '', pressures: new Set(), images: [] }, old, 0);
+const statusAfter = (old: NodeStatus | undefined, more: Partial<NodeProperties> = {}) =>
+  nodeStatus({ ...properties, ...more }, machine, { ready: true, message: '', pressures: new Set(), images: [] }, old, 0);
 
 test('extended resources in capacity are allocatable until they are removed', () => {
   const plain = statusAfter(undefined);
@@ -43,9 +43,9 @@ test('extended resources in capacity are allocatable until they are removed', ()
 
 test("with an external cloud provider, registers with the uninitialized taint and keeps the cloud's addresses", () => {
   const registered = (givenIp: string | undefined) => {
-    const more = { cloud: { givenIp }, taints: [], labels: {}, providerId: '', info: {} } as unknown as Partial<NodeFacts>;
+    const more = { cloud: { givenIp }, taints: [], labels: {}, providerId: '', info: {} } as unknown as Partial<NodeProperties>;
     const status = statusAfter(undefined, more);
-    return { status, more, node: newNode({ ...facts, ...more } as unknown as NodeFacts, status) };
+    return { status, more, node: newNode({ ...properties, ...more } as unknown as NodeProperties, status) };
   };
   const { status, more, node } = registered(undefined);
   assert.deepEqual(node.spec?.taints, [
@@ -72,7 +72,7 @@ test("the status shows the runtime's features and handlers, and keeps them until
     images: [],
     capabilities: await readCapabilities(runtime),
   };
-  const status = nodeStatus(facts, machine, state, undefined, 0);
+  const status = nodeStatus(properties, machine, state, undefined, 0);
   const features = { recursiveReadOnlyMounts: true, userNamespaces: true };
   assert.deepEqual(status.features, { supplementalGroupsPolicy: true });
   assert.deepEqual(

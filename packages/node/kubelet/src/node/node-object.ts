@@ -7,7 +7,7 @@ import { apiTime } from '../status/api-time.js';
 import type { Machine, MachineInfo } from './machine.js';
 import type { RuntimeCapabilities } from './runtime-capabilities.js';
 
-export interface NodeFacts {
+export interface NodeProperties {
   readonly name: string;
   readonly address: string;
   readonly externalAddress?: string | undefined;
@@ -45,7 +45,7 @@ const uninitialized: Taint = { key: 'node.cloudprovider.kubernetes.io/uninitiali
 const providedIp = 'alpha.kubernetes.io/provided-node-ip';
 
 /** The Node as this kubelet registers it. */
-export function newNode(facts: NodeFacts, status: NodeStatus): Node {
+export function newNode(facts: NodeProperties, status: NodeStatus): Node {
   const { name, labels, info, providerId, cloud } = facts;
   const taints = [...facts.taints, ...(cloud === undefined ? [] : [uninitialized])];
   return {
@@ -72,7 +72,7 @@ export function newNode(facts: NodeFacts, status: NodeStatus): Node {
 }
 
 /** The OS and architecture labels that the Node has lost or that differ; undefined if none. */
-export function platformLabelsPatch(facts: NodeFacts, { metadata }: Node): Readonly<Record<string, string>> | undefined {
+export function platformLabelsPatch(facts: NodeProperties, { metadata }: Node): Readonly<Record<string, string>> | undefined {
   const wrong = Object.entries(newNode(facts, {}).metadata.labels ?? {}).filter(
     ([key, value]) => (key === 'kubernetes.io/os' || key === 'kubernetes.io/arch') && metadata.labels?.[key] !== value,
   );
@@ -84,7 +84,7 @@ export function platformLabelsPatch(facts: NodeFacts, { metadata }: Node): Reado
  * unchanged.
  */
 export function nodeStatus(
-  facts: NodeFacts,
+  facts: NodeProperties,
   machine: Machine,
   state: NodeState,
   old: NodeStatus | undefined,
@@ -129,7 +129,7 @@ export function nodeStatus(
 
 /** With an external cloud provider, keeps the addresses that the Node already has. */
 function addressesOf(
-  { name, address, externalAddress, cloud }: NodeFacts,
+  { name, address, externalAddress, cloud }: NodeProperties,
   known: readonly NodeAddress[],
 ): readonly NodeAddress[] {
   if (cloud !== undefined && known.length > 0) return known;

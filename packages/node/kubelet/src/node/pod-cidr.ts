@@ -36,7 +36,7 @@ export class PodCidr {
     } catch {
       return; // no CIDR was saved
     }
-    if (this.#cidr !== '') await this.#tell(this.#cidr);
+    if (this.#cidr !== '') await this.#updateRuntime(this.#cidr);
   }
 
   /**
@@ -51,10 +51,10 @@ export class PodCidr {
     } catch (error) {
       ignoreCodes('ENOSPC', 'EDQUOT')(error); // on a full disk, the next start saves the CIDR
     }
-    await this.#tell(cidr);
+    await this.#updateRuntime(cidr);
   }
 
-  async #tell(cidr: string): Promise<void> {
+  async #updateRuntime(cidr: string): Promise<void> {
     try {
       if (this.#options.isLocal) makeRangeLocal(cidr);
     } catch (error) {

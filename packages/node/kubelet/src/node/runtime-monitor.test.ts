@@ -72,7 +72,7 @@ test('a runtime is down after 30 s of errors, and ready again after one successf
   await monitor.check();
   assert.deepEqual(monitor.readiness, { ready: false, message: 'container runtime is down' });
   let tries = 0;
-  const done = monitor.insist(async () => {
+  const done = monitor.retryOnRuntimeError(async () => {
     tries++;
     await runtime.status();
   }, end.signal);

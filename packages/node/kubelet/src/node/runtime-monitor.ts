@@ -16,7 +16,7 @@ export interface RuntimeMonitorOptions {
 export class RuntimeMonitor {
   readonly #options: RuntimeMonitorOptions;
   #podCidr: string | undefined;
-  #toldCidr: string | undefined;
+  #appliedCidr: string | undefined;
   #status: RuntimeStatus | undefined;
   #capabilities: RuntimeCapabilities | undefined;
   #answeredAtMs = 0;
@@ -45,7 +45,7 @@ export class RuntimeMonitor {
     const tick = () => {
       if (signal.aborted) return;
       void this.check();
-      this.#judge(); // detects a runtime whose status call hangs
+      this.#updateReadiness(); // detects a runtime whose status call hangs
       this.#cancel = this.#options.clock.after(runtimeCheckMs, tick);
     };
     tick();
@@ -62,7 +62,7 @@ export class RuntimeMonitor {
   check(): Promise<void> {
     this.#check ??= this.#ask().finally(() => {
       this.#check = undefined;
-      this.#judge();
+      this.#updateReadiness();
     });
     return this.#check;
   }
@@ -101,7 +101,7 @@ export class RuntimeMonitor {
   }
 
   /** Runs `work`, retrying for as long as it fails with a RuntimeError. */
-  async insist(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
+  async retryOnRuntimeError(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
     for (;;) {
       try {
         return await work();
@@ -116,8 +116,8 @@ export class RuntimeMonitor {
     const { runtime, clock, log } = this.#options;
     try {
       const podCidr = this.#podCidr;
-      if (podCidr !== undefined && podCidr !== this.#toldCidr) await runtime.updateRuntimeConfig(podCidr);
-      this.#toldCidr = podCidr;
+      if (podCidr !== undefined && podCidr !== this.#appliedCidr) await runtime.updateRuntimeConfig(podCidr);
+      this.#appliedCidr = podCidr;
       const status = await runtime.status();
       this.#capabilities ??= await readCapabilities(runtime);
       this.#status = status;
@@ -129,7 +129,7 @@ export class RuntimeMonitor {
     }
   }
 
-  #judge(): void {
+  #updateReadiness(): void {
     if (this.#status === undefined) return;
     const { clock, log, onChange } = this.#options;
     const isDown = clock.monotonicMs() - this.#answeredAtMs > runtimeSilenceMaxMs;

@@ -21,7 +21,7 @@ export class PodReporter {
   readonly #subject: Subject;
   /** When the pod was first seen; undefined once its start duration is recorded. */
   #pendingSinceMs: number | undefined;
-  #lastBegun = 0;
+  #lastStarted = 0;
   #lastReported = 0;
 
   constructor(deps: PodWorkerDeps, subject: Subject) {
@@ -45,7 +45,7 @@ export class PodReporter {
     const { statuses, probes, clock, runtime, hostIp, runtimePod, volumes, starter, times, withTerminationMessages } = this.#deps;
     const subject = this.#subject;
     if (subject.isGone()) return;
-    const sequence = ++this.#lastBegun;
+    const sequence = ++this.#lastStarted;
     const uid = podUid(subject.pod());
     // Read before the runtime, so that a terminal phase never comes with older container states.
     const state = subject.state();

@@ -53,18 +53,18 @@ export class ManifestDirectory {
    */
   follow(listener: (pods: readonly Pod[]) => void, signal: AbortSignal): void {
     const { clock, everyMs } = this.#options;
-    const look = () => {
+    const rescan = () => {
       if (signal.aborted) return;
       listener(this.read());
       this.#watch(() => {
         this.#cancel(); // debounce partial writes
-        this.#cancel = clock.after(manifestSettleMs, look);
+        this.#cancel = clock.after(manifestSettleMs, rescan);
       });
       this.#cancel();
-      this.#cancel = clock.after(everyMs, look);
+      this.#cancel = clock.after(everyMs, rescan);
     };
     signal.addEventListener('abort', () => this.#close(), { once: true });
-    look();
+    rescan();
   }
 
   #pods(): readonly Pod[] {

@@ -46,7 +46,7 @@ export class StaticPods {
   set(pods: readonly Pod[]): void {
     this.#wanted = new Map(pods.map((pod) => [podKey(pod), pod]));
     for (const [key, { pod, ending }] of this.#running) {
-      if (ending || podUid(this.#wanted.get(key) ?? nobody) === podUid(pod)) continue;
+      if (ending || podUid(this.#wanted.get(key) ?? emptyPod) === podUid(pod)) continue;
       this.#running.set(key, { pod, ending: true });
       if (!this.#deps.workers.remove(pod)) this.finished(podUid(pod)); // the pod had not started yet
     }
@@ -136,4 +136,4 @@ export class StaticPods {
   }
 }
 
-const nobody: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: {}, spec: { containers: [] } };
+const emptyPod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: {}, spec: { containers: [] } };

@@ -34,7 +34,7 @@ const assumedCompletion = {
 export function podStatus(input: PodStatusInput): PodStatus {
   const { pod, runtime, hostIp } = input;
   const old = pod.status ?? {};
-  if (hasNeverBegun(input)) return summaryOf(input, 'Failed');
+  if (hasNeverStarted(input)) return summaryOf(input, 'Failed');
   // The condition stays True when init containers run again, or are deleted.
   const wasInitialized = old.conditions?.some(({ type, status }) => type === 'Initialized' && status === 'True') === true;
   const initialized = wasInitialized || isInitialized(pod, runtime, input.isStarted);
@@ -106,7 +106,7 @@ function summaryOf({ pod, finished, startTimeMs }: PodStatusInput, phase: Requir
 }
 
 /** A rejected pod gets no container statuses, or clients would show `ContainerCreating` forever. */
-function hasNeverBegun({ pod, runtime, finished }: PodStatusInput): boolean {
+function hasNeverStarted({ pod, runtime, finished }: PodStatusInput): boolean {
   if (finished?.refused === true) return true;
   return recordedFinish(pod)?.phase === 'Failed' && pod.status?.containerStatuses === undefined && runtime.sandbox === undefined;
 }

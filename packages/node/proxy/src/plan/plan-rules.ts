@@ -1,10 +1,10 @@
 import type { EndpointSlice, Service } from '@flotilla/api';
 import type { Warning } from '../warnings.js';
 import { groupSlices, sliceService } from './endpoints.js';
-import { planService, type Surroundings, serviceName } from './plan-service.js';
+import { type NodeContext, planService, serviceName } from './plan-service.js';
 import { type Rule, type RuleKind, ruleKey } from './rule.js';
 
-export interface RuleInputs extends Surroundings {
+export interface RuleInputs extends NodeContext {
   readonly services: readonly Service[];
   readonly slices: readonly EndpointSlice[];
 }
@@ -120,7 +120,7 @@ function withOtherEndpoints(last: Plan, { services, slices, ...surroundings }: R
   return replaced.size === 0 ? last.rules : last.rules.map((rule) => replaced.get(rule) ?? rule);
 }
 
-function planOne(service: Service, slices: readonly EndpointSlice[], surroundings: Surroundings): ServicePlan {
+function planOne(service: Service, slices: readonly EndpointSlice[], surroundings: NodeContext): ServicePlan {
   const planned = planService(service, slices, surroundings);
   const rules = new Map<string, Rule>();
   for (const rule of planned.rules) {

@@ -8,7 +8,7 @@ import { familyOf } from './ip-address.js';
 import { type Protocol, parseProtocol, type Rule, type Target } from './rule.js';
 
 /** The node properties that rules depend on. */
-export interface Surroundings extends Place {
+export interface NodeContext extends Place {
   /** The addresses on which this node serves node ports. */
   readonly nodePortAddresses: readonly Ip[];
   /** The addresses in this node's status. */
@@ -36,7 +36,7 @@ export const otherProxyLabel = 'service.kubernetes.io/service-proxy-name';
 const affinitySecondsDefault = 10_800;
 
 /** Plans one Service's rules on this node. Invalid fields are skipped with a warning. */
-export function planService(service: Service, slices: readonly EndpointSlice[], surroundings: Surroundings): PlannedService {
+export function planService(service: Service, slices: readonly EndpointSlice[], surroundings: NodeContext): PlannedService {
   if (!isProxied(service)) return { rules: [], warnings: [] };
   const addresses = serviceAddresses(service, surroundings.nodeIps ?? []);
   const warnings = [

@@ -18,7 +18,7 @@ import { firstAddress } from '../plan/ip-address.js';
 import type { PodRoute } from '../plan/plan-routes.js';
 
 /** A row of `ip -j route`. */
-interface Way {
+interface RouteRow {
   readonly dst?: string;
   readonly gateway?: string;
   readonly dev?: string;
@@ -62,7 +62,7 @@ export class Overlay {
 
   /** The host's directly connected subnets. */
   async #neighbourhood(): Promise<readonly Ipv4Range[]> {
-    const ways = parseWays(await this.#run('ip', ['-j', '-4', 'route', 'show', 'proto', 'kernel']));
+    const ways = parseRouteRows(await this.#run('ip', ['-j', '-4', 'route', 'show', 'proto', 'kernel']));
     return ways.flatMap(({ dst = '', gateway }) => (gateway === undefined ? (parseIpv4Range(dst) ?? []) : []));
   }
 
@@ -104,7 +104,7 @@ export class Overlay {
   async #uplink(peers: readonly Ip[]): Promise<{ readonly dev: SafeText; readonly prefsrc: Ip }> {
     for (const peer of peers) {
       // `ip` fails if there is no route.
-      const [way] = parseWays(await this.#run('ip', ['-j', '-4', 'route', 'get', peer]).catch(() => ''));
+      const [way] = parseRouteRows(await this.#run('ip', ['-j', '-4', 'route', 'get', peer]).catch(() => ''));
       const prefsrc = parseIp(way?.prefsrc ?? '');
       if (way?.dev !== undefined && way.type !== 'local' && prefsrc !== undefined) return { dev: safeName(way.dev), prefsrc };
     }
@@ -116,8 +116,8 @@ export class Overlay {
   }
 }
 
-function parseWays(text: string): readonly Way[] {
-  return JSON.parse(text || '[]') as readonly Way[]; // iproute2's own format
+function parseRouteRows(text: string): readonly RouteRow[] {
+  return JSON.parse(text || '[]') as readonly RouteRow[]; // iproute2's own format
 }
 
 /** The VXLAN network identifier (VNI), which separates this overlay from others on the port. */

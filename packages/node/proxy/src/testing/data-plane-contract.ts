@@ -69,9 +69,9 @@ export function testDataPlane(
     const young = await servers.serve(backend, 'young');
     await plane.apply([testRule(service, 18_004, [old])]);
     const connection = await clients.open(service, 18_004);
-    assert.equal(await clients.say(connection, 'before'), 'before');
+    assert.equal(await clients.roundTrip(connection, 'before'), 'before');
     await plane.apply([testRule(service, 18_004, [young], { known: new Set([targetKey(old), targetKey(young)]) })]);
-    assert.equal(await clients.say(connection, 'after'), 'after');
+    assert.equal(await clients.roundTrip(connection, 'after'), 'after');
     assert.equal(await clients.ask(service, 18_004), 'young');
   });
 
@@ -100,7 +100,7 @@ export function testDataPlane(
     await plane.apply(rules());
     const connection = await clients.open(service, 18_009);
     for (const text of ['one', 'two', 'three']) {
-      assert.equal(await clients.say(connection, text), text);
+      assert.equal(await clients.roundTrip(connection, text), text);
       await plane.apply(rules());
     }
   });

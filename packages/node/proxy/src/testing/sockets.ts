@@ -71,7 +71,7 @@ export class Sockets {
     }
   }
 
-  /** @returns a connection ID, for `say` and `ended` */
+  /** @returns a connection ID, for `roundTrip` and `ended` */
   async open(host: string, port: number, from?: string): Promise<number> {
     const socket = connect({ host, port, ...(from !== undefined && { localAddress: from }) });
     const id = this.#keep(socket);
@@ -85,7 +85,7 @@ export class Sockets {
   }
 
   /** Sends text and returns the next chunk received. */
-  async say(id: number, text: string): Promise<string> {
+  async roundTrip(id: number, text: string): Promise<string> {
     const socket = this.#sockets.get(id);
     if (socket === undefined) throw new Error('no such connection');
     socket.write(text);

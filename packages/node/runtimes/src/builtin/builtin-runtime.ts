@@ -189,7 +189,7 @@ export class BuiltinRuntime extends LocalRuntime {
     await releaseBundle(container.dir, container.record);
     await super.removeContainer(containerId);
     await this.#use
-      .tell(this.#imagesInUse())
+      .record(this.#imagesInUse())
       .catch((error: unknown) => this.options.log.warn({ err: error }, 'failed to record that an image is no longer in use'));
   }
 
@@ -215,7 +215,7 @@ export class BuiltinRuntime extends LocalRuntime {
   }
 
   async removeUnusedImages(): Promise<void> {
-    await this.#use.tell(this.#imagesInUse()).catch(ignoreCodes('ENOSPC', 'EDQUOT')); // an earlier attempt may have failed
+    await this.#use.record(this.#imagesInUse()).catch(ignoreCodes('ENOSPC', 'EDQUOT')); // an earlier attempt may have failed
     await this.#use.collect(urgent(this.#collection));
   }
 
@@ -333,7 +333,7 @@ export class BuiltinRuntime extends LocalRuntime {
   async #withImages<T>({ id, dir }: ContainerIdentity, imageIds: readonly string[], create: () => Promise<T>): Promise<T> {
     this.#pendingImages.set(id, imageIds);
     try {
-      await this.#use.tell(this.#imagesInUse());
+      await this.#use.record(this.#imagesInUse());
       return await create();
     } catch (error) {
       await detachMounts(dir);

@@ -36,7 +36,7 @@ export class ContainerPipes {
   constructor(dir: string) {
     this.#dir = dir;
     try {
-      this.#watcher = watch(dir, () => this.look());
+      this.#watcher = watch(dir, () => this.sync());
       this.#watcher.on('error', () => {});
     } catch {
       // the container was already removed
@@ -44,16 +44,16 @@ export class ContainerPipes {
   }
 
   /** Reads the container's state files and starts or finishes copying accordingly. */
-  look(): void {
+  sync(): void {
     try {
-      this.#look();
+      this.#sync();
     } catch (error) {
       // One process serves all containers, and must outlive the failure of one.
       reportProblem(`failed to copy the output of ${this.#dir}`, error);
     }
   }
 
-  #look(): void {
+  #sync(): void {
     const record = readRecord(this.#dir);
     if (record === undefined) return;
     if (record.tty || readJson(this.#dir, exitFile) !== undefined) {

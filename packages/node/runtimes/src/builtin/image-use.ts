@@ -15,8 +15,8 @@ export class ImageUse {
   readonly #store: ImageStore;
   readonly #node: string;
   readonly #options: ImageUseOptions;
-  #told = '';
-  #telling: Promise<unknown> = Promise.resolve();
+  #recorded = '';
+  #recording: Promise<unknown> = Promise.resolve();
   #cancel: Cancel | undefined;
 
   /** @param node identifies this node among those that share the store */
@@ -32,15 +32,15 @@ export class ImageUse {
    * Records the images in use. Call it before mounting and after unmounting a container's layers.
    * @throws ImageError if one of the images has been deleted
    */
-  tell(imageIds: Iterable<string>): Promise<void> {
+  record(imageIds: Iterable<string>): Promise<void> {
     const ids = [...new Set(imageIds)].sort();
     const text = ids.join();
-    const told = this.#telling.then(async () => {
-      if (text === this.#told) return;
+    const told = this.#recording.then(async () => {
+      if (text === this.#recorded) return;
       await this.#store.markInUse(this.#node, new Set(ids));
-      this.#told = text;
+      this.#recorded = text;
     });
-    this.#telling = Promise.allSettled([told]); // the caller gets the error
+    this.#recording = Promise.allSettled([told]); // the caller gets the error
     return told;
   }
 

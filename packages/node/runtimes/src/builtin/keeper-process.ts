@@ -11,7 +11,7 @@ import { identify, isAlive, type ProcessIdentity, signalQuietly } from '../local
 const program = fileURLToPath(new URL('./keeper.js', import.meta.url));
 const file = 'keeper.json';
 const recordBytesMax = 256;
-const lookMs = 1_000;
+const pollIntervalMs = 1_000;
 
 /** Keeps the node's log keeper process running. Like containers, it outlives the kubelet. */
 export class KeeperProcess {
@@ -32,7 +32,7 @@ export class KeeperProcess {
   }
 
   start(): void {
-    this.#look();
+    this.#poll();
   }
 
   /** Stops supervising the keeper, which keeps running. */
@@ -47,7 +47,7 @@ export class KeeperProcess {
     if (keeper !== undefined && isAlive(keeper)) signalQuietly(keeper.pid, 'SIGTERM');
   }
 
-  #look(): void {
+  #poll(): void {
     try {
       this.#keeper ??= readJson<ProcessIdentity>(this.#dir, file);
       if (this.#keeper === undefined || !isAlive(this.#keeper)) this.#spawn();
@@ -56,7 +56,7 @@ export class KeeperProcess {
     } catch (error) {
       this.#log.error({ err: error }, 'failed to start the log keeper');
     }
-    this.#cancel = this.#clock.after(lookMs, () => this.#look());
+    this.#cancel = this.#clock.after(pollIntervalMs, () => this.#poll());
   }
 
   /** On a full disk the file is overwritten in place, so that the next kubelet starts no second keeper. */

@@ -10,19 +10,19 @@ import { ContainerPipes } from './container-pipes.js';
 const dir = process.argv[2] ?? '';
 const kept = new Map<string, ContainerPipes>();
 
-function look(): void {
+function sync(): void {
   const names = new Set(readdirSync(dir).filter((name) => !name.includes('.')));
   for (const name of names) {
     if (kept.has(name)) continue;
     const container = new ContainerPipes(join(dir, name));
     kept.set(name, container);
-    container.look();
+    container.sync();
   }
   for (const name of kept.keys()) if (!names.has(name)) kept.delete(name);
 }
 
-watch(dir, look);
-look();
+watch(dir, sync);
+sync();
 collectWhenQuiet(systemClock);
 process.title = `flotilla log keeper ${dir}`;
 process.on('SIGHUP', () => {}); // outlives the kubelet that started it

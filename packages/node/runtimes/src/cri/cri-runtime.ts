@@ -70,7 +70,7 @@ export class CriRuntime implements ContainerRuntime {
   #sandboxImage: Promise<void> | undefined;
   #knowsPodCidr = false;
   /** Read once: a change to the runtime's configuration needs a kubelet restart. */
-  readonly #facts = once(() => readRuntimeInfo(this.#client));
+  readonly #runtimeInfo = once(() => readRuntimeInfo(this.#client));
   readonly #prepared = once(() => this.#prepare());
 
   /** @param version the runtime's response to `Version` */
@@ -100,7 +100,7 @@ export class CriRuntime implements ContainerRuntime {
     const condition = (type: string) => status?.conditions.find((one) => one.type === type);
     const runtime = condition('RuntimeReady');
     const network = condition('NetworkReady');
-    if (!this.#knowsPodCidr && network?.status === true && (await isOwnCniConfig((await this.#facts()).cniConfDir)))
+    if (!this.#knowsPodCidr && network?.status === true && (await isOwnCniConfig((await this.#runtimeInfo()).cniConfDir)))
       return { runtimeReady: true, networkReady: false, message: 'node has no podCIDR yet' }; // the CNI configuration may belong to another cluster
     return {
       runtimeReady: runtime?.status === true,
@@ -110,16 +110,16 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   async features(handler: string): Promise<RuntimeFeatures> {
-    return { ...(await this.#facts()).features(handler), ...imageVolumeSupport(this.name, this.version) };
+    return { ...(await this.#runtimeInfo()).features(handler), ...imageVolumeSupport(this.name, this.version) };
   }
 
   async handlers(): Promise<readonly string[]> {
-    return (await this.#facts()).handlers;
+    return (await this.#runtimeInfo()).handlers;
   }
 
   async updateRuntimeConfig(podCidr: string): Promise<void> {
     const { rootDir, log } = this.#options;
-    const { cniConfDir: confDir, cniBinDirs: binDirs } = await this.#facts();
+    const { cniConfDir: confDir, cniBinDirs: binDirs } = await this.#runtimeInfo();
     await writeCniConfig({ podCidr, confDir, binDirs, leasesDir: join(rootDir, 'pod-addresses'), log });
     this.#knowsPodCidr = true;
     await this.#client.call(runtimeService.updateRuntimeConfig, { runtimeConfig: { networkConfig: { podCidr } } });
@@ -263,7 +263,7 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   async #prepare(): Promise<CriRuntimeInfo> {
-    const facts = await this.#facts();
+    const facts = await this.#runtimeInfo();
     const image = facts.sandboxImage;
     if (image !== undefined) await ensureSandboxImage(image, this.#images, this.#options.log);
     return facts;

@@ -88,7 +88,7 @@ export class Relist {
     const changed = new Set<string>();
     for (const [id, { state, podUid }] of now) if (before.get(id)?.state !== state) changed.add(podUid);
     for (const [id, { podUid }] of before) if (!now.has(id)) changed.add(podUid);
-    for (const podUid of changed) this.#tell(podUid);
+    for (const podUid of changed) this.#notify(podUid);
   }
 
   /** Streams container events, reconnecting until aborted or the runtime returns Unimplemented. */
@@ -99,7 +99,7 @@ export class Relist {
         for await (const { podSandboxStatus } of client.stream(runtimeService.getContainerEvents, {}, signal)) {
           this.#hasEvents = true;
           const uid = podSandboxStatus?.labels[labels.podUid];
-          if (uid !== undefined) this.#tell(uid);
+          if (uid !== undefined) this.#notify(uid);
         }
       } catch (error) {
         if (isCode(error, 'Unimplemented')) return;
@@ -109,7 +109,7 @@ export class Relist {
     }
   }
 
-  #tell(podUid: string): void {
+  #notify(podUid: string): void {
     for (const listener of [...this.#listeners]) listener(podUid);
   }
 }

@@ -84,7 +84,7 @@ export function dashboard({ cluster, paths, dashboardAddress: address }: Plan): 
 }
 
 /** The port forwarder from this machine into namespace hosts. It runs on their bridge. */
-export function doors({ cluster, paths }: Plan, always: readonly string[]): ProcessSpec {
+export function portForwarder({ cluster, paths }: Plan, always: readonly string[]): ProcessSpec {
   const { nodes, bridge } = cluster;
   const port = 10_254;
   const [node] = nodes;

@@ -159,7 +159,7 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
     // With a virtual IP, the load balancer binds the same port, so the API server cannot bind
     // 0.0.0.0.
     apiserver: [
-      ...(virtualIp === undefined ? ['--bind-address=0.0.0.0'] : restless.apiserver),
+      ...(virtualIp === undefined ? ['--bind-address=0.0.0.0'] : fastHealthChecks.apiserver),
       '--anonymous-auth=true',
       '--enable-bootstrap-token-auth=true',
     ],
@@ -227,7 +227,7 @@ export function hasNodeBalancer({ controlPlane, settings }: Machine): boolean {
 /**
  * Fast health checks: all clients are blocked while an unhealthy API server holds the virtual IP.
  */
-const restless = {
+const fastHealthChecks = {
   balancer: ['--health-check-interval=1s', '--health-check-fall=2'],
   apiserver: ['--etcd-healthcheck-timeout=1s', '--etcd-readycheck-timeout=1s'],
 };
@@ -245,7 +245,7 @@ function balancerOf(plan: Plan, host: Host, virtualIp: string): ProcessSpec {
   const spec = loadbalancer({ ...plan, cluster, statsAddress: `${host.address}:${statsPort}` });
   // Every control plane has the same service account key, and no other node has it.
   const key = `--virtual-ip-key-file=${join(plan.paths.pki, 'sa.key')}`;
-  return { ...spec, host: host.name, args: [...spec.args, ...restless.balancer, key, `--virtual-ip=${virtualIp}`] };
+  return { ...spec, host: host.name, args: [...spec.args, ...fastHealthChecks.balancer, key, `--virtual-ip=${virtualIp}`] };
 }
 
 /** A host's entry in `--initial-cluster`. */

@@ -1,4 +1,4 @@
-import { dashboard, dns, doors, gateway, metrics, serviceForwarder } from './addon-components.js';
+import { dashboard, dns, gateway, metrics, portForwarder, serviceForwarder } from './addon-components.js';
 import { type AddonName, hasAddon } from './addon-names.js';
 import type { Cluster, Host } from './cluster.js';
 import { apiserver, controllerManager, kubelet, loadbalancer, proxy, scheduler, store } from './components.js';
@@ -61,8 +61,8 @@ export function namespaceProcesses(
     quiet: true,
   };
   const planned = planProcesses(plan);
-  const always = outsideView(cluster, [doors(plan, []), ...planned], ports).doors;
-  return withExtraArgs(outsideView(cluster, [doors(plan, always), ...planned], ports).specs, extraArgs);
+  const always = outsideView(cluster, [portForwarder(plan, []), ...planned], ports).doors;
+  return withExtraArgs(outsideView(cluster, [portForwarder(plan, always), ...planned], ports).specs, extraArgs);
 }
 
 /**

@@ -8,7 +8,7 @@ import { controlPlaneWaitMs, discoveryTimeoutMs, nodeWaitMs } from '../limits.js
 import { type Reached, waitFor } from '../wait-for.js';
 
 /** After this many restarts, an unhealthy process is considered permanently failed. */
-const hopelessRestarts = 6;
+const startupRestartsMax = 6;
 
 /**
  * Waits until this machine's API server is ready.
@@ -74,7 +74,7 @@ export async function storeListens(state: StateDir, { address }: Host): Promise<
  */
 export async function observe(state: StateDir, reached: Reached): Promise<readonly ProcessStatus[] | undefined> {
   const processes = await new ControlClient(state).processes();
-  const hopeless = processes?.find(({ restarts, healthy }) => restarts >= hopelessRestarts && !healthy);
+  const hopeless = processes?.find(({ restarts, healthy }) => restarts >= startupRestartsMax && !healthy);
   if (hopeless !== undefined) throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(state, hopeless.name)}`);
   for (const milestone of processMilestones(processes ?? [])) reached(milestone);
   return processes;

@@ -23,8 +23,8 @@ export function archiveInstaller(machines: RemoteMachines, archives: readonly Ar
       set -e
       upload=$(mktemp) && trap 'rm -f "$upload"' EXIT && cat >"$upload"
       sh -c ${shellQuote(readFileSync(installScript, 'utf8'))} install.sh --archive "$upload" --sha256 ${sha256}`;
-    const tell = (line: string) => machines.report(shell.host.name, line);
-    await withProgress(() => `Installing flotilla on ${shell.host.name}`, shell.run(script, { input: path, tell }));
+    const onLine = (line: string) => machines.report(shell.host.name, line);
+    await withProgress(() => `Installing flotilla on ${shell.host.name}`, shell.run(script, { input: path, onLine }));
   };
   return {
     async isInstalled(shell) {

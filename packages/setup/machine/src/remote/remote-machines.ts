@@ -26,7 +26,7 @@ export class RemoteMachines {
    * @returns its standard output
    */
   run(host: RemoteHost, command: string, text?: string): Promise<string> {
-    return this.#shell(host).run(command, { text, tell: (line) => void (/^\[/.test(line) && this.report(host.name, line)) });
+    return this.#shell(host).run(command, { text, onLine: (line) => void (/^\[/.test(line) && this.report(host.name, line)) });
   }
 
   read(host: RemoteHost, path: string): Promise<string> {

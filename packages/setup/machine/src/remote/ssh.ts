@@ -32,7 +32,7 @@ export class RemoteShell {
   /**
    * @param input a file to use as the script's standard input
    * @param text the standard input, if `input` is unset
-   * @param tell called with each line of standard output as it arrives
+   * @param onLine called with each line of standard output as it arrives
    * @returns the script's standard output; its progress lines are forwarded to standard error
    * @throws ConfigError with the rest of its standard error if it fails
    */
@@ -41,8 +41,8 @@ export class RemoteShell {
     {
       input,
       text,
-      tell,
-    }: { readonly input?: string; readonly text?: string | undefined; readonly tell?: (line: string) => void } = {},
+      onLine,
+    }: { readonly input?: string; readonly text?: string | undefined; readonly onLine?: (line: string) => void } = {},
   ): Promise<string> {
     const { name, user, password, address } = this.host;
     const asRoot = user === 'root' ? '' : `sudo ${password === undefined ? '-n' : "-S -p ''"} `;
@@ -68,7 +68,7 @@ export class RemoteShell {
       output += text;
       const lines = (line + text).split('\n');
       line = lines.pop() ?? '';
-      for (const complete of lines) tell?.(complete);
+      for (const complete of lines) onLine?.(complete);
     });
     const code = await new Promise<number | null>((resolve, reject) => {
       child.once('error', (error) =>

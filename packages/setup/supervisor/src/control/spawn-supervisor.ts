@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { flotillaCommand, type StateDir } from '@flotilla/cluster';
-import { collectingEarly, thriftyAllocator } from '../processes/memory-settings.js';
+import { collectingEarly, mallocSettings } from '../processes/memory-settings.js';
 import { ownCgroup } from '../system/own-cgroup.js';
 
 /**
@@ -14,7 +14,7 @@ export function spawnSupervisor(state: StateDir, ...flags: readonly string[]): v
   const output = openSync(join(state.logs, 'supervisor.log'), 'a', 0o600);
   const [executable = '', ...leading] = [...ownCgroup(), ...collectingEarly(flotillaCommand)];
   const supervisor = spawn(executable, [...leading, 'supervise', '--state-dir', state.root, ...flags], {
-    env: { ...thriftyAllocator, ...process.env },
+    env: { ...mallocSettings, ...process.env },
     detached: true,
     stdio: ['ignore', output, output],
   });

@@ -6,7 +6,7 @@ import type { Clock, Logger } from '@flotilla/base';
 import { allHosts, type Cluster, type Host, loadbalancerHost, type StateDir } from '@flotilla/cluster';
 import { serveConnect } from '@flotilla/images';
 import { slowLine } from '../processes/fault-injection.js';
-import type { HostEntrance } from '../processes/managed-process.js';
+import type { HostAccess } from '../processes/managed-process.js';
 import { relayToCollector } from './collector-relay.js';
 import { Internet } from './egress.js';
 import { EtcdRelay } from './etcd-relay.js';
@@ -24,7 +24,7 @@ interface Parts {
 }
 
 /** Manages a cluster's namespace-based hosts and their egress while the supervisor runs. */
-export class NamespaceHosts implements HostEntrance {
+export class NamespaceHosts implements HostAccess {
   readonly #namespaces: Namespaces;
   readonly #networks: HostNetworks;
   readonly #egressRelays: Parts['egressRelays'];

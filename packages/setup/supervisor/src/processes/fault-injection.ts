@@ -1,5 +1,5 @@
 import type { Clock } from '@flotilla/base';
-import type { HostEntrance, ManagedProcess } from './managed-process.js';
+import type { HostAccess, ManagedProcess } from './managed-process.js';
 import { SlowProcess } from './slow-process.js';
 
 /** The fault injection actions for a process and for a host. */
@@ -14,7 +14,7 @@ export type HostFault = (typeof hostFaults)[number];
  */
 export const slowLine = ['tbf', 'rate', '1mbit', 'burst', '16kb', 'latency', '1s'];
 
-export type NetworkFaults = Pick<HostEntrance, 'separable' | 'connect' | 'slowDown'>;
+export type NetworkFaults = Pick<HostAccess, 'separable' | 'connect' | 'slowDown'>;
 
 /** A host and its injected network faults. */
 export interface LabHost {

@@ -4,7 +4,7 @@ import { backoffMs, type Cancel, type Clock, type Logger, type Random, sleep } f
 import { childOf, identify, type ProcessIdentity, type ProcessSpec, signalProcess } from '@flotilla/cluster';
 import { isDiskFull } from '@flotilla/system';
 import { childPollMs, restartBackoff, restartResetMs, stopGraceMs } from '../limits.js';
-import { collectingEarly, thriftyAllocator } from './memory-settings.js';
+import { collectingEarly, mallocSettings } from './memory-settings.js';
 import { writePidFile } from './pid-file.js';
 import { openSocketsFor } from './socket-opener.js';
 
@@ -15,14 +15,14 @@ export interface ManagedProcessDeps {
   /** The command line up to the component's name: node, the flotilla executable and any flags. */
   readonly command: readonly [executable: string, ...args: string[]];
   /** Runs the command in its host's namespaces; undefined if hosts are not namespaces. */
-  readonly hosts: HostEntrance | undefined;
+  readonly hosts: HostAccess | undefined;
   /** If undefined, the process writes to the supervisor's output. */
   readonly logFile: string | undefined;
   readonly pidFile: string;
 }
 
 /** Runs processes in namespace-based hosts, and injects network faults. */
-export interface HostEntrance {
+export interface HostAccess {
   /**
    * Recreates the hosts if necessary.
    * @returns a command prefix (nsenter), which runs the command as its child
@@ -148,7 +148,7 @@ export class ManagedProcess {
   }
 
   /** Spawns the process through nsenter, and polls for nsenter's child to get the real PID. */
-  async #enter(hosts: HostEntrance, clock: Clock): Promise<void> {
+  async #enter(hosts: HostAccess, clock: Clock): Promise<void> {
     const entrance = await hosts.enter(this.spec.host);
     if (!this.#wanted) return;
     const { pid } = this.#spawn(entrance);
@@ -173,7 +173,7 @@ export class ManagedProcess {
     const startedMs = clock.monotonicMs();
     const channel = opensDoors === true ? (['ipc'] as const) : [];
     const child = spawn(executable, [...leading, component, ...args], {
-      env: { ...thriftyAllocator, ...process.env },
+      env: { ...mallocSettings, ...process.env },
       stdio: ['ignore', output, output, ...channel],
     });
     this.#child = child;

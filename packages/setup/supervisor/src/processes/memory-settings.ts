@@ -2,7 +2,7 @@
  * glibc settings for every process, so that freed memory returns to the OS after a burst of load. By default, glibc raises both
  * thresholds to the largest allocation it has seen, up to 64 MB.
  */
-export const thriftyAllocator = {
+export const mallocSettings = {
   MALLOC_MMAP_THRESHOLD_: '131072',
   MALLOC_TRIM_THRESHOLD_: '131072',
 } as const;

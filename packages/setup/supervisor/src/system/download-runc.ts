@@ -7,7 +7,7 @@ import { isInstalled } from './unshare-flags.js';
 
 const stepTimeoutMs = 120_000;
 /** An offline machine gives up after one short attempt. */
-const impatient = ['Acquire::Retries=0', 'Acquire::http::Timeout=5', 'Acquire::https::Timeout=5'];
+const failFastOptions = ['Acquire::Retries=0', 'Acquire::http::Timeout=5', 'Acquire::https::Timeout=5'];
 
 /**
  * Takes runc from the distribution's package, which apt verifies. Needs no root and installs
@@ -30,7 +30,7 @@ export async function downloadRunc(target: string): Promise<void> {
 
 async function downloadPackage(dir: string): Promise<void> {
   const apt = (settings: readonly string[], ...args: readonly string[]) =>
-    run(dir, 'apt-get', '-qq', ...[...impatient, ...settings].flatMap((setting) => ['-o', setting]), ...args);
+    run(dir, 'apt-get', '-qq', ...[...failFastOptions, ...settings].flatMap((setting) => ['-o', setting]), ...args);
   try {
     await apt([], 'download', 'runc');
   } catch (error) {

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judge } from './limits.js';
+import { checkLimits } from './limits.js';
 
 test('each recorded time is checked against its own limit', () => {
   const records = '{"name":"failover","ms":226.4,"limitMs":2000}\n{"name":"takeover","ms":10000,"limitMs":10000}\n';
-  assert.deepEqual(judge('faults.test.ts', records), [
+  assert.deepEqual(checkLimits('faults.test.ts', records), [
     { passed: true, line: 'ok      226 ms, limit  2000 ms  failover' },
     { passed: false, line: 'SLOW  10000 ms, limit 10000 ms  takeover' },
   ]);
 });
 
 test('a file that recorded no time does not pass', () => {
-  assert.deepEqual(judge('faults.test.ts', ''), [
+  assert.deepEqual(checkLimits('faults.test.ts', ''), [
     { passed: false, line: 'NONE faults.test.ts recorded no time; install what its skipped tests require' },
   ]);
 });

@@ -27,14 +27,14 @@ function check(files: readonly string[]): void {
     writeFileSync(records, '');
     const { status } = spawnSync(join(checkout, 'scripts/test'), [file], { cwd: checkout, env, stdio: 'inherit' });
     if (status !== 0) process.exit(1);
-    return judge(file, readFileSync(records, 'utf8'));
+    return checkLimits(file, readFileSync(records, 'utf8'));
   });
   for (const { line } of verdicts) console.log(line);
   if (!verdicts.every(({ passed }) => passed)) process.exitCode = 1;
 }
 
 /** @param records what `recordDuration` wrote while the test file ran */
-export function judge(file: string, records: string): { readonly passed: boolean; readonly line: string }[] {
+export function checkLimits(file: string, records: string): { readonly passed: boolean; readonly line: string }[] {
   if (records === '') return [{ passed: false, line: `NONE ${file} recorded no time; install what its skipped tests require` }];
   return records
     .trimEnd()

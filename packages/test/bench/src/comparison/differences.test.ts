@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import type { KubernetesObject, Persisted } from '@flotilla/api';
 import { differencesOf } from './differences.js';
 
-type Looks = Parameters<typeof differencesOf>[1];
+type Snapshots = Parameters<typeof differencesOf>[1];
 
 /**
  * A ReplicaSet with the given hash, pods with the given name suffixes, and an event about the first
  * pod.
  */
-function recording(hash: string, ends: readonly string[], image: string): Looks {
+function recording(hash: string, ends: readonly string[], image: string): Snapshots {
   const metadata = (name: string, more: object = {}) => ({
     name,
     namespace: 'scenario',
@@ -38,7 +38,7 @@ function recording(hash: string, ends: readonly string[], image: string): Looks 
   return { created: [set, ...pods, event] as unknown as readonly Persisted<KubernetesObject>[] };
 }
 
-function printed(theirs: Looks, ours: Looks): string {
+function printed(theirs: Snapshots, ours: Snapshots): string {
   const lines: string[] = [];
   differencesOf('scenario', theirs, ours, (line) => lines.push(line));
   return lines.join('\n');

@@ -1,4 +1,4 @@
-import { plainLooks } from './plain-lines.js';
+import { normalizeSnapshots } from './plain-lines.js';
 import type { Recording } from './run-scenarios.js';
 
 /**
@@ -14,8 +14,8 @@ export function differencesOf(
   isIntended: (line: string) => boolean = () => false,
 ): number {
   const told = new Set<string>();
-  const allLeft = plainLooks(theirs);
-  const allRight = plainLooks(ours);
+  const allLeft = normalizeSnapshots(theirs);
+  const allRight = normalizeSnapshots(ours);
   for (const look of new Set([...allLeft.keys(), ...allRight.keys()])) {
     const left = allLeft.get(look) ?? new Map<string, number>();
     const right = allRight.get(look) ?? new Map<string, number>();

@@ -5,7 +5,7 @@ type Objects = readonly Persisted<KubernetesObject>[];
 /** Normalized lines, which are the same in every run of a scenario, with their counts. */
 export type Lines = ReadonlyMap<string, number>;
 
-const unsaid = new Set([
+const omittedFields = new Set([
   'request',
   'token',
   'authentication.kubernetes.io/credential-id',
@@ -28,7 +28,7 @@ const keyNames = ['type', 'name', 'key', 'ip', 'uid', 'topologyKey'];
  * Converts objects to normalized lines, masking times, UIDs, hashes and generated names.
  * @param looks the objects at each checkpoint of one scenario, by checkpoint name
  */
-export function plainLooks(looks: Readonly<Record<string, Objects>>): ReadonlyMap<string, Lines> {
+export function normalizeSnapshots(looks: Readonly<Record<string, Objects>>): ReadonlyMap<string, Lines> {
   const plain = plainWords(Object.values(looks));
   return new Map(Object.entries(looks).map(([name, objects]) => [name, plainLines(objects, plain)]));
 }
@@ -78,7 +78,7 @@ function* fieldsOf(value: unknown, path: string): Generator<readonly [string, st
   } else if (typeof value === 'object' && value !== null) {
     const entries = Object.entries(value);
     if (entries.length === 0) yield [path, '{}'];
-    for (const [name, field] of entries) if (!unsaid.has(name)) yield* fieldsOf(field, `${path}.${name}`);
+    for (const [name, field] of entries) if (!omittedFields.has(name)) yield* fieldsOf(field, `${path}.${name}`);
   } else yield [path, JSON.stringify(value)];
 }
 

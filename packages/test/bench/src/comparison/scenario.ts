@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type KubernetesObject, kinds, type Persisted, type Pod, type ResourceNames } from '@flotilla/api';
 import { addNode } from './add-node.js';
 import type { ObservedCluster } from './observed-cluster.js';
-import { PretendedPods } from './pretended-pods.js';
+import { SimulatedPods } from './simulated-pods.js';
 
 /**
  * A scenario: requests in its own namespace, with a checkpoint (`look`) wherever the outcome is
@@ -10,20 +10,20 @@ import { PretendedPods } from './pretended-pods.js';
  */
 export type ScenarioScript = (scenario: Scenario) => Promise<void>;
 
-interface NodeWishes {
+interface NodeOptions {
   readonly taints?: readonly object[];
   readonly labels?: object;
   readonly allocatable?: object;
 }
 
 const quietMs = 1_500;
-const patienceMs = 60_000;
+const waitTimeoutMs = 60_000;
 const pollMs = 100;
 
 /** The API with which a scenario acts on the cluster and records checkpoints. */
 export class Scenario {
   readonly namespace: string;
-  readonly pods: PretendedPods;
+  readonly pods: SimulatedPods;
   /** The recorded objects, by checkpoint name. */
   readonly seen: Record<string, readonly Persisted<KubernetesObject>[]> = {};
   readonly cluster: ObservedCluster;
@@ -31,7 +31,7 @@ export class Scenario {
   constructor(cluster: ObservedCluster, namespace: string) {
     this.cluster = cluster;
     this.namespace = namespace;
-    this.pods = new PretendedPods(cluster, namespace);
+    this.pods = new SimulatedPods(cluster, namespace);
   }
 
   create(type: ResourceNames, name: string, rest: object): Promise<Persisted<KubernetesObject>> {
@@ -47,7 +47,7 @@ export class Scenario {
   }
 
   /** Adds a Ready node without a kubelet, named `SCENARIO.name`. */
-  async node(name: string, { taints, labels = {}, ...status }: NodeWishes = {}): Promise<void> {
+  async node(name: string, { taints, labels = {}, ...status }: NodeOptions = {}): Promise<void> {
     const full = `${this.namespace}.${name}`;
     await addNode(this.cluster.client, full, { script: this.namespace, ...labels }, status);
     if (taints !== undefined) await this.patch(kinds.nodes, full, { spec: { taints } });
@@ -63,7 +63,7 @@ export class Scenario {
   }
 
   /** @throws Error if the condition is not met within `withinMs` */
-  async until(what: string, predicate: () => boolean, withinMs = patienceMs): Promise<void> {
+  async until(what: string, predicate: () => boolean, withinMs = waitTimeoutMs): Promise<void> {
     const untilMs = performance.now() + withinMs;
     while (!predicate()) {
       if (performance.now() > untilMs) throw new Error(`timed out after ${withinMs} ms waiting for: ${what}`);
@@ -72,7 +72,7 @@ export class Scenario {
   }
 
   /** Sets the simulated state of all the scenario's pods, current and future. */
-  async live(lifeOf: PretendedPods['lifeOf']): Promise<void> {
+  async live(lifeOf: SimulatedPods['lifeOf']): Promise<void> {
     this.pods.lifeOf = lifeOf;
     await this.pods.again();
   }
@@ -100,7 +100,7 @@ export class Scenario {
   async snapshot(name: string, forMs = quietMs): Promise<void> {
     const began = performance.now();
     while (this.cluster.quietForMs(this.namespace) < forMs || performance.now() - began < forMs) {
-      if (performance.now() - began > patienceMs) break; // record a scenario that never settles too
+      if (performance.now() - began > waitTimeoutMs) break; // record a scenario that never settles too
       await sleep(pollMs);
     }
     this.seen[name] = this.cluster.objectsOf(this.namespace);

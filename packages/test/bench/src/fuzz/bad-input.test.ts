@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type Call, configMap, TestServer } from '@flotilla/apiserver/internal/testing/api-servers.js';
-import { strangerPair } from '@flotilla/apiserver/internal/testing/certificates.js';
+import { untrustedPair } from '@flotilla/apiserver/internal/testing/certificates.js';
 import { deploymentSample } from './samples.js';
 
 let server: TestServer;
@@ -345,7 +345,7 @@ const table: readonly (readonly [string, string, Call, number, string, RegExp])[
     'Unauthorized',
     /^Unauthorized$/,
   ],
-  ['client certificate from an untrusted CA', configMaps, { as: strangerPair }, 401, 'Unauthorized', /^Unauthorized$/],
+  ['client certificate from an untrusted CA', configMaps, { as: untrustedPair }, 401, 'Unauthorized', /^Unauthorized$/],
   [
     'Impersonate-Group without Impersonate-User',
     configMaps,

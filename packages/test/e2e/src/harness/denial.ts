@@ -9,7 +9,7 @@ const namespace = 'walled';
  * The label of the pods that the policy isolates. The other pods have no policy, so only these
  * pods' rules can block traffic.
  */
-const walled = { walled: 'yes' };
+const isolatedLabels = { walled: 'yes' };
 const port = 8080;
 
 /** A pod of the image that every node has; it serves HTTP unless it has a script to run. */
@@ -23,13 +23,13 @@ const denyAll = {
   apiVersion: 'networking.k8s.io/v1',
   kind: 'NetworkPolicy',
   metadata: { namespace, name: 'deny-all' },
-  spec: { podSelector: { matchLabels: walled }, policyTypes: ['Ingress', 'Egress'] },
+  spec: { podSelector: { matchLabels: isolatedLabels }, policyTypes: ['Ingress', 'Egress'] },
 };
 
 /**
  * A script that tries to connect from its start for two seconds, and prints whether it got through.
  */
-const knock = (ip: string) => `
+const connectScript = (ip: string) => `
   const { connect } = require('node:net');
   const end = Date.now() + 2000;
   const next = () => {
@@ -57,7 +57,7 @@ export async function proveDenial(kubectl: (...args: readonly string[]) => Promi
   };
   const inNamespace = (...args: readonly string[]) => kubectl(`--namespace=${namespace}`, ...args);
   const addressOf = (name: string) => inNamespace('get', 'pod', name, '-o', 'jsonpath={.status.podIP}');
-  const ask = (from: string, to: string) => inNamespace('exec', from, '--', 'node', '-e', knock(to));
+  const ask = (from: string, to: string) => inNamespace('exec', from, '--', 'node', '-e', connectScript(to));
   const said = async (name: string) => {
     const phase = () => inNamespace('get', 'pod', name, '-o', 'jsonpath={.status.phase}');
     await eventually(`${name} succeeds`, async () => assert.equal(await phase(), 'Succeeded'), 60_000);
@@ -65,12 +65,12 @@ export async function proveDenial(kubectl: (...args: readonly string[]) => Promi
   };
   try {
     await kubectl('create', 'namespace', namespace);
-    await eventually('the pods are created', () => apply(pod('open', {}), pod('walled', walled)));
+    await eventually('the pods are created', () => apply(pod('open', {}), pod('walled', isolatedLabels)));
     await inNamespace('wait', 'pod/open', 'pod/walled', '--for=condition=Ready', '--timeout=90s');
     const [open, inside] = await Promise.all([addressOf('open'), addressOf('walled')]);
     assert.equal(await ask('open', inside), 'came through\n');
     assert.equal(await ask('walled', open), 'came through\n');
-    await apply(pod('early', walled, knock(open)));
+    await apply(pod('early', isolatedLabels, connectScript(open)));
     assert.equal(await said('early'), 'came through\n');
 
     await apply(denyAll);
@@ -78,7 +78,7 @@ export async function proveDenial(kubectl: (...args: readonly string[]) => Promi
       assert.equal(await ask('open', inside), 'nothing came through\n');
     });
     assert.equal(await ask('walled', open), 'nothing came through\n');
-    await apply(pod('late', walled, knock(open)));
+    await apply(pod('late', isolatedLabels, connectScript(open)));
     assert.equal(await said('late'), 'nothing came through\n');
   } finally {
     await kubectl('delete', 'namespace', namespace, '--ignore-not-found');

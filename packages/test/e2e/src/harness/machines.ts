@@ -93,7 +93,7 @@ export class TestMachines {
    * home directory.
    * @param command the arguments of `flotilla`
    */
-  fromLaptop(...command: readonly string[]): Promise<CommandResult> {
+  fromWorkstation(...command: readonly string[]): Promise<CommandResult> {
     const home = join(this.#folder, 'laptop');
     const passwd = join(home, 'passwd');
     mkdirSync(home, { recursive: true });
@@ -209,7 +209,7 @@ export class TestMachines {
     else await shell(this.#inBridge, rules(name));
   }
 
-  async mend(name: string): Promise<void> {
+  async heal(name: string): Promise<void> {
     const script = 'nft delete table netdev cut 2>/dev/null || true';
     await this.output(name, 'sh', '-ec', script);
     await shell(this.#inBridge, script);

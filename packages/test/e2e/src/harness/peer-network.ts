@@ -46,7 +46,7 @@ export class PeerNetwork {
   /** Blocks traffic from `from` to `to`. */
   cut(from: string, to: string): void {
     this.#cuts.add(`${from} ${to}`);
-    this.#obey();
+    this.#applyPartitions();
   }
 
   /** Cuts a member off from all others, in both directions. */
@@ -58,9 +58,9 @@ export class PeerNetwork {
     }
   }
 
-  mend(): void {
+  heal(): void {
     this.#cuts.clear();
-    this.#obey();
+    this.#applyPartitions();
   }
 
   async close(): Promise<void> {
@@ -74,8 +74,8 @@ export class PeerNetwork {
     dialler.on('close', () => this.#links.delete(link));
   }
 
-  #obey(): void {
-    for (const link of this.#links) link.obey();
+  #applyPartitions(): void {
+    for (const link of this.#links) link.applyPartition();
   }
 }
 
@@ -109,7 +109,7 @@ class Link {
   }
 
   /** Pauses or resumes relaying, depending on whether this direction is cut. */
-  obey(): void {
+  applyPartition(): void {
     if (this.#from === undefined) return;
     if (this.#isCut(this.#from)) {
       this.#dialler.pause();
@@ -134,7 +134,7 @@ class Link {
     this.#head += chunk.toString('latin1');
     if (!this.#head.includes('\r\n\r\n')) return;
     this.#from = /^x-server-from: *([0-9a-f]+)/im.exec(this.#head)?.[1] ?? '';
-    this.obey();
+    this.applyPartition();
   }
 
   #connect(): void {

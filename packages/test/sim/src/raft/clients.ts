@@ -16,7 +16,7 @@ export interface ClientOptions {
 }
 
 const keys = ['a', 'b', 'c'];
-const patienceMs = 400;
+const requestTimeoutMs = 400;
 
 /** Reads and writes a few keys sequentially through random members, and records the history. */
 export class Client {
@@ -78,7 +78,7 @@ export class Client {
       }
       this.#next();
     };
-    queue.after(patienceMs, () => settle(false));
+    queue.after(requestTimeoutMs, () => settle(false));
     return settle;
   }
 }

@@ -62,7 +62,7 @@ function podsOf(text: string): readonly Persisted<Pod>[] {
   });
 }
 
-const told = (create: readonly string[], deleted: readonly Persisted<Pod>[]) =>
+const summarize = (create: readonly string[], deleted: readonly Persisted<Pod>[]) =>
   [...create.map((node) => `+${node}`), ...deleted.map(({ metadata }) => `-${metadata.name}`)].join(' ');
 const nodes = ['a', 'b', 'c'].map((name) => nodeOf(name));
 const surge = { maxSurge: 1, maxUnavailable: 0 };
@@ -81,7 +81,7 @@ for (const [what, strategy, pods, expected] of [
   test(`plans pods per node: ${what}`, () => {
     const surveyed = surveyNodes(setOf(strategy), nodes, podsOf(pods));
     const plan = planNodes(setOf(strategy), surveyed.nodes, 'new', nowMs);
-    assert.equal(told(plan.create, [...plan.ended, ...plan.delete, ...surveyed.lost]), expected);
+    assert.equal(summarize(plan.create, [...plan.ended, ...plan.delete, ...surveyed.lost]), expected);
   });
 }
 
@@ -98,7 +98,7 @@ for (const [what, strategy, pods, expected] of [
 ] as const) {
   test(`rolling update: ${what}`, () => {
     const plan = planUpdate(setOf(strategy), surveyNodes(setOf(strategy), nodes, podsOf(pods)).nodes, 'new', nowMs);
-    assert.equal(told(plan.create, plan.delete), expected);
+    assert.equal(summarize(plan.create, plan.delete), expected);
   });
 }
 

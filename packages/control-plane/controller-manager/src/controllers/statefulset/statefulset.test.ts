@@ -42,7 +42,7 @@ const web = (spec: Partial<StatefulSetSpec> = {}): StatefulSet => ({
 let running: RunningControllers;
 let endPods: () => void;
 /** Pod creations and deletions, in order: `+web-0`, `-web-2`. */
-let story: string[];
+let podActions: string[];
 
 const pods = () => running.cluster.storage.list(kinds.pods, namespace) as readonly Persisted<Pod>[];
 const claims = () => running.cluster.storage.list(kinds.persistentVolumeClaims, namespace).map(({ metadata }) => metadata.name);
@@ -57,11 +57,11 @@ const available = (count: number) => async () => {
 
 beforeEach(async () => {
   running = await startControllers([statefulSetController, garbageCollector]);
-  story = [];
+  podActions = [];
   endPods = runPods(running.cluster);
   running.cluster.storage.listen(({ type, definition, object }) => {
     if (definition.kind !== 'Pod' || type === 'MODIFIED') return;
-    story.push(`${type === 'ADDED' ? '+' : '-'}${object.metadata.name}`);
+    podActions.push(`${type === 'ADDED' ? '+' : '-'}${object.metadata.name}`);
   });
 });
 
@@ -73,14 +73,14 @@ afterEach(async () => {
 test('creates pods in order with their identity and claims, deletes them in reverse, and keeps the claims', async () => {
   await running.client.resource(sets).create(web());
   await eventually('3 pods', available(3));
-  assert.deepEqual(story, ['+web-0', '+web-1', '+web-2']);
+  assert.deepEqual(podActions, ['+web-0', '+web-1', '+web-2']);
   const [, second] = pods();
   assert.deepEqual([second?.spec.hostname, second?.spec.subdomain], ['web-1', 'web']);
   assert.equal(second?.spec.volumes?.[0]?.persistentVolumeClaim?.claimName, 'data-web-1');
   assert.equal(second?.metadata.labels?.['apps.kubernetes.io/pod-index'], '1');
   await change({ replicas: 1 });
   await eventually('1 pod', available(1));
-  assert.deepEqual(story.slice(3), ['-web-2', '-web-1']);
+  assert.deepEqual(podActions.slice(3), ['-web-2', '-web-1']);
   assert.deepEqual(claims(), ['data-web-0', 'data-web-1', 'data-web-2']);
 });
 
@@ -95,7 +95,7 @@ test('a rolling update stops at the partition, and a rollback reuses the old rev
   assert.match(JSON.stringify(data), /^\{"spec":\{"template":\{"\$patch":"replace","metadata":.*,"spec":/, 'as Go writes it');
   await change({ template: template('two'), updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: 1 } } });
   await eventually('two of three', async () => (await set()).status?.updatedReplicas === 2 && (await available(3)()));
-  assert.deepEqual(story.slice(3), ['-web-2', '+web-2', '-web-1', '+web-1']);
+  assert.deepEqual(podActions.slice(3), ['-web-2', '+web-2', '-web-1', '+web-1']);
   assert.deepEqual(images().sort(), ['one', 'two', 'two']);
   await change({ updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: 0 } } });
   await eventually('all', async () => (await set()).status?.currentRevision !== first);
@@ -232,6 +232,6 @@ test('a rolling update without a partition replaces each pod once when pods are 
   await running.client.resource(sets).create(web({ replicas: 2, updateStrategy: { type: 'RollingUpdate' } }));
   await eventually('2 pods', available(2));
   await change({ template: template('two') });
-  await eventually('four more changes', () => story.length >= 6);
-  assert.deepEqual(story.slice(2, 6), ['-web-1', '+web-1', '-web-0', '+web-0']);
+  await eventually('four more changes', () => podActions.length >= 6);
+  assert.deepEqual(podActions.slice(2, 6), ['-web-1', '+web-1', '-web-0', '+web-0']);
 });

@@ -39,14 +39,14 @@ async function read(folder: string, applied = nothingApplied) {
   return { ...opened, contents: opened.image.contents(applied) };
 }
 
-const told = ({ entries }: LogContents) => entries.map(({ data }) => Buffer.from(data).toString()).join(' ');
+const formatEntries = ({ entries }: LogContents) => entries.map(({ data }) => Buffer.from(data).toString()).join(' ');
 const segments = (folder: string) => readdirSync(folder).sort();
 
 test('reads back appended entries, with a later entry replacing those from its index on', async (t) => {
   const folder = newFolder(t);
   await write(folder, batch(2, entry(2, 2), entry(3, 2), entry(4, 2)), batch(5, entry(3, 5)), batch(6));
   const { contents, damages, cutBytes, log } = await read(folder);
-  assert.equal(told(contents), '2/2 3/5');
+  assert.equal(formatEntries(contents), '2/2 3/5');
   assert.deepEqual(contents.hardState, { term: 6, vote: 3n, commit: 1 });
   assert.deepEqual([contents.start, contents.fence, damages.length, cutBytes], [start, undefined, 0, 0]);
   assert.deepEqual(log.identity, identity);
@@ -65,12 +65,12 @@ test('truncates a write torn at any byte and continues appending', async (t) => 
     const folder = newFolder(t);
     writeFileSync(join(folder, name), bytes.subarray(0, size));
     const { contents, damages } = await read(folder);
-    assert.equal(told(contents), '2/2', `cut at ${size}`);
+    assert.equal(formatEntries(contents), '2/2', `cut at ${size}`);
     assert.deepEqual([contents.fence, damages.length], [undefined, 0]);
     const opened = await WriteAheadLog.open(nodeFiles(folder));
     await opened?.log.append(batch(3, entry(3, 3)));
     await opened?.log.close();
-    assert.equal(told((await read(folder)).contents), '2/2 3/3');
+    assert.equal(formatEntries((await read(folder)).contents), '2/2 3/3');
   }
 });
 
@@ -88,9 +88,9 @@ test('detects a flipped bit in any byte, and returns a valid prefix with a fence
     const { contents, damages } = await read(folder);
     assert.equal(damages.length, 1, `bit of byte ${at}`);
     const known = ['', '2/2', '2/2 3/3', '2/2 3/3 4/3', '2/2 3/3 4/3 5/4'];
-    assert.ok(known.includes(told(contents)), `bit of byte ${at}: ${told(contents)}`);
+    assert.ok(known.includes(formatEntries(contents)), `bit of byte ${at}: ${formatEntries(contents)}`);
     const fenced = contents.fence !== undefined && (contents.fence.term > 4 || contents.fence.index >= 5);
-    assert.ok(fenced || told(contents) === known[4], `bit of byte ${at}: ${JSON.stringify(contents.fence)}`);
+    assert.ok(fenced || formatEntries(contents) === known[4], `bit of byte ${at}: ${JSON.stringify(contents.fence)}`);
   }
 });
 
@@ -102,9 +102,9 @@ test('sets no fence for corrupt entries that are already applied', async (t) => 
   bytes.writeUInt8(0x55, bytes.lastIndexOf('3/2'));
   writeFileSync(join(folder, name), bytes);
   const missed = (await read(folder)).contents;
-  assert.deepEqual([told(missed), missed.fence], ['2/2', { term: 2, index: 4 }]);
+  assert.deepEqual([formatEntries(missed), missed.fence], ['2/2', { term: 2, index: 4 }]);
   const { contents, damages } = await read(folder, { index: 3, term: 2 });
-  assert.deepEqual([told(contents), contents.start, contents.fence], ['4/2', { index: 3, term: 2 }, undefined]);
+  assert.deepEqual([formatEntries(contents), contents.start, contents.fence], ['4/2', { index: 3, term: 2 }, undefined]);
   assert.deepEqual(
     damages.map(({ segment, what, lost }) => ({ segment, what, first: lost?.firstIndex, last: lost?.lastIndex })),
     [{ segment: 1, what: 'body', first: 3, last: 3 }],
@@ -172,7 +172,7 @@ test('reset replaces the log atomically', async (t) => {
   await log.append(batch(3, entry(10, 3)));
   await log.close();
   const { contents } = await read(folder);
-  assert.deepEqual([told(contents), contents.start], ['8/3 9/3 10/3', { index: 7, term: 3 }]);
+  assert.deepEqual([formatEntries(contents), contents.start], ['8/3 9/3 10/3', { index: 7, term: 3 }]);
   assert.deepEqual(segments(folder).length, 1);
   // Simulate a crash while the new segment is being written and the old one still exists.
   const [fresh = ''] = segments(folder);
@@ -182,7 +182,7 @@ test('reset replaces the log atomically', async (t) => {
     writeFileSync(join(folder, fresh), made);
     truncateSync(join(folder, fresh), size);
     const { contents: survived } = await read(folder);
-    assert.equal(told(survived), '2/2', `cut at ${size}`);
+    assert.equal(formatEntries(survived), '2/2', `cut at ${size}`);
   }
 });
 
@@ -225,5 +225,5 @@ test('opens a log with a corrupt first record if its owner is given', async (t) 
   await opened.log.close();
   assert.equal(opened.damages.length, 1);
   const contents = opened.image.contents({ index: 2, term: 2 });
-  assert.deepEqual([told(contents), contents.start, contents.fence], ['3/2', { index: 2, term: 2 }, undefined]);
+  assert.deepEqual([formatEntries(contents), contents.start, contents.fence], ['3/2', { index: 2, term: 2 }, undefined]);
 });

@@ -8,7 +8,7 @@ export const snapshot: StreamOperation = (call, sink) => new SnapshotSession(cal
 class SnapshotSession implements StreamSession {
   readonly #call: Call;
   readonly #sink: StreamSink;
-  #begun = false;
+  #started = false;
   #closed = false;
   #resume = () => {};
 
@@ -18,8 +18,8 @@ class SnapshotSession implements StreamSession {
   }
 
   request(): void {
-    if (this.#begun) return;
-    this.#begun = true;
+    if (this.#started) return;
+    this.#started = true;
     this.#send().then(
       () => this.#closed || this.#sink.end(),
       (error: unknown) => this.#closed || this.#sink.fail(error),

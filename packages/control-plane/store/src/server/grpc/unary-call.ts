@@ -14,7 +14,7 @@ import { GrpcError, okTrailers, responseHeaders } from './status.js';
 export class UnaryCall extends IncomingCall {
   readonly #operation: Operation;
   readonly #cancelReadTimeout: Cancel;
-  #begun = false;
+  #started = false;
 
   constructor(context: CallContext, stream: Stream, request: GrpcRequest, method: UnaryMethod) {
     super(context, stream, request, method);
@@ -25,14 +25,14 @@ export class UnaryCall extends IncomingCall {
   }
 
   protected onMessage(message: Wire): void {
-    if (this.#begun) return; // grpc-go also ignores extra messages
-    this.#begun = true;
+    if (this.#started) return; // grpc-go also ignores extra messages
+    this.#started = true;
     this.#cancelReadTimeout();
     this.#run(message);
   }
 
   async #run(message: Wire): Promise<void> {
-    this.stream.workBegun();
+    this.stream.workStarted();
     try {
       const response = await this.#operation(this.call, message);
       if (!this.stream.ended) this.stream.answer(responseHeaders, encodeFramed(this.responseType, response), okTrailers);
@@ -44,7 +44,7 @@ export class UnaryCall extends IncomingCall {
   }
 
   protected onRequestsEnded(): void {
-    if (!this.#begun) throw new GrpcError(grpcCodes.unknown, 'unexpected EOF');
+    if (!this.#started) throw new GrpcError(grpcCodes.unknown, 'unexpected EOF');
   }
 
   protected onClosed(): void {

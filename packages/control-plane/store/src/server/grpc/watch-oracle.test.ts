@@ -45,8 +45,8 @@ test(`random watches get the same events as from etcd, seed ${seed}`, {
     await Promise.all(stores.map((store) => store.mark()));
     const last = await theirs.revision();
     await Promise.all(stores.map((store) => store.untilDone(watches, last)));
-    assert.deepEqual(Object.fromEntries(own.told), Object.fromEntries(theirs.told));
-    const events = [...theirs.told.values()].flat().length;
+    assert.deepEqual(Object.fromEntries(own.transcripts), Object.fromEntries(theirs.transcripts));
+    const events = [...theirs.transcripts.values()].flat().length;
     assert.ok(events > 300, `${events} events`);
   } finally {
     for (const store of stores) store.close();
@@ -73,7 +73,7 @@ interface Pair {
 class Watched {
   readonly client: GrpcClient;
   readonly stream: DuplexTestStream;
-  readonly told = new Map<string, string[]>();
+  readonly transcripts = new Map<string, string[]>();
   readonly #last = new Map<string, number>();
   /** Number of watches that were rejected or canceled. */
   #ended = 0;
@@ -107,8 +107,8 @@ class Watched {
 
   #take(message: Message): void {
     const id = String(message['watch_id']);
-    const told = this.told.get(id) ?? [];
-    this.told.set(id, told);
+    const told = this.transcripts.get(id) ?? [];
+    this.transcripts.set(id, told);
     if (message['created'] === true) told.push(`created ${message['canceled']} ${message['cancel_reason']}`);
     else if (message['canceled'] === true) told.push(`ended, compacted up to ${message['compact_revision']}`);
     if (message['canceled'] === true) this.#ended++;

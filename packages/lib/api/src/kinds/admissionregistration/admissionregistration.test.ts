@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
-import { complaint, created } from '../../testing/refusal.js';
+import { created, validationMessage } from '../../testing/refusal.js';
 import { row } from '../../testing/row.js';
 import { kinds } from '../kinds.js';
 
@@ -196,7 +196,7 @@ const cases: readonly [string, Definition, object, string][] = [
 
 for (const [name, definition, body, wanted] of cases) {
   test(`${definition.kind} validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
-    assert.equal(complaint(definition, body), wanted));
+    assert.equal(validationMessage(definition, body), wanted));
 }
 
 test('prints table rows for webhook configurations, policies and bindings', () => {

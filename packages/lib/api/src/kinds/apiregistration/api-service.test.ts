@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint } from '../../testing/refusal.js';
+import { validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const spec = { group: 'example.com', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1 };
@@ -38,7 +38,7 @@ const cases: readonly [string, string, object, string][] = [
 ];
 for (const [what, named, body, wanted] of cases) {
   test(`validates an APIService ${what}`, () =>
-    assert.equal(complaint(kinds.apiServices, { metadata: { name: named }, spec: body }), wanted));
+    assert.equal(validationMessage(kinds.apiServices, { metadata: { name: named }, spec: body }), wanted));
 }
 
 function priority(member: string, value: number, max: number): string {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
-import { complaint } from '../../testing/refusal.js';
+import { validationMessage } from '../../testing/refusal.js';
 import { dns1123LabelProblems } from '../../validation/names.js';
 import { kinds } from '../kinds.js';
 
@@ -138,7 +138,7 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [name, definition, body, wanted] of cases) {
-  test(`validates a ${definition.kind} with ${name}`, () => assert.equal(complaint(definition, body), wanted));
+  test(`validates a ${definition.kind} with ${name}`, () => assert.equal(validationMessage(definition, body), wanted));
 }
 
 const statuses: readonly [Definition, object, string][] = [
@@ -163,5 +163,5 @@ const statuses: readonly [Definition, object, string][] = [
 
 for (const [definition, status, wanted] of statuses) {
   test(`validates the status ${JSON.stringify(status)} of a ${definition.kind}`, () =>
-    assert.equal(complaint(definition, workload({}), { status }, 'status'), wanted));
+    assert.equal(validationMessage(definition, workload({}), { status }, 'status'), wanted));
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
 import type { KubernetesObject } from '../../objects.js';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const template = { metadata: { labels: { app: 'a' } }, spec: { containers: [{ name: 'c', image: 'i' }] } };
@@ -32,7 +32,7 @@ test('an update treats an empty list as equal to an absent one', () => {
     assert.equal(updated(definition, old, change).metadata.generation, 1);
   }
   const claims = { ...workload(), spec: { ...workload().spec, volumeClaimTemplates: [] } };
-  assert.equal(complaint(kinds.statefulSets, workload(), claims), '');
+  assert.equal(validationMessage(kinds.statefulSets, workload(), claims), '');
 });
 
 test('a DaemonSet counts template changes in its template generation annotation', () => {
@@ -93,5 +93,5 @@ const revisions: readonly [unknown, string][] = [
 ];
 for (const [data, wanted] of revisions) {
   test(`validates a ControllerRevision whose data is ${JSON.stringify(data)}`, () =>
-    assert.equal(complaint(kinds.controllerRevisions, { data, revision: 1 }), wanted));
+    assert.equal(validationMessage(kinds.controllerRevisions, { data, revision: 1 }), wanted));
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { localConversion } from '../../local-conversion.js';
-import { complaint, created } from '../../testing/refusal.js';
+import { created, validationMessage } from '../../testing/refusal.js';
 import { row, rowMetadata } from '../../testing/row.js';
 import { kinds } from '../kinds.js';
 
@@ -87,7 +87,10 @@ test('a v1 HPA defaults to 1 minimum replica and 80% CPU utilization', () => {
 
 test('a v1 HPA is validated as v2, and malformed annotations are rejected', () => {
   const said = (spec: object, annotations = {}) =>
-    complaint(kinds.horizontalPodAutoscalersV1, { metadata: { annotations }, spec: { scaleTargetRef, maxReplicas: 3, ...spec } });
+    validationMessage(kinds.horizontalPodAutoscalersV1, {
+      metadata: { annotations },
+      spec: { scaleTargetRef, maxReplicas: 3, ...spec },
+    });
   assert.equal(said({}), '');
   assert.equal(said({ maxReplicas: 0 }).split(', ')[0], '[spec.maxReplicas: Required value: must be set and greater than 0');
   assert.match(said({}, { [`${prefix}/metrics`]: '[' }), /^annotation autoscaling\.alpha\.kubernetes\.io\/metrics: /);

@@ -74,8 +74,8 @@ export function fromV1({
   const { annotations = {} } = metadata;
   const { targetCPUUtilizationPercentage: share, ...targets } = spec;
   const { currentCPUUtilizationPercentage: used, ...counts } = status;
-  const told = (name: AnnotationName): unknown => parse(annotations, name);
-  const metrics = [...listOf(told('metrics')).map(metricFromV1), ...(share === undefined ? [] : [cpuMetric(share)])];
+  const readAnnotation = (name: AnnotationName): unknown => parse(annotations, name);
+  const metrics = [...listOf(readAnnotation('metrics')).map(metricFromV1), ...(share === undefined ? [] : [cpuMetric(share)])];
   const cpu = { type: 'Resource', resource: { name: 'cpu', current: { averageUtilization: used } } };
   const currentMetrics = annotations[`${prefix}current-metrics`] === undefined && used !== undefined ? [cpu] : undefined;
   return {
@@ -85,12 +85,12 @@ export function fromV1({
     spec: checked('V2HorizontalPodAutoscalerSpec', {
       ...targets,
       metrics: metrics.length > 0 ? metrics : defaultMetrics(),
-      behavior: behaviorFromV1(told('behavior')),
+      behavior: behaviorFromV1(readAnnotation('behavior')),
     }),
     status: checked('V2HorizontalPodAutoscalerStatus', {
       ...counts,
-      currentMetrics: currentMetrics ?? absentIfEmpty(listOf(told('current-metrics')).map(metricStatusFromV1)),
-      conditions: absentIfEmpty(listOf(told('conditions'))),
+      currentMetrics: currentMetrics ?? absentIfEmpty(listOf(readAnnotation('current-metrics')).map(metricStatusFromV1)),
+      conditions: absentIfEmpty(listOf(readAnnotation('conditions'))),
     }),
   };
 }

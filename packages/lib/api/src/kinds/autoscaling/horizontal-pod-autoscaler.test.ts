@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { row } from '../../testing/row.js';
 import { kinds } from '../kinds.js';
 
@@ -104,7 +104,7 @@ const table: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, object, wanted] of table) {
-  test(`validates an HPA with ${name}`, () => assert.equal(complaint(autoscalers, object), wanted));
+  test(`validates an HPA with ${name}`, () => assert.equal(validationMessage(autoscalers, object), wanted));
 }
 
 test('an update may keep a scaleTargetRef that has no API group, in v1 and v2', () => {
@@ -141,7 +141,7 @@ test('defaults both scaleUp and scaleDown when behavior is set', () => {
 test('rejects a negative replica count in the status', () => {
   const status = { status: { currentReplicas: -1, desiredReplicas: 1 } };
   const wanted = 'status.currentReplicas: Invalid value: -1: must be greater than or equal to 0';
-  assert.equal(complaint(autoscalers, body(), status, 'status'), wanted);
+  assert.equal(validationMessage(autoscalers, body(), status, 'status'), wanted);
 });
 
 const targets: readonly [string, object, object, string][] = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const pod = { containers: [{ name: 'a', image: 'a' }], restartPolicy: 'Never' };
@@ -55,16 +55,16 @@ const jobs: readonly [string, object, string, object?][] = [
 
 for (const [name, spec, expected, change] of jobs) {
   test(`Job validation: ${name}`, () => {
-    assert.equal(complaint(kinds.jobs, { spec }, change === undefined ? undefined : { spec: change }), expected);
+    assert.equal(validationMessage(kinds.jobs, { spec }, change === undefined ? undefined : { spec: change }), expected);
   });
 }
 
 test('rejects changing the nodeSelector of a running Job or the image of a suspended one', () => {
   const moved = withPod({ nodeSelector: { a: 'b' } });
-  assert.match(complaint(kinds.jobs, { spec: job }, { spec: moved }), /^spec\.template: .*: field is immutable$/);
+  assert.match(validationMessage(kinds.jobs, { spec: job }, { spec: moved }), /^spec\.template: .*: field is immutable$/);
   const other = { ...withPod({ containers: [{ name: 'a', image: 'b' }] }), suspend: true };
   assert.match(
-    complaint(kinds.jobs, { spec: { ...job, suspend: true } }, { spec: other }),
+    validationMessage(kinds.jobs, { spec: { ...job, suspend: true } }, { spec: other }),
     /^spec\.template\.spec: .*: field is immutable$/,
   );
 });
@@ -90,14 +90,17 @@ test("a suspended Job's resources and scheduling directives can change once its 
 test('reports a missing pod template as errors on its required fields', () => {
   const missing = (at: string) =>
     `${at}.spec.containers: Required value, ${at}.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"`;
-  assert.equal(complaint(kinds.jobs, { metadata: { name: 'x', uid: 'u' } }), `[${missing('spec.template')}]`);
-  assert.equal(complaint(kinds.cronJobs, { spec: { schedule: '@daily' } }), `[${missing('spec.jobTemplate.spec.template')}]`);
+  assert.equal(validationMessage(kinds.jobs, { metadata: { name: 'x', uid: 'u' } }), `[${missing('spec.template')}]`);
+  assert.equal(
+    validationMessage(kinds.cronJobs, { spec: { schedule: '@daily' } }),
+    `[${missing('spec.jobTemplate.spec.template')}]`,
+  );
 });
 
 test('rejects a Job that has the generated labels or selector of another Job', () => {
   const metadata = { name: 'x', uid: 'u' };
   const made = (labels: object, members: object = {}) =>
-    complaint(kinds.jobs, { metadata, spec: { template: { metadata: { labels }, spec: pod }, ...members } });
+    validationMessage(kinds.jobs, { metadata, spec: { template: { metadata: { labels }, spec: pod }, ...members } });
   const others = { 'job-name': 'x', 'controller-uid': 'u', 'batch.kubernetes.io/job-name': 'y' };
   const all = JSON.stringify({ ...others, 'batch.kubernetes.io/controller-uid': 'u' }, [
     'batch.kubernetes.io/controller-uid',
@@ -154,7 +157,7 @@ const cronJobs: readonly [string, object, string][] = [
 
 for (const [name, spec, expected] of cronJobs) {
   test(`CronJob validation ${expected === '' ? 'accepts' : 'rejects'} ${name}`, () =>
-    assert.equal(complaint(kinds.cronJobs, { spec }), expected));
+    assert.equal(validationMessage(kinds.cronJobs, { spec }), expected));
 }
 
 test('an update may keep TZ in the schedule, but not together with timeZone', () => {

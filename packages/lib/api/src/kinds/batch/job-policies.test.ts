@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint } from '../../testing/refusal.js';
+import { validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 import { scheduleProblem } from './cron-schedule.js';
 import { countIndexes } from './job-indexes.js';
@@ -89,7 +89,7 @@ const table: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, object, wanted] of table)
-  test(`validates a Job with ${name}`, () => assert.equal(complaint(kinds.jobs, object), wanted));
+  test(`validates a Job with ${name}`, () => assert.equal(validationMessage(kinds.jobs, object), wanted));
 
 const indexes: readonly [string, number | string][] = [
   ['', 0],

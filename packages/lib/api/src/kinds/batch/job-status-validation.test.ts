@@ -14,7 +14,7 @@ const complete = { ...conditions('SuccessCriteriaMet', 'Complete'), startTime, c
 const failed = { ...conditions('FailureTarget', 'Failed'), startTime };
 
 /** Returns the error for a Job status update from `before` to `after`, or '' if it is valid. */
-function complaint(spec: object, before: object, after: object): string {
+function statusError(spec: object, before: object, after: object): string {
   try {
     const labels = { app: 'a' };
     const body = {
@@ -42,7 +42,7 @@ const cases: readonly [string, object, object, object, string][] = [
     { conditions: [{ type: 'Suspended', status: 'False' }], startTime: completionTime },
     '',
   ],
-  ['has a negative counter', {}, {}, { failed: -1 }, bothWays('failed')],
+  ['has a negative counter', {}, {}, { failed: -1 }, negativeCounterErrors('failed')],
   [
     'completes while suspended, with 0 completions and no startTime',
     { completions: 0, suspend: true },
@@ -153,11 +153,11 @@ const cases: readonly [string, object, object, object, string][] = [
   ['is scaled down', { ...indexed, parallelism: 5 }, { succeeded: 2 }, { succeeded: 1 }, ''],
 ];
 
-function bothWays(member: string): string {
+function negativeCounterErrors(member: string): string {
   const at = `status.${member}: Invalid value: -1`;
   return `[${at}: must be greater than or equal to 0, ${at}: cannot decrease the ${member} counter]`;
 }
 
 for (const [what, spec, before, after, wanted] of cases) {
-  test(`validates the status update of a Job that ${what}`, () => assert.equal(complaint(spec, before, after), wanted));
+  test(`validates the status update of a Job that ${what}`, () => assert.equal(statusError(spec, before, after), wanted));
 }

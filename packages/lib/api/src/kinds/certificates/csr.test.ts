@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint, created, now, updated } from '../../testing/refusal.js';
+import { created, now, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const csrs = kinds.certificateSigningRequests;
@@ -46,13 +46,14 @@ const specs: readonly [string, object, string][] = [
 ];
 
 for (const [name, object, wanted] of specs)
-  test(`CSR validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () => assert.equal(complaint(csrs, object), wanted));
+  test(`CSR validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(validationMessage(csrs, object), wanted));
 
 test('only /approval can approve or deny a CSR, and the decision is final', () => {
   const old = created(csrs, body());
   const decided = updated(csrs, old, status(approved), 'approval');
   assert.deepEqual(Reflect.get(decided, 'status').conditions, [{ ...approved, ...timed }]);
-  const refused = (path: string, ...conditions: object[]) => complaint(csrs, body(), status(...conditions), path);
+  const refused = (path: string, ...conditions: object[]) => validationMessage(csrs, body(), status(...conditions), path);
   assert.equal(refused('status', approved), 'status.conditions: Forbidden: updates may not add a condition of type "Approved"');
   assert.equal(refused('main', approved), '', 'the main resource keeps the status');
   assert.equal(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
-import { complaint, created, now, updated } from '../../testing/refusal.js';
+import { created, now, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const { persistentVolumeClaims: claims, persistentVolumes: volumes } = kinds;
@@ -93,7 +93,7 @@ const cases: readonly [string, Definition, object, string, object?][] = [
   ],
 ];
 for (const [name, definition, body, wanted, change] of cases) {
-  test(`validates ${definition.plural}: ${name}`, () => assert.equal(complaint(definition, body, change), wanted));
+  test(`validates ${definition.plural}: ${name}`, () => assert.equal(validationMessage(definition, body, change), wanted));
 }
 
 const ofClaim = { kind: 'PersistentVolumeClaim', name: 'a' };
@@ -137,7 +137,7 @@ const statuses: readonly [string, object, string][] = [
 ];
 for (const [name, status, wanted] of statuses) {
   test(`validates the status of a PVC with ${name}`, () =>
-    assert.equal(complaint(claims, claim(), { status }, 'status'), wanted));
+    assert.equal(validationMessage(claims, claim(), { status }, 'status'), wanted));
 }
 
 test('rejects clearing volumeAttributesClassName once a class has been applied', () => {

@@ -30,8 +30,8 @@ export function validateSecret({ data = {}, type = '', metadata }: Draft<Secret>
   if (type === 'kubernetes.io/service-account-token' && (metadata?.annotations?.[account] ?? '') === '') {
     errors.push(required(`metadata.annotations[${account}]`));
   }
-  const isThere = (key: string) => (type === 'kubernetes.io/ssh-auth' ? !isEmpty(data[key]) : Object.hasOwn(data, key));
-  const missing = (keysOfType.get(type) ?? []).filter((key) => !isThere(key));
+  const hasKey = (key: string) => (type === 'kubernetes.io/ssh-auth' ? !isEmpty(data[key]) : Object.hasOwn(data, key));
+  const missing = (keysOfType.get(type) ?? []).filter((key) => !hasKey(key));
   const json = jsonKeyOfType.get(type);
   if (json !== undefined && Object.hasOwn(data, json)) {
     const problem = mapProblem(data[json] ?? '');

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint } from '../../testing/refusal.js';
+import { validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 import { declarableFeatures, featuresToUpdate } from './declared-features.js';
 
 test('declared features must be sorted, unique and in upper camel case', () => {
-  const problem = (...declaredFeatures: string[]) => complaint(kinds.nodes, {}, { status: { declaredFeatures } }, 'status');
+  const problem = (...declaredFeatures: string[]) =>
+    validationMessage(kinds.nodes, {}, { status: { declaredFeatures } }, 'status');
   assert.equal(problem(...declarableFeatures, 'Zeta/subFeature'), '');
   assert.match(problem('B', 'A'), /declaredFeatures\[1\]: .*sorted/);
   assert.match(problem('A', 'A'), /declaredFeatures\[1\]: Duplicate/);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
-import { complaint } from '../../testing/refusal.js';
+import { validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const core = kinds.events as unknown as Definition; // erases the object type
@@ -73,7 +73,7 @@ const cases: readonly [string, Definition, object, string][] = [
 
 for (const [what, definition, body, wanted] of cases) {
   test(`validates an Event of ${definition.group || 'the core group'} with ${what}`, () =>
-    assert.equal(complaint(definition, body), wanted));
+    assert.equal(validationMessage(definition, body), wanted));
 }
 
 const changes: readonly [string, Definition, object, string][] = [
@@ -87,6 +87,6 @@ const changes: readonly [string, Definition, object, string][] = [
 for (const [what, definition, change, wanted] of changes) {
   const body = definition === core ? ofCore() : ofEvents();
   test(`validates an Event update of ${what} through ${definition.group || 'the core group'}`, () => {
-    assert.equal(complaint(definition, body, change), wanted);
+    assert.equal(validationMessage(definition, body, change), wanted);
   });
 }

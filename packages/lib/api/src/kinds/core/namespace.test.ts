@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const { namespaces } = kinds;
@@ -14,14 +14,14 @@ test('only /finalize can change spec.finalizers', () => {
   assert.deepEqual(Reflect.get(finalized, 'spec'), {});
   assert.deepEqual(Reflect.get(finalized, 'status'), { phase: 'Active' });
   assert.equal(
-    complaint(namespaces, {}, { spec: { finalizers: ['x'] } }, 'finalize'),
+    validationMessage(namespaces, {}, { spec: { finalizers: ['x'] } }, 'finalize'),
     'spec.finalizers[0]: Invalid value: "x": name is neither a standard finalizer name nor is it fully qualified',
   );
 });
 
 test('the phase must be Terminating if and only if deletionTimestamp is set', () => {
   assert.equal(
-    complaint(namespaces, {}, { status: { phase: 'Terminating' } }, 'status'),
+    validationMessage(namespaces, {}, { status: { phase: 'Terminating' } }, 'status'),
     'status.Phase: Invalid value: "Terminating": may only be \'Active\' if `deletionTimestamp` is empty',
   );
   const old = created(namespaces, {});

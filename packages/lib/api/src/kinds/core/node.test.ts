@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
 import { decodeModel } from '../../schema/decode.js';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const nodes = kinds.nodes as unknown as Definition; // erases the object type
@@ -76,7 +76,7 @@ const cases: readonly [string, object, string][] = [
 ];
 
 for (const [what, body, wanted] of cases)
-  test(`validates a Node with ${what}`, () => assert.equal(complaint(nodes, body), wanted));
+  test(`validates a Node with ${what}`, () => assert.equal(validationMessage(nodes, body), wanted));
 
 const changes: readonly [string, 'main' | 'status', object, object, string][] = [
   [
@@ -106,7 +106,7 @@ const changes: readonly [string, 'main' | 'status', object, object, string][] = 
 ];
 
 for (const [what, path, spec, change, wanted] of changes) {
-  test(`validates a Node update with ${what}`, () => assert.equal(complaint(nodes, { spec }, change, path), wanted));
+  test(`validates a Node update with ${what}`, () => assert.equal(validationMessage(nodes, { spec }, change, path), wanted));
 }
 
 /** The zero-valued status of a Node before its kubelet reports one. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const { endpoints, events, resourceQuotas, secrets, serviceAccounts } = kinds;
@@ -79,7 +79,7 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 for (const [name, definition, body, wanted] of cases) {
   test(`${definition.kind} validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
-    assert.equal(complaint(definition, body), wanted));
+    assert.equal(validationMessage(definition, body), wanted));
 }
 
 test('an Endpoints update does not revalidate unchanged subsets', () => {

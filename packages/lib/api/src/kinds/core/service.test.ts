@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const { services } = kinds;
@@ -120,7 +120,7 @@ const specs: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, object, wanted] of specs) {
-  test(`validates a Service with ${name}`, () => assert.equal(complaint(services, object), wanted));
+  test(`validates a Service with ${name}`, () => assert.equal(validationMessage(services, object), wanted));
 }
 
 const allotted = body({ clusterIP: '10.0.0.1', ipFamilies: ['IPv4'], ipFamilyPolicy: 'SingleStack' });
@@ -161,7 +161,8 @@ const updates: readonly [string, object, object, string][] = [
   ],
 ];
 for (const [name, object, change, wanted] of updates) {
-  test(`validates a Service update that changes ${name}`, () => assert.equal(complaint(services, object, change), wanted));
+  test(`validates a Service update that changes ${name}`, () =>
+    assert.equal(validationMessage(services, object, change), wanted));
 }
 
 test('changing the Service type drops the fields that the new type does not use', () => {
@@ -220,7 +221,10 @@ const points: readonly [string, string, object, string][] = [
 ];
 for (const [name, type, point, wanted] of points) {
   test(`validates status.loadBalancer.ingress: ${name}`, () =>
-    assert.equal(complaint(services, body({ type }), { status: { loadBalancer: { ingress: [point] } } }, 'status'), wanted));
+    assert.equal(
+      validationMessage(services, body({ type }), { status: { loadBalancer: { ingress: [point] } } }, 'status'),
+      wanted,
+    ));
 }
 
 test('an ExternalName Service has no internalTrafficPolicy', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
-import { complaint } from '../../testing/refusal.js';
+import { validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const { limitRanges, persistentVolumeClaims, persistentVolumes, resourceQuotas, services, storageClasses } = kinds;
@@ -99,5 +99,5 @@ const cases: readonly [string, Definition, object, string, object?][] = [
 
 for (const [name, definition, body, expected, change] of cases) {
   test(`${definition.kind} validation ${expected === '' ? 'accepts' : 'rejects'} ${name}`, () =>
-    assert.equal(complaint(definition, body, change), expected));
+    assert.equal(validationMessage(definition, body, change), expected));
 }

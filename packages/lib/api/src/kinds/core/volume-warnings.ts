@@ -10,7 +10,7 @@ const useClassName = 'deprecated since v1.8; use "storageClassName" attribute in
 const useOptions = 'deprecated since v1.31; use "mountOptions" attribute instead';
 
 /** The only deprecated or removed volume types for which Kubernetes warns on a PV. */
-const warnedOf = ['cephfs', 'photonPersistentDisk', 'scaleIO', 'storageos', 'glusterfs', 'rbd'] as const;
+const deprecatedPvTypes = ['cephfs', 'photonPersistentDisk', 'scaleIO', 'storageos', 'glusterfs', 'rbd'] as const;
 
 export function warningsOfVolume({ metadata, spec = {} }: Draft<PersistentVolume>): string[] {
   const annotations = metadata?.annotations ?? {};
@@ -22,7 +22,7 @@ export function warningsOfVolume({ metadata, spec = {} }: Draft<PersistentVolume
     ...(spec.nodeAffinity?.required?.nodeSelectorTerms ?? []).flatMap((term, index) =>
       warnOfTerm(term, `spec.nodeAffinity.required.nodeSelectorTerms[${index}]`, 'checked'),
     ),
-    ...warnOfVolumeTypes(spec, 'spec', warnedOf),
+    ...warnOfVolumeTypes(spec, 'spec', deprecatedPvTypes),
   ];
 }
 

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const slice = { addressType: 'IPv4', endpoints: [{ addresses: ['10.0.0.1'], conditions: {} }], ports: [{ port: 80 }] };
 
 test('reports port errors before endpoint errors, and accepts port 0', () => {
-  assert.equal(complaint(kinds.endpointSlices, { ...slice, ports: [{ port: 0 }] }), '');
+  assert.equal(validationMessage(kinds.endpointSlices, { ...slice, ports: [{ port: 0 }] }), '');
   assert.equal(
-    complaint(kinds.endpointSlices, { ...slice, ports: [{ protocol: 'X' }], endpoints: [{ addresses: [] }] }),
+    validationMessage(kinds.endpointSlices, { ...slice, ports: [{ protocol: 'X' }], endpoints: [{ addresses: [] }] }),
     '[ports[0].protocol: Unsupported value: "X": supported values: "SCTP", "TCP", "UDP", endpoints[0].addresses: Required value: must contain at least 1 address]',
   );
 });
@@ -22,7 +22,7 @@ test('an update validates endpoints only when they change', () => {
 });
 
 test('accepts loopback addresses, and rejects unspecified and link-local ones', () => {
-  const at = (address: string) => complaint(kinds.endpointSlices, { ...slice, endpoints: [{ addresses: [address] }] });
+  const at = (address: string) => validationMessage(kinds.endpointSlices, { ...slice, endpoints: [{ addresses: [address] }] });
   assert.equal(at('127.0.0.1'), '');
   assert.match(at('0.0.0.0'), /endpoints\[0\]\.addresses\[0\]: Invalid value: "0\.0\.0\.0": may not be unspecified/);
   assert.match(at('169.254.0.1'), /may not be in the link-local range/);

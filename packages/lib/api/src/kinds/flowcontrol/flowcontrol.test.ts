@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
-import { complaint, created } from '../../testing/refusal.js';
+import { created, validationMessage } from '../../testing/refusal.js';
 import { row } from '../../testing/row.js';
 import { kinds } from '../kinds.js';
 import { mandatoryFlowSchemas, mandatoryPriorityLevels } from './mandatory.js';
@@ -123,14 +123,14 @@ const cases: readonly [string, Definition, object, string][] = [
 
 for (const [name, definition, body, wanted] of cases) {
   test(`${definition.kind} validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
-    assert.equal(complaint(definition, body), wanted));
+    assert.equal(validationMessage(definition, body), wanted));
 }
 
 test('accepts the mandatory objects, and rejects a mandatory FlowSchema with another spec', () => {
   for (const [name, fixed] of mandatoryFlowSchemas) {
     assert.deepEqual(Reflect.get(created(kinds.flowSchemas, { metadata: { name }, spec: fixed }), 'spec'), fixed);
     const other = { ...fixed, rules: [] };
-    assert.match(complaint(kinds.flowSchemas, { metadata: { name }, spec: other }), /must equal the fixed value$/);
+    assert.match(validationMessage(kinds.flowSchemas, { metadata: { name }, spec: other }), /must equal the fixed value$/);
   }
   for (const [name, fixed] of mandatoryPriorityLevels) {
     assert.deepEqual(Reflect.get(created(kinds.priorityLevelConfigurations, { metadata: { name }, spec: fixed }), 'spec'), fixed);
@@ -151,8 +151,8 @@ test('a PriorityLevelConfiguration gets the Kubernetes defaults', () => {
 test('rejects duplicate condition types in the status', () => {
   const status = { conditions: [{ type: 'Dangling' }, { type: 'Dangling' }] };
   const wanted = 'status.conditions[1].type: Duplicate value: "Dangling"';
-  assert.equal(complaint(kinds.flowSchemas, schema({}), { status }, 'status'), wanted);
-  assert.equal(complaint(kinds.priorityLevelConfigurations, level({}), { status }, 'status'), wanted);
+  assert.equal(validationMessage(kinds.flowSchemas, schema({}), { status }, 'status'), wanted);
+  assert.equal(validationMessage(kinds.priorityLevelConfigurations, level({}), { status }, 'status'), wanted);
 });
 
 test('prints table rows for FlowSchemas and PriorityLevelConfigurations', () => {

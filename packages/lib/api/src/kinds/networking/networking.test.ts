@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint, created, refusal, updated } from '../../testing/refusal.js';
+import { created, refusal, updated, validationMessage } from '../../testing/refusal.js';
 import { dns1123SubdomainProblems } from '../../validation/names.js';
 import { kinds } from '../kinds.js';
 
@@ -46,7 +46,7 @@ const policies: readonly [string, object, string][] = [
 
 for (const [name, spec, expected] of policies) {
   test(`NetworkPolicy validation ${expected === '' ? 'accepts' : 'rejects'} ${name}`, () =>
-    assert.equal(complaint(kinds.networkPolicies, { spec }), expected));
+    assert.equal(validationMessage(kinds.networkPolicies, { spec }), expected));
 }
 
 const backend = { service: { name: 'web', port: { number: 80 } } };
@@ -95,13 +95,13 @@ const ingresses: readonly [string, object, string][] = [
 
 for (const [name, spec, expected] of ingresses) {
   test(`Ingress validation ${expected === '' ? 'accepts' : 'rejects'} ${name}`, () =>
-    assert.equal(complaint(kinds.ingresses, { spec }), expected));
+    assert.equal(validationMessage(kinds.ingresses, { spec }), expected));
 }
 
 test('the class annotation must match ingressClassName on create, but not on update', () => {
   const metadata = { name: 'x', annotations: { 'kubernetes.io/ingress.class': 'a' } };
   const named = (ingressClassName: string) => ({ metadata, spec: { defaultBackend: backend, ingressClassName } });
-  assert.equal(complaint(kinds.ingresses, named('a')), '');
+  assert.equal(validationMessage(kinds.ingresses, named('a')), '');
   assert.equal(
     refusal(kinds.ingresses, named('b')),
     'Ingress.networking.k8s.io "x" is invalid: annotations.kubernetes.io/ingress.class: Invalid value: "a": must match `ingressClassName` when both are specified',
@@ -126,7 +126,7 @@ test('an update accepts an invalid TLS secretName only if the Ingress already ha
 
 test('the Ingress status requires a valid IP in ip and a DNS name in hostname', () => {
   const said = (point: object) =>
-    complaint(
+    validationMessage(
       kinds.ingresses,
       { spec: { defaultBackend: backend } },
       { status: { loadBalancer: { ingress: [point] } } },
@@ -170,7 +170,7 @@ const classes: readonly [string, object, string][] = [
 ];
 for (const [name, spec, wanted] of classes) {
   test(`IngressClass validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
-    assert.equal(complaint(kinds.ingressClasses, { spec }), wanted));
+    assert.equal(validationMessage(kinds.ingressClasses, { spec }), wanted));
 }
 
 const ranges: readonly [readonly string[], string][] = [
@@ -186,7 +186,7 @@ const ranges: readonly [readonly string[], string][] = [
 ];
 for (const [cidrs, wanted] of ranges) {
   test(`validates the ServiceCIDR [${cidrs.join()}]`, () =>
-    assert.equal(complaint(kinds.serviceCidrs, { spec: { cidrs } }), wanted));
+    assert.equal(validationMessage(kinds.serviceCidrs, { spec: { cidrs } }), wanted));
 }
 
 const v4 = '10.0.0.0/16';
@@ -199,13 +199,13 @@ const changes: readonly [before: readonly string[], after: readonly string[], wa
 ];
 for (const [before, after, wanted] of changes) {
   test(`validates a ServiceCIDR update from [${before.join()}] to [${after.join()}]`, () =>
-    assert.equal(complaint(kinds.serviceCidrs, { spec: { cidrs: before } }, { spec: { cidrs: after } }), wanted));
+    assert.equal(validationMessage(kinds.serviceCidrs, { spec: { cidrs: before } }, { spec: { cidrs: after } }), wanted));
 }
 
 test('the name of an IPAddress must be in canonical form', () => {
   const spec = { parentRef: { resource: 'r', name: 'n' } };
   assert.equal(
-    complaint(kinds.ipAddresses, { metadata: { name: '2001:DB8::1' }, spec }),
+    validationMessage(kinds.ipAddresses, { metadata: { name: '2001:DB8::1' }, spec }),
     'metadata.name: Invalid value: "2001:DB8::1": must be in canonical form ("2001:db8::1")',
   );
 });
@@ -218,7 +218,7 @@ const parents: readonly [object, string][] = [
 for (const [parentRef, wanted] of parents) {
   test(`validates an IPAddress with the parentRef ${JSON.stringify(parentRef)}`, () => {
     const metadata = { name: '10.0.0.1' };
-    const said = complaint(kinds.ipAddresses, { metadata, spec: { parentRef } });
+    const said = validationMessage(kinds.ipAddresses, { metadata, spec: { parentRef } });
     assert.equal(said, wanted.replaceAll('PARENT', 'spec.parentRef'));
   });
 }

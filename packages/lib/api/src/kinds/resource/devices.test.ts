@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
 const slice = (more: object) => ({ spec: { driver: 'd.example.com', pool: { name: 'p', resourceSliceCount: 1 }, ...more } });
@@ -69,14 +69,14 @@ const invalidSlices: readonly (readonly [string, object, RegExp])[] = [
   ['an attribute that is only a list', withDevice({ attributes: { a: { ints: [1] } } }), /exactly one value/],
 ];
 for (const [name, body, expected] of invalidSlices) {
-  test(`rejects a ResourceSlice with ${name}`, () => assert.match(complaint(kinds.resourceSlices, body), expected));
+  test(`rejects a ResourceSlice with ${name}`, () => assert.match(validationMessage(kinds.resourceSlices, body), expected));
 }
 
 test('a DeviceClass keeps a valid extendedResourceName', () => {
   const spec = { extendedResourceName: 'example.com/gpu' };
   assert.deepEqual(Reflect.get(created(kinds.deviceClasses, { spec }), 'spec'), spec);
   assert.match(
-    complaint(kinds.deviceClasses, { spec: { extendedResourceName: 'cpu' } }),
+    validationMessage(kinds.deviceClasses, { spec: { extendedResourceName: 'cpu' } }),
     /must be a valid extended resource name/,
   );
 });

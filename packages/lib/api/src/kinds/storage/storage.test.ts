@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Definition } from '../../definition.js';
-import { complaint, created, updated } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { row } from '../../testing/row.js';
 import { kinds } from '../kinds.js';
 
@@ -118,7 +118,7 @@ const cases: readonly [string, Definition, object, string, object?][] = [
 ];
 
 for (const [name, definition, body, wanted, change] of cases) {
-  test(`storage validation: ${name}`, () => assert.equal(complaint(definition, body, change), wanted));
+  test(`storage validation: ${name}`, () => assert.equal(validationMessage(definition, body, change), wanted));
 }
 
 test('create applies the Kubernetes defaults to a CSIDriver and resets the status of a VolumeAttachment', () => {
@@ -137,7 +137,10 @@ test('create applies the Kubernetes defaults to a CSIDriver and resets the statu
 
 test('serviceAccountTokenInSecrets needs tokenRequests, which warn without it', () => {
   const tokenRequests = [{ audience: 'vault' }];
-  assert.match(complaint(kinds.csiDrivers, { spec: { serviceAccountTokenInSecrets: false } }), /no tokenRequests are specified/);
+  assert.match(
+    validationMessage(kinds.csiDrivers, { spec: { serviceAccountTokenInSecrets: false } }),
+    /no tokenRequests are specified/,
+  );
   const kept = created(kinds.csiDrivers, { spec: { tokenRequests, serviceAccountTokenInSecrets: true } });
   assert.equal(Reflect.get(kept, 'spec').serviceAccountTokenInSecrets, true);
   assert.match(kinds.csiDrivers.warnings?.({ spec: { tokenRequests } }).join() ?? '', /serviceAccountTokenInSecrets is unset/);
@@ -153,7 +156,7 @@ test('a CSIDriver keeps nodeAllocatableUpdatePeriodSeconds and bumps its generat
 });
 
 test('limits the length of error messages in the status of a VolumeAttachment', () => {
-  const said = (status: object) => complaint(kinds.volumeAttachments, attachment({}), { status }, 'status');
+  const said = (status: object) => validationMessage(kinds.volumeAttachments, attachment({}), { status }, 'status');
   assert.equal(said({ attached: true, attachmentMetadata: { '': '' }, attachError: { message: 'm', errorCode: 8 } }), '');
   assert.match(said({ attachError: { errorCode: -1 } }), /status.attachError.errorCode: Invalid value/);
   assert.equal(

@@ -108,7 +108,7 @@ test('a restarted proxy keeps connections and session affinity, and rebuilds its
   const first = await podB.ask(service, 1);
   const connection = await podB.open(service, 2);
   await openPlane().apply(rules);
-  assert.equal(await podB.say(connection, 'still here'), 'still here');
+  assert.equal(await podB.roundTrip(connection, 'still here'), 'still here');
   for (let i = 0; i < 8; i++) assert.equal(await podB.ask(service, 1), first);
   await run('nft', ['flush', 'ruleset']);
   await openPlane().apply(rules);

@@ -45,7 +45,7 @@ test('connections to an endpoint that is gone are reset', async (t) => {
   const young = await servers.serve(backend, 'young');
   await plane.apply([testRule(service, 18_024, [old])]);
   const connection = await clients.open(service, 18_024);
-  assert.equal(await clients.say(connection, 'hi'), 'hi');
+  assert.equal(await clients.roundTrip(connection, 'hi'), 'hi');
   const ended = clients.ended(connection);
   await plane.apply([testRule(service, 18_024, [young], { known: new Set([targetKey(young)]) })]);
   assert.match(await ended, /ECONNRESET/);

@@ -35,7 +35,7 @@ export type EngineTest = (
 export const cgroups = feature('writable cgroups', canLimitResources);
 
 /** Every test runs in a directory whose name needs quoting for shells and mount options. */
-const awkwardPrefix = () => join(tmpdir(), "flotilla a,b:c='é-");
+const specialCharsPrefix = () => join(tmpdir(), "flotilla a,b:c='é-");
 let imageDir = '';
 const openImages = () => ImageStore.open({ dir: imageDir, log: silentLogger, clock: systemClock });
 
@@ -48,7 +48,7 @@ export function testEngine(engine: string, ...requirements: readonly Requirement
   const guard = requires(...all);
   before(async () => {
     process.umask(0o077);
-    imageDir = await mkdtemp(awkwardPrefix());
+    imageDir = await mkdtemp(specialCharsPrefix());
     if (!guard.skip) await makeBusyboxImages(await openImages());
   });
   after(() => rm(imageDir, { recursive: true, force: true }));
@@ -66,7 +66,7 @@ export function testEngine(engine: string, ...requirements: readonly Requirement
  * @param tmpfsOptions puts the directory on a tmpfs
  */
 export async function openSubject(t: TestContext, engine: string, original?: string, tmpfsOptions?: string): Promise<Subject> {
-  const dir = await mkdtemp(awkwardPrefix());
+  const dir = await mkdtemp(specialCharsPrefix());
   if (tmpfsOptions !== undefined) await mountTmpfs(dir, tmpfsOptions);
   if (original !== undefined) execFileSync('cp', ['-aT', original, dir]);
   let current: BuiltinRuntime | undefined;

@@ -13,8 +13,8 @@ interface Cause {
 export function compareReplies(ours: Reply, theirs: Reply): string[] {
   if (theirs.code === 0) return []; // Kubernetes aborts on selectable fields of a schema that it cannot parse
   if (ours.code !== theirs.code || ours.code >= 300) {
-    const own = saidBy(ours);
-    const other = saidBy(theirs);
+    const own = messagesOf(ours);
+    const other = messagesOf(theirs);
     return [...missing(own, other).map((line) => `- ${line}`), ...missing(other, own).map((line) => `+ ${line}`)];
   }
   const [own, other] = [ours, theirs].map(({ headers, json }) => ({ warnings: sortedWarnings(headers['warning']), body: json }));
@@ -23,7 +23,7 @@ export function compareReplies(ours: Reply, theirs: Reply): string[] {
   return known.map(({ path, ours: a, theirs: b }) => `${path}: ${JSON.stringify(a)} | ${JSON.stringify(b)}`);
 }
 
-function saidBy({ code, json, text }: Reply): readonly string[] {
+function messagesOf({ code, json, text }: Reply): readonly string[] {
   const causes: readonly Cause[] = json?.details?.causes ?? [];
   if (code < 300) return [String(code)];
   return causes.length === 0

@@ -3,7 +3,7 @@ import type { Reply } from '@flotilla/apiserver/internal/testing/https-call.js';
 import type { Servers } from '../comparison.js';
 import { definitionWith, indexOfMember, memberOfRule, sample } from './rule-schema.js';
 
-export interface ToldApart {
+export interface ExpressionMismatch {
   readonly expression: string;
   readonly ours: string;
   readonly theirs: string;
@@ -21,7 +21,7 @@ export async function compareExpressions(
   servers: Servers,
   group: string,
   expressions: readonly string[],
-): Promise<readonly ToldApart[]> {
+): Promise<readonly ExpressionMismatch[]> {
   const apart = await compareTogether(servers, group, expressions);
   if (apart !== undefined) return apart;
   const half = Math.ceil(expressions.length / 2);
@@ -38,21 +38,21 @@ async function compareTogether(
   { ours, theirs }: Servers,
   group: string,
   expressions: readonly string[],
-): Promise<readonly ToldApart[] | undefined> {
+): Promise<readonly ExpressionMismatch[] | undefined> {
   const rules = expressions.map(ruleOf);
   const [ourErrors, theirErrors] = await Promise.all([ours, theirs].map((ask) => compile(ask, group, rules)));
   if (ourErrors === undefined || theirErrors === undefined) return undefined;
-  const apart = expressions.flatMap((expression, i) => told(expression, ourErrors.get(i), theirErrors.get(i)));
+  const apart = expressions.flatMap((expression, i) => mismatchesOf(expression, ourErrors.get(i), theirErrors.get(i)));
   const good = [...expressions.keys()].filter((i) => !ourErrors.has(i) && !theirErrors.has(i));
   if (good.length === 0) return apart;
   const goodRules = good.map((i) => ruleOf(expressions[i] ?? '', i));
   const [ourAnswers, theirAnswers] = await Promise.all([ours, theirs].map((ask) => evaluate(ask, group, goodRules)));
   if (ourAnswers === undefined || theirAnswers === undefined) return undefined;
-  for (const i of good) apart.push(...told(expressions[i] ?? '', ourAnswers.get(i), theirAnswers.get(i)));
+  for (const i of good) apart.push(...mismatchesOf(expressions[i] ?? '', ourAnswers.get(i), theirAnswers.get(i)));
   return apart;
 }
 
-function told(expression: string, ours = 'nothing', theirs = 'nothing'): ToldApart[] {
+function mismatchesOf(expression: string, ours = 'nothing', theirs = 'nothing'): ExpressionMismatch[] {
   return ours === theirs ? [] : [{ expression, ours, theirs }];
 }
 

@@ -6,7 +6,7 @@ import type { Report } from '../measuring/report.js';
 import type { Figures } from '../measuring/rounds.js';
 import { mebibyte } from '../measuring/units.js';
 import type { BenchOptions } from './options.js';
-import { roomyFlags } from './running.js';
+import { largeQuotaFlags } from './running.js';
 
 /** How long `etcdctl check perf` writes. */
 const seconds = 60;
@@ -22,7 +22,7 @@ export async function benchCheckPerf({ programs, loads, tls }: BenchOptions, rep
 /** Runs etcd's own client and load against three members. */
 export async function measureCheckPerf(program: StoreProgram, load: string, tls: boolean): Promise<Figures> {
   const etcdctl = requiredProgram('etcdctl');
-  const cluster = await StoreCluster.start({ program, tls, flags: roomyFlags });
+  const cluster = await StoreCluster.start({ program, tls, flags: largeQuotaFlags });
   try {
     const tlsFlags = [`--cacert=${cluster.caFile}`, `--cert=${cluster.tls?.certFile}`, `--key=${cluster.tls?.keyFile}`];
     const args = [`--endpoints=${cluster.endpoints.join(',')}`, ...(tls ? tlsFlags : []), 'check', 'perf', `--load=${load}`];

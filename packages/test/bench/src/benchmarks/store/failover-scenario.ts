@@ -5,7 +5,7 @@ import { median } from '../measuring/statistics.js';
 import type { FaceName } from './faces/face.js';
 import { failoverPrefix } from './generate-failover.js';
 import type { BenchOptions } from './options.js';
-import { roomyFlags, runGenerator, targetOf } from './running.js';
+import { largeQuotaFlags, runGenerator, targetOf } from './running.js';
 import type { FailoverResult } from './specs.js';
 
 const killAfterMs = 2_000;
@@ -24,7 +24,7 @@ export async function benchFailover(options: BenchOptions, report: Report): Prom
   );
   for (let round = 0; round < options.rounds; round++) {
     for (const { program, face, found } of subjects) {
-      const cluster = await StoreCluster.start({ program, tls: options.tls, flags: roomyFlags });
+      const cluster = await StoreCluster.start({ program, tls: options.tls, flags: largeQuotaFlags });
       try {
         found.push(await killLeader(cluster, face));
       } finally {

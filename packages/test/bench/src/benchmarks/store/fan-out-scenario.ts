@@ -3,7 +3,7 @@ import type { Report } from '../measuring/report.js';
 import { median } from '../measuring/statistics.js';
 import { mebibyte } from '../measuring/units.js';
 import type { BenchOptions } from './options.js';
-import { roomyFlags, runGenerator, targetOf } from './running.js';
+import { largeQuotaFlags, runGenerator, targetOf } from './running.js';
 import type { FanOutResult, FanOutSpec } from './specs.js';
 
 const connections = 10;
@@ -23,7 +23,7 @@ export async function benchFanOut(options: BenchOptions, report: Report): Promis
   for (const window of windows) {
     const clusters: StoreCluster[] = [];
     try {
-      for (const program of programs) clusters.push(await StoreCluster.start({ program, tls, flags: roomyFlags }));
+      for (const program of programs) clusters.push(await StoreCluster.start({ program, tls, flags: largeQuotaFlags }));
       const specs = (await Promise.all(clusters.map((cluster) => specsOf(cluster, window, options)))).flat();
       const results = specs.map((): FanOutResult[] => []);
       for (let round = 0; round < options.rounds; round++) {

@@ -5,7 +5,7 @@ import { median } from '../measuring/statistics.js';
 import { mebibyte } from '../measuring/units.js';
 import type { FaceName } from './faces/face.js';
 import type { BenchOptions } from './options.js';
-import { fill, roomyFlags, runGenerator, targetOf } from './running.js';
+import { fill, largeQuotaFlags, runGenerator, targetOf } from './running.js';
 import type { LoadOperation, LoadSpec } from './specs.js';
 
 interface Subject {
@@ -22,7 +22,7 @@ export async function benchLoad(operation: LoadOperation, options: BenchOptions,
     const clusters: StoreCluster[] = [];
     try {
       for (const program of options.programs) {
-        clusters.push(await StoreCluster.start({ program, tls: options.tls, flags: roomyFlags }));
+        clusters.push(await StoreCluster.start({ program, tls: options.tls, flags: largeQuotaFlags }));
       }
       if (operation === 'range') for (const cluster of clusters) await fill(cluster, options.keys, valueBytes);
       const subjects = clusters.flatMap((cluster) => facesOf(cluster, options).map((face) => ({ cluster, face })));

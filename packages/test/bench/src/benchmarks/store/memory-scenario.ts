@@ -7,7 +7,7 @@ import type { Report } from '../measuring/report.js';
 import { median } from '../measuring/statistics.js';
 import { mebibyte } from '../measuring/units.js';
 import type { BenchOptions } from './options.js';
-import { fill, roomyFlags } from './running.js';
+import { fill, largeQuotaFlags } from './running.js';
 import { benchKey } from './specs.js';
 
 const valueBytes = 1_024;
@@ -21,7 +21,7 @@ const settleMs = 10_000;
 export async function benchMemory(options: BenchOptions, report: Report): Promise<void> {
   const { programs, memoryKeys: keys } = options;
   for (const program of programs) {
-    const cluster = await StoreCluster.start({ program, tls: options.tls, flags: roomyFlags });
+    const cluster = await StoreCluster.start({ program, tls: options.tls, flags: largeQuotaFlags });
     try {
       await sleep(options.settle ? settleMs : 0);
       const idle = largest(cluster);

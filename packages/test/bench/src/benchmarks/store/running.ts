@@ -6,7 +6,7 @@ import type { FaceName } from './faces/face.js';
 import type { GeneratorSpec } from './specs.js';
 
 /** Raises the backend quota so that it does not stop a benchmark. */
-export const roomyFlags = [`--quota-backend-bytes=${8 * 1_024 * mebibyte}`];
+export const largeQuotaFlags = [`--quota-backend-bytes=${8 * 1_024 * mebibyte}`];
 
 const generator = new URL('./generator.js', import.meta.url);
 

@@ -1,7 +1,7 @@
 import type { KubernetesObject, Persisted, PodStatus } from '@flotilla/api';
 import type { Recording } from '../run-scenarios.js';
 
-type Looks = Recording[string];
+type Snapshots = Recording[string];
 type Seen = Persisted<KubernetesObject>;
 /** The fields read here; which are present depends on the kind. */
 interface Fields {
@@ -12,11 +12,11 @@ interface Fields {
 const kinds = new Set(['Pod', 'Event', 'Log', 'Answer']);
 
 /** Keeps only the kubelet's output (pod statuses, its events and logs), with IDs masked. */
-export function plainPods(looks: Looks): Looks {
-  return Object.fromEntries(Object.entries(looks).map(([look, objects]) => [look, objects.filter(isTold).map(plain)]));
+export function plainPods(looks: Snapshots): Snapshots {
+  return Object.fromEntries(Object.entries(looks).map(([look, objects]) => [look, objects.filter(isCompared).map(plain)]));
 }
 
-function isTold(object: Seen): boolean {
+function isCompared(object: Seen): boolean {
   const { source } = object as Fields;
   return kinds.has(object.kind ?? '') && (object.kind !== 'Event' || source?.component === 'kubelet');
 }

@@ -33,9 +33,9 @@ const reset = (code: string) => `RST_STREAM 1 ${code}`;
 
 test('acknowledges SETTINGS and PING', () => {
   const client = new ScriptedClient();
-  assert.deepEqual(client.said(), ['SETTINGS ack']);
+  assert.deepEqual(client.takeFrames(), ['SETTINGS ack']);
   client.send(frame(types.ping, 0, 0, Buffer.from('12345678')), settings());
-  assert.deepEqual(client.said(), ['PING ack 3132333435363738', 'SETTINGS ack']);
+  assert.deepEqual(client.takeFrames(), ['PING ack 3132333435363738', 'SETTINGS ack']);
 });
 
 /** RFC 9113 conformance cases: the frames that a peer sends, and the expected reaction. */
@@ -304,12 +304,12 @@ for (const { what, hello, send, said } of conformance) {
   test(`reacts as RFC 9113 specifies when a client sends ${what}`, () => {
     const story = (bytes: (client: ScriptedClient) => void) => {
       const client = new ScriptedClient(hello);
-      const greeting = hello === undefined ? client.said().slice(1) : [];
+      const greeting = hello === undefined ? client.takeFrames().slice(1) : [];
       bytes(client);
       const [request] = client.requests;
       const about = request === undefined ? [] : ['request', ...request.events.filter((event) => event === 'end')];
       const after = request === undefined ? [] : request.events.filter((event) => event === 'closed');
-      return [...greeting, ...about, ...client.said(), ...after, ...(request?.body ? [request.body] : [])];
+      return [...greeting, ...about, ...client.takeFrames(), ...after, ...(request?.body ? [request.body] : [])];
     };
     assert.deepEqual([...story((client) => client.send(...send))].sort(), [...said].sort());
     // Sending the frames byte by byte must give the same result.
@@ -322,70 +322,70 @@ for (const { what, hello, send, said } of conformance) {
 
 test('sends a response as HEADERS, DATA and trailers', () => {
   const client = new ScriptedClient();
-  client.said();
+  client.takeFrames();
   client.send(headers(1, post, endHeaders | endStream));
   client.requests[0]!.stream.answer(status, Buffer.from('hello'), trailers);
-  assert.deepEqual(client.said(), ['HEADERS 1 :status=200', 'DATA 1 hello', 'HEADERS 1 end grpc-status=0']);
+  assert.deepEqual(client.takeFrames(), ['HEADERS 1 :status=200', 'DATA 1 hello', 'HEADERS 1 end grpc-status=0']);
   assert.deepEqual(client.requests[0]!.events, ['end', 'closed']);
 });
 
 test('a response before the request has ended resets the stream with NO_ERROR and drops late frames', () => {
   const client = new ScriptedClient();
-  client.said();
+  client.takeFrames();
   client.send(headers(1));
   client.requests[0]!.stream.end(trailers);
-  assert.deepEqual(client.said(), ['HEADERS 1 end grpc-status=0', 'RST_STREAM 1 NO_ERROR']);
+  assert.deepEqual(client.takeFrames(), ['HEADERS 1 end grpc-status=0', 'RST_STREAM 1 NO_ERROR']);
   client.send(data(1, 'late'), headers(1, [['late', 'too']], endHeaders | endStream), frame(types.windowUpdate, 0, 1, uint32(1)));
-  assert.deepEqual(client.said(), []);
+  assert.deepEqual(client.takeFrames(), []);
 });
 
 test('the server sends no more than the windows allow', () => {
   const client = new ScriptedClient(Buffer.concat([preface, settings([4, 10])]));
   client.send(headers(1), headers(3));
-  client.said();
+  client.takeFrames();
   const [one, three] = client.requests.map(({ stream }) => stream);
   one!.answer(status, Buffer.alloc(25, 'a'), trailers);
-  assert.deepEqual(client.said(), ['HEADERS 1 :status=200', 'DATA 1 aaaaaaaaaa']);
+  assert.deepEqual(client.takeFrames(), ['HEADERS 1 :status=200', 'DATA 1 aaaaaaaaaa']);
   client.send(frame(types.windowUpdate, 0, 1, uint32(3)));
-  assert.deepEqual(client.said(), ['DATA 1 aaa']);
+  assert.deepEqual(client.takeFrames(), ['DATA 1 aaa']);
   client.send(settings([4, 5])); // the send window can become negative (§6.9.2)
   client.send(frame(types.windowUpdate, 0, 1, uint32(5)));
-  assert.deepEqual(client.said(), ['SETTINGS ack']);
+  assert.deepEqual(client.takeFrames(), ['SETTINGS ack']);
   client.send(frame(types.windowUpdate, 0, 1, uint32(1_000_000)));
-  assert.deepEqual(client.said(), ['DATA 1 aaaaaaaaaaaa', 'HEADERS 1 end grpc-status=0', 'RST_STREAM 1 NO_ERROR']);
+  assert.deepEqual(client.takeFrames(), ['DATA 1 aaaaaaaaaaaa', 'HEADERS 1 end grpc-status=0', 'RST_STREAM 1 NO_ERROR']);
   three!.write(Buffer.from('12345678'));
-  assert.deepEqual(client.said(), ['DATA 3 12345']);
+  assert.deepEqual(client.takeFrames(), ['DATA 3 12345']);
 });
 
 test('blocked streams share the connection window round-robin', () => {
   const client = new ScriptedClient(Buffer.concat([preface, settings([4, 1_000_000])]));
   client.send(headers(1), headers(3), headers(5));
-  client.said();
+  client.takeFrames();
   const streams = client.requests.map(({ stream }) => stream);
   for (const stream of streams) stream.write(Buffer.alloc(60_000));
   const bytes = (said: readonly string[], id: number) =>
     said.reduce((sum, line) => sum + Number(new RegExp(`^DATA ${id} (\\d+) bytes`).exec(line)?.[1] ?? 0), 0);
-  const first = client.said();
+  const first = client.takeFrames();
   assert.deepEqual(
     [1, 3, 5].map((id) => bytes(first, id)),
     [60_000, 5_535, 0],
   );
   client.send(frame(types.windowUpdate, 0, 0, uint32(10_000)));
   client.send(frame(types.windowUpdate, 0, 0, uint32(10_000)));
-  const next = client.said();
+  const next = client.takeFrames();
   assert.deepEqual([bytes(next, 3), bytes(next, 5)], [10_000, 10_000]);
   streams[2]!.reset(8);
   client.send(frame(types.windowUpdate, 0, 0, uint32(100_000)));
-  const last = client.said();
+  const last = client.takeFrames();
   assert.deepEqual([bytes(last, 3), bytes(last, 5)], [60_000 - 15_535, 0]);
 });
 
 test('DATA frames respect the client’s SETTINGS_MAX_FRAME_SIZE', () => {
   const client = new ScriptedClient(Buffer.concat([preface, settings([4, 1_000_000], [5, 20_000])]));
   client.send(headers(1));
-  client.said();
+  client.takeFrames();
   client.requests[0]!.stream.write(Buffer.alloc(50_000));
-  assert.deepEqual(client.said(), ['DATA 1 20000 bytes', 'DATA 1 20000 bytes', 'DATA 1 10000 bytes']);
+  assert.deepEqual(client.takeFrames(), ['DATA 1 20000 bytes', 'DATA 1 20000 bytes', 'DATA 1 10000 bytes']);
 });
 
 test('write applies backpressure when the buffers are full, and signals drained afterwards', () => {
@@ -410,30 +410,30 @@ test('write applies backpressure when the buffers are full, and signals drained 
 test('large messages wait for window in turn, and a stream that exceeds its window is reset', () => {
   const client = new ScriptedClient();
   client.send(headers(1));
-  client.said();
+  client.takeFrames();
   // Two large messages are announced, so the second must wait for buffer space.
   const chunk = Buffer.alloc(16_384, 'x');
   client.send(data(1, 'lacks 99000000'), ...Array(3).fill(data(1, chunk)));
-  assert.deepEqual(client.said(), ['WINDOW_UPDATE 1 98934479'], 'room for one large message, whatever its size');
+  assert.deepEqual(client.takeFrames(), ['WINDOW_UPDATE 1 98934479'], 'room for one large message, whatever its size');
   client.send(headers(3), data(3, 'lacks 2000000'), ...Array(3).fill(data(3, chunk)));
-  assert.deepEqual(client.said(), [], 'no room for another');
+  assert.deepEqual(client.takeFrames(), [], 'no room for another');
   client.send(data(3, chunk));
-  assert.deepEqual(client.said(), ['RST_STREAM 3 FLOW_CONTROL_ERROR']);
+  assert.deepEqual(client.takeFrames(), ['RST_STREAM 3 FLOW_CONTROL_ERROR']);
   client.send(headers(5), data(5, 'lacks 2000000'));
-  assert.deepEqual(client.said(), []);
+  assert.deepEqual(client.takeFrames(), []);
   client.send(frame(types.rstStream, 0, 1, uint32(8)));
-  assert.deepEqual(client.said(), [`WINDOW_UPDATE 5 ${2_000_000 - (streamWindowBytes - 13)}`], 'the next one’s turn');
+  assert.deepEqual(client.takeFrames(), [`WINDOW_UPDATE 5 ${2_000_000 - (streamWindowBytes - 13)}`], 'the next one’s turn');
 });
 
 test('replenishes the stream and connection windows as small messages arrive', () => {
   const client = new ScriptedClient();
   client.send(headers(1));
-  client.said();
+  client.takeFrames();
   const chunk = Buffer.alloc(16_384, 'x');
   const updates = { stream: 0, connection: 0 };
   for (let sent = 0; sent < 2 * connectionWindowBytes; sent += chunk.length) {
     client.send(data(1, chunk));
-    for (const line of client.said()) {
+    for (const line of client.takeFrames()) {
       const [, id, increment] = /^WINDOW_UPDATE (\d) (\d+)$/.exec(line) ?? assert.fail(line);
       updates[id === '0' ? 'connection' : 'stream'] += Number(increment);
     }
@@ -446,14 +446,14 @@ test('refuses streams above the concurrency limit, counting reset streams whose 
   const client = new ScriptedClient();
   for (let i = 0; i < concurrentStreamsMax; i++) {
     client.send(headers(2 * i + 1));
-    client.requests[i]!.stream.workBegun();
+    client.requests[i]!.stream.workStarted();
     client.send(frame(types.rstStream, 0, 2 * i + 1, uint32(8)));
     client.nowMs++;
   }
-  client.said();
+  client.takeFrames();
   const next = 2 * concurrentStreamsMax + 1;
   client.send(headers(next), data(next, 'x', endStream));
-  assert.deepEqual(client.said(), [`RST_STREAM ${next} REFUSED_STREAM`]);
+  assert.deepEqual(client.takeFrames(), [`RST_STREAM ${next} REFUSED_STREAM`]);
   client.requests[0]!.stream.workEnded();
   client.send(headers(next + 2));
   assert.equal(client.requests.length, concurrentStreamsMax + 1);
@@ -479,7 +479,7 @@ for (const [what, useless] of Object.entries(floods)) {
     }
     assert.equal(calm.error, undefined);
     assert.equal(hasty.error, 'too many useless frames');
-    assert.equal(hasty.said().at(-1), 'GOAWAY 1 ENHANCE_YOUR_CALM');
+    assert.equal(hasty.takeFrames().at(-1), 'GOAWAY 1 ENHANCE_YOUR_CALM');
     assert.equal(hasty.ended, true);
   });
 }
@@ -487,14 +487,14 @@ for (const [what, useless] of Object.entries(floods)) {
 test('after GOAWAY, finishes open streams, refuses new ones, and closes the connection', () => {
   const client = new ScriptedClient();
   client.send(headers(1));
-  client.said();
+  client.takeFrames();
   client.connection.leave();
-  assert.deepEqual(client.said(), ['GOAWAY 1 NO_ERROR']);
+  assert.deepEqual(client.takeFrames(), ['GOAWAY 1 NO_ERROR']);
   client.send(headers(3), data(3, 'on its way'), data(1, 'more', endStream));
-  assert.deepEqual(client.said(), ['RST_STREAM 3 REFUSED_STREAM']);
+  assert.deepEqual(client.takeFrames(), ['RST_STREAM 3 REFUSED_STREAM']);
   assert.equal(client.ended, false);
   client.requests[0]!.stream.answer(status, Buffer.from('done'), trailers);
-  assert.deepEqual(client.said(), ['HEADERS 1 :status=200', 'DATA 1 done', 'HEADERS 1 end grpc-status=0']);
+  assert.deepEqual(client.takeFrames(), ['HEADERS 1 :status=200', 'DATA 1 done', 'HEADERS 1 end grpc-status=0']);
   assert.equal(client.ended, true);
 });
 
@@ -507,10 +507,10 @@ test('closes all streams when the connection breaks, and ignores later writes', 
     [['closed'], ['closed']],
   );
   const [{ stream } = assert.fail()] = client.requests;
-  client.said();
+  client.takeFrames();
   stream.answer(status, Buffer.from('x'), trailers);
   stream.write(Buffer.from('x'));
   stream.end(trailers);
   stream.reset(8);
-  assert.deepEqual(client.said(), [], 'nobody is there to hear it');
+  assert.deepEqual(client.takeFrames(), [], 'nobody is there to hear it');
 });

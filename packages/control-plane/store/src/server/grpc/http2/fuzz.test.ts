@@ -74,7 +74,7 @@ function play(random: Random, frames: readonly Buffer[]): ScriptedClient {
     client.send(bytes.subarray(at, at + size));
     at += size;
     if (randomInt(random, 0, 3) === 0) answer(random, client);
-    client.said(); // asserts complete frames and decodable headers
+    client.takeFrames(); // asserts complete frames and decodable headers
   }
   return client;
 }

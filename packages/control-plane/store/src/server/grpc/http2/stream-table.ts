@@ -31,7 +31,7 @@ export class StreamTable<Stream extends { readonly id: number }> {
     return [...this.#open.values()];
   }
 
-  workBegun(): void {
+  workStarted(): void {
     this.#working++;
   }
 

@@ -35,7 +35,7 @@ export interface StreamHost {
   readonly sending: SendFlow;
   readonly receiving: ReceiveFlow;
   /** Counts the running handlers. */
-  readonly streams: Pick<StreamTable<Stream>, 'workBegun' | 'workEnded'>;
+  readonly streams: Pick<StreamTable<Stream>, 'workStarted' | 'workEnded'>;
   /** Called when a stream closes. `early` means that the client may still send frames for it. */
   ended(stream: Stream, early: boolean): void;
 }
@@ -81,8 +81,8 @@ export class Stream {
    * Counts the handler towards the concurrency limit until `workEnded`, even if the client cancels
    * the request first.
    */
-  workBegun(): void {
-    this.#host.streams.workBegun();
+  workStarted(): void {
+    this.#host.streams.workStarted();
   }
 
   workEnded(): void {

@@ -1,6 +1,7 @@
 import type { PodScenarioScript } from '../pod-scenario.js';
 import { beginnings } from './beginnings.js';
 import { changes } from './changes.js';
+import { containerEnvironment } from './container-environment.js';
 import { deletions } from './deletions.js';
 import { endings } from './endings.js';
 import { initContainers } from './init-containers.js';
@@ -8,7 +9,6 @@ import { inside } from './inside.js';
 import { logs } from './logs.js';
 import { probes } from './probes.js';
 import { staticPods } from './static-pods.js';
-import { surroundings } from './surroundings.js';
 import { volumes } from './volumes.js';
 
 /**
@@ -22,7 +22,7 @@ export const podScenarios: Readonly<Record<string, PodScenarioScript>> = {
   ...volumes,
   ...changes,
   ...logs,
-  ...surroundings,
+  ...containerEnvironment,
   ...inside,
   ...deletions,
   ...staticPods,

@@ -2,7 +2,7 @@ import { kinds } from '@flotilla/api';
 import type { PodScenario } from '../pod-scenario.js';
 
 /** Scenarios for the container environment, such as host names and DNS configuration. */
-export const surroundings = {
+export const containerEnvironment = {
   names: async (scenario: PodScenario) => {
     const script = 'hostname; tail -n +2 /etc/hosts; cat /etc/resolv.conf';
     const says = (name: string, more: object) =>

@@ -10,7 +10,7 @@ export type Life = 'ready' | 'running' | 'stuck' | 'nothing' | number;
 let addresses = 0;
 
 /** A fake kubelet that writes the status of assigned pods. Deleted pods terminate immediately. */
-export class PretendedPods {
+export class SimulatedPods {
   /** May be replaced during a scenario; `again` then applies it to all pods. */
   lifeOf: (pod: Persisted<Pod>) => Life | PodStatus = () => 'ready';
   /** While true, deleted pods stay Terminating. */
@@ -36,11 +36,11 @@ export class PretendedPods {
     const pod = object as Persisted<Pod>;
     const { uid } = pod.metadata;
     const before = this.#busy.get(uid) ?? Promise.resolve();
-    const done = before.then(() => this.#tell(pod)).catch(() => {}); // deleted, or changed and so handled again
+    const done = before.then(() => this.#reportStatus(pod)).catch(() => {}); // deleted, or changed and so handled again
     this.#busy.set(uid, done);
   }
 
-  async #tell(pod: Persisted<Pod>): Promise<void> {
+  async #reportStatus(pod: Persisted<Pod>): Promise<void> {
     const pods = this.#cluster.client.resource(kinds.pods);
     const { name, namespace = '', uid, deletionTimestamp } = pod.metadata;
     if ((pod.spec.nodeName ?? '') === '') return;
@@ -54,7 +54,7 @@ export class PretendedPods {
     if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') return;
     const life = this.lifeOf(pod);
     const status = typeof life === 'object' ? life : this.#statusOf(pod, life);
-    if (status === undefined || isToldAlready(pod.status, status)) return;
+    if (status === undefined || isAlreadyReported(pod.status, status)) return;
     await pods.patchStatus(name, { status }, { namespace });
   }
 
@@ -92,7 +92,7 @@ export class PretendedPods {
   }
 }
 
-function isToldAlready(told: PodStatus | undefined, status: PodStatus): boolean {
+function isAlreadyReported(told: PodStatus | undefined, status: PodStatus): boolean {
   const brief = (one: PodStatus | undefined) => ({
     phase: one?.phase,
     ready: one?.conditions?.find(({ type }) => type === 'Ready')?.status,
