@@ -14,12 +14,11 @@ import {
   statusErrors,
   tableOf,
 } from '@flotilla/api';
-import { errorMessage } from '@flotilla/base';
 import { stringifyYaml } from '@flotilla/yaml';
 import { gzipBytesMin, lingerMs } from '../limits.js';
 import type { ListAnswer, ObjectAnswer } from '../requests/registry.js';
 import { drained } from './drained.js';
-import { ClientGoneError, type Exchange } from './exchange.js';
+import type { Exchange } from './exchange.js';
 import type { Response } from './message.js';
 import { jsonType, negotiate, negotiateResource, plainJson, type Rendering } from './negotiation.js';
 import type { TypeMeta } from './protobuf/envelope.js';
@@ -253,10 +252,7 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
     response.setHeader('content-encoding', 'gzip');
     response.setHeader('vary', 'accept-encoding');
     response.writeHead(code);
-    await pipeline(Readable.from(all), createGzip({ level: constants.Z_BEST_SPEED }), response).catch((error: unknown) => {
-      throw new ClientGoneError(errorMessage(error));
-    });
-    return;
+    return sendGzipped(exchange, all);
   }
   response.writeHead(code);
   let held: Uint8Array | undefined;
@@ -265,6 +261,22 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
     held = piece;
   }
   response.end(held); // one write for the last piece and the end of the response
+}
+
+/**
+ * Writes the chunks itself: a pipe would wait indefinitely for a stalled reader, and the request
+ * would keep its flow control seats.
+ * @throws ClientGoneError
+ */
+async function sendGzipped(exchange: Exchange, pieces: Iterable<Uint8Array>): Promise<void> {
+  const { response, clock } = exchange;
+  const compressed = createGzip({ level: constants.Z_BEST_SPEED });
+  pipeline(Readable.from(pieces), compressed).catch(() => {}); // the iteration throws the same error
+  for await (const chunk of compressed) {
+    exchange.throwIfClientGone(); // a closed response would never drain
+    if (!response.write(chunk)) await drained(response, clock);
+  }
+  response.end();
 }
 
 function* measured(exchange: Exchange, pieces: Iterable<Uint8Array>): Generator<Uint8Array> {

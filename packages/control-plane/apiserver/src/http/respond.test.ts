@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { PassThrough } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import { ManualClock } from '@flotilla/base';
+import { until } from '@flotilla/testing';
+import { readerStallMs } from '../limits.js';
+import type { Loose } from '../testing/registries.js';
+import { ClientGoneError, Exchange } from './exchange.js';
+import { respondList } from './respond.js';
+
+const pieces = [randomBytes(200_000), randomBytes(200_000)];
+
+function startList(encoding: string) {
+  const clock = new ManualClock();
+  const request = { url: '/api/v1/pods', headers: { 'accept-encoding': encoding }, socket: {} };
+  const response = Object.assign(new PassThrough(), { setHeader() {}, writeHead() {} });
+  const exchange = new Exchange(request as Loose, response as Loose, 'id', clock);
+  const sent = respondList(exchange, {} as Loose, { chunks: () => pieces.values() } as Loose);
+  return { clock, response, sent };
+}
+
+test('a gzipped list arrives whole under backpressure', async () => {
+  const { response, sent } = startList('gzip');
+  assert.ok(gunzipSync(await buffer(response)).equals(Buffer.concat(pieces)));
+  await sent;
+});
+
+for (const encoding of ['gzip', 'identity']) {
+  test(`a list in ${encoding} encoding ends when its client stops reading`, async () => {
+    const { clock, response, sent } = startList(encoding);
+    await until(() => clock.pending === 1);
+    clock.advance(readerStallMs);
+    await assert.rejects(sent, ClientGoneError);
+    assert.ok(response.destroyed);
+  });
+}
