@@ -62,3 +62,15 @@ test('recreates a deleted default FlowSchema and priority level within a minute'
     assert.equal(await count(kind), 1);
   }
 });
+
+test('keeps edited shares of the exempt priority level', async (t) => {
+  const registries = new Registries();
+  t.after(() => registries.close());
+  const client = registries.at();
+  await ensureFlowConfig(client.registry, client.signal);
+  const exempt = { nominalConcurrencyShares: 25, lendablePercent: 40 };
+  await client.patch(kinds.priorityLevelConfigurations, 'exempt', { spec: { exempt } });
+  await client.list(kinds.priorityLevelConfigurations); // waits for the cache
+  await ensureFlowConfig(client.registry, client.signal);
+  assert.deepEqual((await client.get(kinds.priorityLevelConfigurations, 'exempt')).spec.exempt, exempt);
+});

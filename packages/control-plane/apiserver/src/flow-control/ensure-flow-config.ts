@@ -88,7 +88,9 @@ function autoupdates(annotations: KubernetesObject['metadata']['annotations']): 
 }
 
 function reconcile(existing: KubernetesObject, wanted: object): Reconciled {
-  const { annotations, generation } = existing.metadata;
+  const { name, annotations, generation } = existing.metadata;
+  // Administrators own the shares of the exempt level. Validation fixes the rest of both objects.
+  if (name === 'exempt') return 'keep';
   // Without the autoupdate annotation, as after `kubectl replace`, keep a spec that was ever
   // modified.
   if (!(autoupdates(annotations) ?? generation === 1)) return 'keep';
