@@ -14,7 +14,9 @@ export async function boundObject(
 ): Promise<KubernetesObject | undefined> {
   const bound = { serviceaccounts: kinds.serviceAccounts, pods: kinds.pods, secrets: kinds.secrets, nodes: kinds.nodes };
   const definition = bound[resource] as unknown as Definition; // the cast widens the kind's type
-  const cached = (await registry.cached(definition)).get(namespace, name);
+  // The cache logs its own failure. This object may be readable even if the whole list is not.
+  const cache = await Promise.resolve(registry.cached(definition)).catch(() => undefined);
+  const cached = cache?.get(namespace, name);
   if (cached !== undefined) return cached;
   const context = { user: apiServerUser, signal: AbortSignal.timeout(requestTimeoutMs) };
   const target = { ...context, ...(definition.namespaced ? { namespace } : {}), name, resourceVersion: '' };
