@@ -21,14 +21,24 @@ function listPods(user: UserInfo, wanted: Record<string, string[]>, granted: rea
   const authorizer: Authorizer = {
     name: 'listed',
     rulesFor: () => noRules,
-    authorize({ verb, resource, subresource, apiGroup, name }) {
+    authorize({ verb, resource, subresource, apiGroup, name, labelSelector }) {
+      if (resource === 'pods') assert.equal(labelSelector, 'team=a');
       const asked = `${verb} ${resource}${subresource && `/${subresource}`}${apiGroup && '.authn'} ${name}`.trim();
       return granted.includes(asked) ? { verdict: 'allow', reason: '' } : noOpinion;
     },
   };
   const headers = Object.fromEntries(Object.entries(wanted).map(([name, values]) => [`impersonate-${name}`, values]));
-  const info = { ...noResource, isResourceRequest: true, path: '', verb: 'list', resource: 'pods', namespace: 'default' };
-  const exchange = { user, info, request: { headers, headersDistinct: headers } };
+  const info = {
+    ...noResource,
+    isResourceRequest: true,
+    path: '',
+    verb: 'list',
+    resource: 'pods',
+    namespace: 'default',
+    shape: 'collection',
+  };
+  const query = new URLSearchParams({ labelSelector: 'team=a' });
+  const exchange = { user, info, query, request: { headers, headersDistinct: headers } };
   return impersonate(exchange as unknown as Exchange, authorizer, constrained); // the fake has every field that is read
 }
 

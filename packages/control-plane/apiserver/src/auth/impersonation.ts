@@ -12,6 +12,7 @@ import type { Authorizer } from './authorizers/authorizer.js';
 import { authorizeMode, modesFor } from './constrained-impersonation.js';
 import { forbiddenError } from './forbidden.js';
 import { attributesOf, serviceAccountOf, targetsOf } from './impersonation-checks.js';
+import { requestAttributes } from './request-attributes.js';
 import { unescapeKey } from './unescape-key.js';
 
 const extraPrefix = 'impersonate-extra-';
@@ -42,7 +43,7 @@ export async function impersonate(
   // A requester who has a part of a mode's permissions is told which part is missing.
   let missing: StatusError | undefined;
   for (const mode of constrained ? modesFor(exchange.user, wanted) : []) {
-    const outcome = await authorizeMode(mode, exchange.info, authorizer);
+    const outcome = await authorizeMode(mode, requestAttributes(exchange), authorizer);
     if (outcome.allowed) {
       const isNode = mode.name === 'associated-node' || mode.name === 'arbitrary-node';
       return {

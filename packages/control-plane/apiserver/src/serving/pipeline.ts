@@ -6,9 +6,10 @@ import type { Aggregation } from '../aggregation/aggregation.js';
 import type { Audit } from '../audit/audit.js';
 import type { Authenticator } from '../auth/authenticators/authenticator.js';
 import { authenticate } from '../auth/authenticators/chain.js';
-import type { Attributes, Authorizer } from '../auth/authorizers/authorizer.js';
+import type { Authorizer } from '../auth/authorizers/authorizer.js';
 import { notAllowedError } from '../auth/forbidden.js';
 import { impersonate } from '../auth/impersonation.js';
+import { requestAttributes } from '../auth/request-attributes.js';
 import type { FlowControl } from '../flow-control/flow-control.js';
 import { IterationBudget } from '../flow-control/iteration-budget.js';
 import { ClientGoneError, type Exchange } from '../http/exchange.js';
@@ -56,8 +57,6 @@ const unauthenticated: UserInfo = { username: '', uid: '', groups: [], extra: {}
 
 /** Probes need a response before roles are loaded, and without credentials. */
 const alwaysAllowed = /^\/(healthz|livez|readyz)(\/|$)/;
-
-const selectingVerbs: ReadonlySet<string> = new Set(['list', 'watch', 'deletecollection']);
 
 /**
  * The handler chain: authenticate, authorize, wait for capacity, and only then read the body and
@@ -187,11 +186,9 @@ class UnrecordedError extends Error {
 
 async function authorize(exchange: Exchange, options: PipelineOptions): Promise<void> {
   const { authorizer, metrics } = options;
-  const { info, user } = exchange;
+  const { info } = exchange;
   if (!info.isResourceRequest && alwaysAllowed.test(info.path)) return;
-  const labelSelector =
-    selectingVerbs.has(info.verb) && info.shape === 'collection' ? (exchange.query.get('labelSelector') ?? '') : '';
-  const attributes: Attributes = { ...info, user, labelSelector };
+  const attributes = requestAttributes(exchange);
   const asked = authorizer.authorize(attributes);
   const decision = asked instanceof Promise ? await asked : asked;
   exchange.audit?.decided(decision);

@@ -1,0 +1,10 @@
+import type { Exchange } from '../http/exchange.js';
+import type { Attributes } from './authorizers/authorizer.js';
+
+const selectingVerbs: ReadonlySet<string> = new Set(['list', 'watch', 'deletecollection']);
+
+/** The authorization attributes of a request, for its current user. */
+export function requestAttributes({ info, user, query }: Exchange): Attributes {
+  const selects = selectingVerbs.has(info.verb) && info.shape === 'collection';
+  return { ...info, user, labelSelector: selects ? (query.get('labelSelector') ?? '') : '' };
+}
