@@ -189,8 +189,6 @@ const rulesOf: Readonly<Record<string, readonly PolicyRule[]>> = {
   'root-ca-cert-publisher': [allow('create update', 'core', 'configmaps'), events],
   'route-controller': [allow('list watch', 'core', 'nodes'), allow('patch', 'core', 'nodes/status'), events],
   'selinux-warning-controller': [
-    allow('create', 'core', 'configmaps'),
-    allow('patch', 'core', 'configmaps', 'selinux-conflicts'),
     events,
     allow(read, 'core', 'persistentvolumes'),
     allow(read, 'core', 'persistentvolumeclaims'),
