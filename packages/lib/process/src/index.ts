@@ -28,6 +28,7 @@ export {
   writeFileAtomic,
 } from '@flotilla/system';
 export { acceptInBatches } from './accept-in-batches.js';
+export { reloadingCaBundle } from './ca-bundle.js';
 export { componentFlagRules, controlPlaneFlagRules } from './common-flag-rules.js';
 export { type ComponentConfig, clientConnectionFields, leaderElectionFields } from './component-config.js';
 export {

@@ -14,6 +14,8 @@ interface Source<T> {
   /** @throws ConfigError */
   read(): T;
   same(a: T, b: T): boolean;
+  /** Throws if a changed value must not replace the current one. */
+  check?(next: T, current: T): void;
   /** The subject of log messages; `where` holds their fields. */
   readonly what: string;
   readonly where: object;
@@ -25,13 +27,14 @@ interface Source<T> {
  * @param everyMs the polling interval, which applies in addition to change notifications
  * @throws ConfigError if the first read fails
  */
-export function reloading<T>({ paths, read, same, what, where }: Source<T>, log: Logger, everyMs: number): Reloading<T> {
+export function reloading<T>({ paths, read, same, check, what, where }: Source<T>, log: Logger, everyMs: number): Reloading<T> {
   let current = read();
   const listeners: ((now: T) => void)[] = [];
   const reload = () => {
     try {
       const next = read();
       if (same(next, current)) return;
+      check?.(next, current);
       current = next;
       for (const listener of listeners) listener(next);
       log.info(where, `${what} reloaded`);

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
-import { ConfigError, reloadingFile, reloadingTls, type TlsMaterial } from './index.js';
+import { until } from '@flotilla/testing';
+import { ConfigError, reloadingCaBundle, reloadingFile, reloadingTls, type TlsMaterial } from './index.js';
+import { TestAuthority } from './testing/test-authority.js';
 
 test('reloads certificate files when they are replaced', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
@@ -67,4 +69,31 @@ test('reloadingFile keeps its content while the file is missing, and reloads it 
   await changed;
   clearInterval(alive);
   assert.equal(file.current().toString(), 'two');
+});
+
+test('an empty or damaged CA file does not replace the loaded bundle', async (t) => {
+  const { certFile: cert, keyFile: key } = new TestAuthority('ca').pair;
+  const pem = readFileSync(cert, 'utf8');
+  const folder = mkdtempSync(join(tmpdir(), 'flotilla-'));
+  const ca = join(folder, 'ca.crt');
+  writeFileSync(ca, pem);
+  const warnings = new Set<unknown>();
+  const log = { ...silentLogger, warn: (_fields: unknown, message?: string) => void warnings.add(message) };
+  const tls = reloadingTls({ cert, key, ca }, log);
+  const bundle = reloadingCaBundle(ca, log);
+  t.after(() => {
+    tls.close();
+    bundle.close();
+    rmSync(folder, { recursive: true });
+  });
+  const loaded = () => [String(tls.current().ca), String(bundle.current())];
+  for (const damaged of ['', pem.replace(/\n.*/, '')]) {
+    warnings.clear();
+    writeFileSync(ca, damaged);
+    await until(() => warnings.size === 2);
+    assert.deepEqual(loaded(), [pem, pem]);
+  }
+  const doubled = `${pem}\n${pem}`;
+  writeFileSync(ca, doubled);
+  await until(() => loaded().every((text) => text === doubled));
 });

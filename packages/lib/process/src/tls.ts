@@ -1,4 +1,5 @@
 import type { Logger } from '@flotilla/base';
+import { checkCaBundle } from './ca-bundle.js';
 import { type Reloading, reloading } from './reloading.js';
 import { filePollIntervalMs, readConfigBytes } from './watch-files.js';
 
@@ -25,7 +26,11 @@ export type ReloadingTls = Reloading<TlsMaterial>;
 export function reloadingTls(paths: TlsPaths, log: Logger, everyMs = filePollIntervalMs): ReloadingTls {
   const read = () => readTls(paths);
   const where = { cert: paths.cert };
-  return reloading({ paths: Object.values(paths), read, same: sameMaterial, what: 'certificate', where }, log, everyMs);
+  return reloading(
+    { paths: Object.values(paths), read, same: sameMaterial, check: checkChangedCa, what: 'certificate', where },
+    log,
+    everyMs,
+  );
 }
 
 function readTls(paths: TlsPaths): TlsMaterial {
@@ -34,6 +39,10 @@ function readTls(paths: TlsPaths): TlsMaterial {
     key: readConfigBytes(paths.key),
     ...(paths.ca === undefined ? {} : { ca: readConfigBytes(paths.ca) }),
   };
+}
+
+function checkChangedCa({ ca }: TlsMaterial, current: TlsMaterial): void {
+  if (ca !== undefined && !current.ca?.equals(ca)) checkCaBundle(ca);
 }
 
 function sameMaterial(a: TlsMaterial, b: TlsMaterial): boolean {

@@ -1,6 +1,6 @@
 import { type Definition, kinds } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
-import { ConfigError, type Metrics, type ReloadingFile, reloadingFile } from '@flotilla/process';
+import { ConfigError, type Metrics, type ReloadingFile, reloadingCaBundle } from '@flotilla/process';
 import { Counter } from 'prom-client';
 import { readConfigText } from '../config-document.js';
 import { certificateBlocks } from '../http/certificate-blocks.js';
@@ -23,7 +23,7 @@ import type { AuthorizationFlags } from './authorization-flags.js';
 import { boundObject } from './bound-objects.js';
 import type { AuthenticationFlags } from './flags.js';
 import { type IssuerDocuments, issuerDocuments } from './issuer-documents.js';
-import { oidcFlags } from './oidc-flags.js';
+import { oidcFlags, warnOfUnusedOidcFlags } from './oidc-flags.js';
 import { reloadingIssuers } from './reloading-issuers.js';
 import { readPublicKeys, readSigningKey } from './service-account-keys.js';
 import type { TokenIssuer } from './token-request.js';
@@ -73,6 +73,7 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   const frontProxy = proxyAuthority === undefined ? undefined : frontProxyOf(flags, proxyAuthority);
   const webhook = tokenWebhookOf(flags, tools.clock);
   warnOfSharedAuthority(flags, tools.log);
+  warnOfUnusedOidcFlags(flags, tools.log);
   const configured = authenticationConfig && config ? [reloadingIssuers(authenticationConfig, config, tools)] : [];
   return {
     anonymous: config?.anonymous ?? anonymousOf(flags, tools.log),
@@ -189,7 +190,7 @@ function ofIssuers(issuers: readonly OidcOptions[], tools: Tools): readonly Toke
 }
 
 function proxyAuthorityOf({ requestheaderClientCaFile: path }: AuthenticationFlags, log: Logger): ReloadingFile | undefined {
-  return path === undefined ? undefined : reloadingFile(path, log);
+  return path === undefined ? undefined : reloadingCaBundle(path, log);
 }
 
 function frontProxyOf(flags: AuthenticationFlags, authority: ReloadingFile): FrontProxyOptions {

@@ -1,3 +1,4 @@
+import type { Logger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { readConfigText } from '../config-document.js';
 import type { OidcOptions } from './authenticators/oidc/index.js';
@@ -50,4 +51,16 @@ function requiredClaim(text: string): readonly [string, string] {
   const at = text.indexOf('=');
   if (at < 1) throw new ConfigError(`--oidc-required-claim: "${text}" must be formatted as key=value`);
   return [text.slice(0, at), text.slice(at + 1)];
+}
+
+/** The other `--oidc-…` flags apply only to the issuer of `--oidc-issuer-url`. */
+export function warnOfUnusedOidcFlags(flags: AuthenticationFlags, log: Logger): void {
+  if (flags.oidcIssuerUrl !== undefined) return;
+  const hasSettings =
+    [flags.oidcCaFile, flags.oidcUsernamePrefix, flags.oidcGroupsClaim, flags.oidcGroupsPrefix].some(Boolean) ||
+    flags.oidcRequiredClaim.length > 0 ||
+    flags.oidcUsernameClaim !== 'sub' ||
+    flags.oidcSigningAlgs.join() !== 'RS256';
+  if (hasSettings)
+    log.warn({}, '--oidc-* flags are ignored without --oidc-issuer-url; set it, or move them to --authentication-config');
 }

@@ -1,41 +1,59 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Clock, Logger } from '@flotilla/base';
+import { type Clock, type Logger, retry } from '@flotilla/base';
 import { ConfigError, reloadingFile } from '@flotilla/process';
+import { oidcDiscoveryRetryMs } from '../limits.js';
 import { type AuthenticationConfig, readAuthenticationConfig } from './authentication-config.js';
 import type { TokenAuthenticator } from './authenticators/authenticator.js';
 import { authenticateToken } from './authenticators/bearer-token.js';
-import { type OidcOptions, oidcAuthenticator } from './authenticators/oidc/index.js';
+import { type OidcAuthenticator, type OidcOptions, oidcAuthenticator } from './authenticators/oidc/index.js';
 
 /**
  * Authenticates the JWT issuers of `--authentication-config`, and follows edits of the file. An
- * invalid edit is logged, and the previous issuers stay in use.
+ * invalid edit is logged, and the previous issuers stay in use. They also stay until the keys of
+ * every new or changed issuer have been fetched, so that a wrong URL or CA locks no user out.
  */
 export function reloadingIssuers(
   path: string,
   initial: AuthenticationConfig,
   tools: { readonly clock: Clock; readonly log: Logger },
 ): TokenAuthenticator & { close(): void } {
-  let current = new Map<string, TokenAuthenticator>();
-  const use = (issuers: readonly OidcOptions[]) => {
+  let current = new Map<string, OidcAuthenticator>();
+  let pending: AbortController | undefined;
+  const authenticatorsOf = (issuers: readonly OidcOptions[]) => {
     const entries = issuers.map((issuer) => {
       // An unchanged issuer keeps its keys, which matters while the provider is down.
       const key = JSON.stringify(issuer);
       return [key, current.get(key) ?? oidcAuthenticator(issuer, tools)] as const;
     });
-    current = new Map(entries);
+    return new Map(entries);
   };
-  use(initial.jwt);
+  const useWhenReady = async (issuers: readonly OidcOptions[], signal: AbortSignal) => {
+    const next = authenticatorsOf(issuers);
+    const changed = [...next].filter(([key]) => !current.has(key));
+    const delayMs = (error: unknown) => {
+      tools.log.warn({ err: error, path }, 'failed to fetch the keys of an edited issuer; keeping the previous issuers');
+      return oidcDiscoveryRetryMs;
+    };
+    await retry(() => Promise.all(changed.map(([, issuer]) => issuer.fetchKeys())), delayMs, tools.clock, signal);
+    if (!signal.aborted) current = next;
+  };
+  current = authenticatorsOf(initial.jwt);
   const file = reloadingFile(path, tools.log);
   file.onChange(() => {
     const { jwt, anonymous } = readAuthenticationConfig(path);
     if (!isDeepStrictEqual(anonymous, initial.anonymous)) {
       throw new ConfigError(`${path}: anonymous cannot change while the API server runs; restart it`);
     }
-    use(jwt);
+    pending?.abort();
+    pending = new AbortController();
+    useWhenReady(jwt, pending.signal).catch(() => {}); // rejects only on abort
   });
   return {
     name: 'oidc',
     authenticateToken: (token, audiences) => authenticateToken([...current.values()], token, audiences),
-    close: () => file.close(),
+    close() {
+      pending?.abort();
+      file.close();
+    },
   };
 }

@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { silentLogger } from '@flotilla/base';
+import { ManualClock, silentLogger } from '@flotilla/base';
 import { createMetrics, systemClock } from '@flotilla/process';
+import { until } from '@flotilla/testing';
 import { Command } from 'commander';
 import { type ApiServerFlags, addFlags } from '../config.js';
 import { testCaFile } from '../testing/certificates.js';
 import { testFile } from '../testing/files.js';
+import { startOidcIssuer } from '../testing/oidc-issuer.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
 import { readAuthentication } from './authentication.js';
 import { readAuthenticationConfig } from './authentication-config.js';
 import { staticTokenAuthenticator } from './authenticators/static-token/index.js';
+import { reloadingIssuers } from './reloading-issuers.js';
 import { readPublicKeys } from './service-account-keys.js';
 
 test('a token file may contain empty or duplicate tokens, and the last duplicate wins', async () => {
@@ -45,7 +49,7 @@ test('empty fields of an AuthenticationConfiguration are unset', () => {
   assert.deepEqual([issuer?.discoveryUrl, issuer?.mapping.groups, issuer?.mapping.uidClaim], [undefined, undefined, undefined]);
 });
 
-test('warns if the client CA would let any client act as a front proxy', () => {
+test('warns if the client CA would let any client act as a front proxy, or OIDC flags are unused', () => {
   const warningsOf = (...more: readonly string[]) => {
     const command = new Command();
     addFlags(command);
@@ -56,5 +60,30 @@ test('warns if the client CA would let any client act as a front proxy', () => {
     return warnings.join();
   };
   assert.match(warningsOf(), /share a CA/);
+  assert.match(warningsOf('--oidc-required-claim=team=a'), /ignored without --oidc-issuer-url/);
   assert.equal(warningsOf('--requestheader-allowed-names=proxy'), '');
+});
+
+test('keeps the previous issuers while the keys of an edited one cannot be fetched', async (t) => {
+  const provider = await startOidcIssuer();
+  t.after(() => provider.close());
+  const write = (prefix: string, caFile: string) => {
+    const jwt = {
+      issuer: { url: provider.url, audiences: ['flotilla'], certificateAuthority: readFileSync(caFile, 'utf8') },
+      claimMappings: { username: { claim: 'sub', prefix } },
+    };
+    const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', jwt: [jwt] };
+    return testFile('issuers.yaml', JSON.stringify(config));
+  };
+  const path = write('old:', provider.caFile);
+  const clock = new ManualClock();
+  const issuers = reloadingIssuers(path, readAuthenticationConfig(path), { clock, log: silentLogger });
+  t.after(() => issuers.close());
+  const username = async () => (await issuers.authenticateToken(await provider.sign({}), []))?.user.username;
+  write('wrong:', testCaFile);
+  await until(() => clock.pending === 1);
+  assert.equal(await username(), 'old:u-1');
+  write('new:', provider.caFile);
+  await until(async () => (await username()) === 'new:u-1');
+  assert.equal(clock.pending, 0, 'the superseded edit is not retried');
 });

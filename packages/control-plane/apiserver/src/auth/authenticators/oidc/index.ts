@@ -20,6 +20,11 @@ export interface OidcOptions {
   readonly mapping: ClaimMapping;
 }
 
+export interface OidcAuthenticator extends TokenAuthenticator {
+  /** @throws Error if the provider's keys cannot be fetched */
+  fetchKeys(): Promise<void>;
+}
+
 /**
  * Authenticates OIDC ID tokens. They are verified locally: the provider is contacted only for its
  * keys.
@@ -27,13 +32,17 @@ export interface OidcOptions {
 export function oidcAuthenticator(
   options: OidcOptions,
   { clock, log, metrics }: { readonly clock: Clock; readonly log: Logger; readonly metrics?: Metrics | undefined },
-): TokenAuthenticator {
+): OidcAuthenticator {
   const { issuerUrl: url, discoveryUrl, authority } = options;
   let keys: Promise<IssuerKeys> | undefined;
   const onFetch = metrics && jwksMetrics(metrics);
   const load = async () => new (await import('./issuer-keys.js')).IssuerKeys({ url, discoveryUrl, authority, clock, onFetch });
   return {
     name: 'oidc',
+    async fetchKeys() {
+      keys ??= load();
+      await (await keys).refresh();
+    },
     async authenticateToken(token): Promise<TokenIdentity | undefined> {
       const issuer = unverifiedPart(token, 1)?.['iss'];
       if (!namesOf(url).some((name) => name === issuer)) return undefined;
