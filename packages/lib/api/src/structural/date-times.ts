@@ -3,7 +3,7 @@ import { isRecord } from '../json.js';
 import { goQuoted } from '../values/go-quoted.js';
 import { additionalSchema, childPath, memberSchema, type StructuralSchema } from './structural-schema.js';
 
-const rfc3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
+const rfc3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
 
 /**
  * Reports `date-time` values that lack the seconds, the `T` or the time zone of RFC 3339. This is

@@ -21,9 +21,7 @@ const formats: Readonly<Record<string, Check>> = {
   ipv4: (text) => isIpv4(withoutLeadingZeros(text)) || (isIpv6(text) && text.includes('.')),
   ipv6: (text) => isIpv6(text),
   cidr: isCidr,
-  mac: matching(
-    /^(?:[0-9a-f]{2}(?:([:-])[0-9a-f]{2})(?:\1[0-9a-f]{2}){4}(?:\1[0-9a-f]{2}){0,14}|[0-9a-f]{4}(?:\.[0-9a-f]{4}){2}(?:\.[0-9a-f]{4}|(?:\.[0-9a-f]{4}){7})?)$/i,
-  ),
+  mac: isMac,
   uuid: uuid('[0-9a-f]', '[0-9a-f]'),
   uuid3: uuid('3', '[0-9a-f]'),
   uuid4: uuid('4', '[89ab]'),
@@ -87,6 +85,12 @@ function isCidr(text: string): boolean {
   return (isIpv4(address) && Number(bits) <= 32) || (isIpv6(address) && Number(bits) <= 128);
 }
 
+/** An address of 6, 8 or 20 bytes. With colons or hyphens, the lengths in between are valid too. */
+function isMac(text: string): boolean {
+  if (/^[0-9a-f]{2}([:-])[0-9a-f]{2}(?:\1[0-9a-f]{2}){4,18}$/i.test(text)) return true;
+  return [12, 16, 40].includes(text.replaceAll('.', '').length) && /^(?:[0-9a-f]+|[0-9a-f]{4}(?:\.[0-9a-f]{4})+)$/i.test(text);
+}
+
 function isIsbn10(text: string): boolean {
   const digits = text.replace(/[\s-]/g, '');
   if (!/^\d{9}[\dX]$/.test(digits)) return false;
@@ -127,7 +131,7 @@ function isDate(text: string): boolean {
 
 /** Also accepts notations outside RFC 3339, which `looseDateTimeErrors` reports. */
 function isDateTime(text: string): boolean {
-  const match = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d):(\d\d)(?::(\d\d))?(?:\.\d+)?(?:[Zz]|[+-]\d\d:?\d\d)?$/.exec(text);
+  const match = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d):(\d\d)(?::(\d\d))?(?:[.,]\d+)?(?:[Zz]|[+-]\d\d:?\d\d)?$/.exec(text);
   if (match === null || !isDate(match[1] ?? '')) return false;
   const [hours = 0, minutes = 0, seconds = 0] = match.slice(2).map((part) => Number(part ?? 0));
   return hours < 24 && minutes < 60 && seconds < 60;

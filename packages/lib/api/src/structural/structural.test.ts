@@ -121,6 +121,8 @@ for (const [format, good, bad] of [
   ['uri', 'https://example.com/a b?100%', 'https://example com/'],
   ['ipv6', '::1', '1::2::3'],
   ['cidr', '10.0.0.0/8', '10.0.0.0/33'],
+  ['date-time', '2024-02-29T10:00:00,25Z', '2024-02-29T10:00:00,Z'],
+  ['mac', '02aabbccddee', '02aabbccddeeff'],
   ['mac', '00:11:22:33:44:55', '00:11:22:33:44'],
   ['mac', '0001.0203.0405.0607.0809.0a0b.0c0d.0e0f.1011.1213', '0001.0203.0405.0607.0809'],
   ['uuid4', '9b2f6c1e-3d3a-4f1b-8c2d-0a1b2c3d4e5f', '9b2f6c1e-3d3a-1f1b-8c2d-0a1b2c3d4e5f'],
