@@ -12,8 +12,9 @@ const unprintable = /authorizer|Format|optional|type\(/;
  */
 export class RandomExpressions {
   readonly #random: Random;
+  /** Omits `lists.range`: Kubernetes allocates the whole list before it checks the cost limit. */
   readonly #overloads = [...functions].filter(
-    ({ name, parameters }) => !/authoriz/.test([name, ...parameters.map(typeText)].join()),
+    ({ name, parameters }) => name !== 'lists.range' && !/authoriz/.test([name, ...parameters.map(typeText)].join()),
   );
 
   constructor(random: Random) {
