@@ -195,6 +195,7 @@ export {
   addQuantities,
   canonicalQuantity,
   compareQuantities,
+  parseLargeQuantity,
   parseQuantity,
   type Quantity,
   quantityMilliValue,

@@ -136,7 +136,7 @@ class Checker {
 
   #call(expression: Call, scope: Scope): Checked {
     const { target, name, offset } = expression;
-    const global = target === undefined ? name.replace(/^\./, '') : this.#qualifiedFunction(target, name, scope);
+    const global = target === undefined ? name.replace(/^\./, '') : this.#qualifiedFunction(target, expression, scope);
     const args = expression.args.map((arg) => this.check(arg, scope));
     const receiver = global === undefined && target !== undefined ? this.check(target, scope) : undefined;
     const given = [...(receiver === undefined ? [] : [receiver]), ...args].map((arg) => arg.type);
@@ -161,11 +161,15 @@ class Checker {
     return { expression: resolved, type };
   }
 
-  #qualifiedFunction(target: Expression, name: string, scope: Scope): string | undefined {
+  /** A function such as `ip.isCanonical` takes precedence over a loop variable named `ip`. */
+  #qualifiedFunction(target: Expression, { name, args }: Call, scope: Scope): string | undefined {
     const qualifier = qualifiedName(target)?.replace(/^\./, '');
-    if (qualifier === undefined || scope.local(qualifier.split('.', 1)[0] ?? '') !== undefined) return undefined;
+    if (qualifier === undefined) return undefined;
     const full = `${qualifier}.${name}`;
-    return this.#rules.environment.functions.has(full) ? full : undefined;
+    const { functions } = this.#rules.environment;
+    // A variable named `sets` keeps its own `contains`, which takes one argument.
+    if (scope.local(qualifier) !== undefined && functions.find(full, false, args.length).length === 0) return undefined;
+    return functions.has(full) ? full : undefined;
   }
 
   #list(expression: ListLiteral, scope: Scope): Checked {

@@ -1,3 +1,4 @@
+import { CelCostError } from './cost.js';
 import { equalValues } from './equality.js';
 import { ListBuckets } from './list-buckets.js';
 import { type CelType, celTypes, type ListType, listOf } from './types.js';
@@ -63,18 +64,23 @@ export class ValueMap implements CelMap {
     return identity === undefined ? undefined : this.#entries.get(identity)?.value;
   }
 
+  delete(key: Value): void {
+    const identity = keyIdentity(key);
+    if (identity !== undefined) this.#entries.delete(identity);
+  }
+
   *keys(): Iterable<MapKey> {
     for (const { key } of this.#entries.values()) yield key;
   }
 }
 
-/** An object whose fields are computed when they are first read, and only once. */
+/** An object whose fields are computed on first read. Both values and errors are cached. */
 export class LazyObject implements CelObject {
   readonly celKind = 'object';
   readonly type: CelType;
   readonly identity: unknown = this;
   readonly #compute: (field: string) => Value | undefined;
-  readonly #known = new Map<string, Value | undefined>();
+  readonly #known = new Map<string, Value | CelError | undefined>();
 
   constructor(type: CelType, compute: (field: string) => Value | undefined) {
     this.type = type;
@@ -82,8 +88,15 @@ export class LazyObject implements CelObject {
   }
 
   get(field: string): Value | undefined {
-    if (!this.#known.has(field)) this.#known.set(field, this.#compute(field));
-    return this.#known.get(field);
+    try {
+      if (!this.#known.has(field)) this.#known.set(field, this.#compute(field));
+    } catch (error) {
+      if (!(error instanceof CelError)) throw error;
+      this.#known.set(field, error);
+    }
+    const result = this.#known.get(field);
+    if (result instanceof CelError) throw result;
+    return result;
   }
 }
 
@@ -103,11 +116,15 @@ export function keyText(key: Value): string {
   return key instanceof CelUint ? String(key.value) : String(key);
 }
 
+/** `+` copies its operands for one cost unit. This limit exceeds the elements of two full requests. */
+const concatenatedSizeMax = 4_000_000;
+
 /**
  * `a + b`. For list types `set` and `map`, the lists are merged: a set skips duplicates, and in a
  * map list an element of `b` replaces the element of `a` with the same keys.
  */
 export function concatenate(a: CelList, b: CelList): CelList {
+  if (a.size + b.size > concatenatedSizeMax) throw new CelCostError();
   const type = a.type as ListType; // A CelList always has a ListType.
   const { identity } = type;
   if (identity === undefined) return new ValueList([...a, ...b]);

@@ -1,7 +1,9 @@
 import type { Comprehension, Expression } from './ast.js';
 import { ValueList, ValueMap } from './collections.js';
-import { callCost, listCost, mapCost, selectCost } from './cost.js';
+import { isConstant } from './constant-folding.js';
+import { callCost, listCost, selectCost } from './cost.js';
 import { bind, evaluateBool, type Frame, type Step } from './frame.js';
+import { objectAsMap } from './json-values.js';
 import { pairwiseCost, sortByKeys } from './libraries/list-extensions.js';
 import { CelError, type CelList, isList, isMap, noSuchOverload, type Value } from './values.js';
 
@@ -10,8 +12,16 @@ import { CelError, type CelList, isList, isMap, noSuchOverload, type Value } fro
  */
 const allLoopCost = 2 * selectCost + callCost;
 const existsLoopCost = 2 * selectCost + 2 * callCost;
-const appendCost = selectCost + callCost + listCost;
-const insertCost = selectCost + callCost + mapCost;
+
+/** Returns the cost of adding one matching element to the macro's result. */
+function accumulationCost({ macro, result }: Comprehension): number {
+  if (macro === 'existsOne') return callCost;
+  const update = selectCost + callCost;
+  if (macro === 'transformMapEntry') return update;
+  if (macro === 'transformMap') return update + selectCost;
+  if (result === undefined) return update + listCost + selectCost;
+  return isConstant(result) ? update : update + listCost;
+}
 
 /** One element of the range: a list's index and value, or a map's key and value. */
 interface Element {
@@ -25,11 +35,13 @@ export function planComprehension(expression: Comprehension, plan: (part: Expres
   const condition = expression.condition === undefined ? undefined : plan(expression.condition);
   const result = expression.result === undefined ? undefined : plan(expression.result);
   const macro = macros[expression.macro];
+  const matchCost = accumulationCost(expression);
   return (frame) => {
-    const container = range(frame);
+    const container = objectAsMap(range(frame));
     const loop: Loop = {
       frame,
       container,
+      matchCost,
       bound: (element) => bindElement(frame, expression, container, element),
       condition: condition ?? (() => true),
       result: result ?? (() => null),
@@ -41,6 +53,7 @@ export function planComprehension(expression: Comprehension, plan: (part: Expres
 interface Loop {
   readonly frame: Frame;
   readonly container: Value;
+  readonly matchCost: number;
   bound(element: Element): Frame;
   readonly condition: Step;
   readonly result: Step;
@@ -63,7 +76,7 @@ function* elementsOf(container: Value): Iterable<Element> {
 const macros: Readonly<Record<Comprehension['macro'], (loop: Loop) => Value>> = {
   all: (loop) => quantified(loop, false, allLoopCost),
   exists: (loop) => quantified(loop, true, existsLoopCost),
-  existsOne,
+  existsOne: (loop) => [...matching(loop)].length === 1,
   filter: (loop) => new ValueList([...matching(loop)].map(({ key, value }) => (isMap(loop.container) ? key : value))),
   map: transformList,
   sortBy,
@@ -88,26 +101,23 @@ function quantified({ frame, container, bound, condition }: Loop, decisive: bool
   return !decisive;
 }
 
-function existsOne({ frame, container, bound, condition }: Loop): boolean {
-  let count = 0;
-  for (const element of elementsOf(container)) {
-    frame.meter.charge(selectCost);
-    if (isTrue(condition, bound(element))) count++;
-  }
-  return count === 1;
-}
-
 function isTrue(condition: Step, frame: Frame): boolean {
   const value = condition(frame);
   if (typeof value !== 'boolean') throw noSuchOverload();
   return value;
 }
 
-function* matching({ frame, container, bound, condition }: Loop): Iterable<Element> {
+function* matching({ frame, container, bound, condition, matchCost }: Loop): Iterable<Element> {
   for (const element of elementsOf(container)) {
+    const { spent } = frame.meter;
     const matches = isTrue(condition, bound(element));
-    frame.meter.charge(matches ? appendCost + selectCost : selectCost);
-    if (matches) yield element;
+    if (matches) {
+      frame.meter.charge(matchCost);
+      yield element;
+    } else if (frame.meter.spent === spent) {
+      // No iteration is free, so that the cost limit bounds every loop.
+      frame.meter.charge(selectCost);
+    }
   }
 }
 
@@ -125,7 +135,6 @@ function sortBy(loop: Loop): CelList {
 function transformMap(loop: Loop): ValueMap {
   const map = new ValueMap();
   for (const element of matching(loop)) {
-    loop.frame.meter.charge(insertCost);
     map.add(element.key, loop.result(loop.bound(element)));
   }
   return map;
@@ -134,7 +143,6 @@ function transformMap(loop: Loop): ValueMap {
 function transformMapEntry(loop: Loop): ValueMap {
   const map = new ValueMap();
   for (const element of matching(loop)) {
-    loop.frame.meter.charge(insertCost);
     const entries = loop.result(loop.bound(element));
     if (!isMap(entries)) throw noSuchOverload();
     for (const key of entries.keys()) map.add(key, entries.get(key) ?? null);

@@ -25,6 +25,11 @@ export class CelCostError extends Error {
   }
 }
 
+/** A call is charged after it returns, so one that is certain to exceed the limit must not start. */
+export function checkCostLimit(cost: number): void {
+  if (cost > perCallCostMax) throw new CelCostError();
+}
+
 /** Tracks the runtime cost of one evaluation. */
 export class CostMeter {
   #spent = 0;

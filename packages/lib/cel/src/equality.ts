@@ -1,4 +1,5 @@
 import { equalJson, isRecord } from '@flotilla/api';
+import { objectAsMap } from './json-values.js';
 import { ListBuckets } from './list-buckets.js';
 import { escapedName } from './schema-types.js';
 import { type ListType, typeText } from './types.js';
@@ -34,8 +35,14 @@ export function equalValues(a: Value, b: Value): boolean {
   if (a instanceof CelOptional) return b instanceof CelOptional && equalOptionals(a, b);
   if (a instanceof CelOpaque) return b instanceof CelOpaque && a.equals(b);
   if (isList(a)) return isList(b) && equalLists(a, b);
-  if (isMap(a)) return isMap(b) && equalMaps(a, b);
+  if (isMap(a)) return equalsMap(a, b);
+  if (isMap(b)) return equalsMap(b, a);
   return isObject(a) && isObject(b) && equalObjects(a, b);
+}
+
+function equalsMap(map: CelMap, value: Value): boolean {
+  const other = objectAsMap(value);
+  return isMap(other) && equalMaps(map, other);
 }
 
 function equalObjects(a: CelObject, b: CelObject): boolean {

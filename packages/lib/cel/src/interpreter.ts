@@ -1,11 +1,13 @@
 import type { Call, Expression, ListLiteral, Literal, MapLiteral, OptionalBinding, Select } from './ast.js';
 import { ValueList, ValueMap } from './collections.js';
 import { planComprehension } from './comprehensions.js';
+import { fold, isConstant, planConstantMembership } from './constant-folding.js';
 import { callCost, listCost, mapCost, selectCost } from './cost.js';
+import { childrenOf } from './depth.js';
 import { bind, evaluateBool, type Step } from './frame.js';
-import { JsonObject } from './json-values.js';
-import { selectField } from './libraries/logic.js';
-import { planObject } from './object-literals.js';
+import { JsonObject, objectAsMap } from './json-values.js';
+import { indexed, indexedOptionally, selectField } from './libraries/logic.js';
+import { planObject, unsetFieldValue } from './object-literals.js';
 import { accepts, type Overload } from './overload.js';
 import { runtimeName } from './types.js';
 import { CelError, CelOptional, CelTypeValue, CelUint, noSuchOverload, type Value, valueType } from './values.js';
@@ -14,17 +16,27 @@ import { CelError, CelOptional, CelTypeValue, CelUint, noSuchOverload, type Valu
  * Compiles a checked expression into closures, doing as much work as possible before evaluation.
  */
 export function plan(expression: Expression): Step {
+  const step = planNode(expression, selectCost);
+  return expression.kind !== 'literal' && isConstant(expression) ? fold(step) : step;
+}
+
+/** @param rootCost the cost of reading the variable, if the expression is a path such as `a.b[0]` */
+function planPath(expression: Expression, rootCost: number): Step {
+  return isConstant(expression) ? plan(expression) : planNode(expression, rootCost);
+}
+
+function planNode(expression: Expression, rootCost: number): Step {
   switch (expression.kind) {
     case 'literal': {
       const value = literalValue(expression);
       return () => value;
     }
     case 'identifier':
-      return planVariable(expression.name);
+      return planVariable(expression.name, rootCost);
     case 'select':
-      return planSelect(expression);
+      return planSelect(expression, rootCost);
     case 'call':
-      return planCall(expression);
+      return planOperator(expression, rootCost) ?? planCall(expression);
     case 'list':
       return planList(expression);
     case 'map':
@@ -43,9 +55,9 @@ function literalValue({ value }: Literal): Value {
   return 'uint' in value ? new CelUint(value.uint) : new CelTypeValue(value.typeName);
 }
 
-function planVariable(name: string): Step {
+function planVariable(name: string, cost: number): Step {
   return ({ activation, locals, meter }) => {
-    meter.charge(selectCost);
+    meter.charge(cost);
     for (let local = locals; local !== undefined; local = local.outer) if (local.name === name) return local.value;
     const value = activation(name);
     if (value === undefined) throw new CelError(`no such attribute(s): ${name}`);
@@ -53,44 +65,87 @@ function planVariable(name: string): Step {
   };
 }
 
-function planSelect({ operand, field, mode }: Select): Step {
-  const inner = plan(operand);
+function planSelect({ operand, field, mode }: Select, rootCost: number): Step {
+  const inner = planPath(operand, mode === 'test' ? selectCost : rootCost);
   return (frame) => {
     const value = inner(frame);
-    if (mode !== 'test') frame.meter.charge(selectCost);
     const optional = value instanceof CelOptional;
     const container = optional ? value.value : value;
     const member = container === undefined ? undefined : selectField(container, field);
     const isAbsent = member === undefined || (member === null && container instanceof JsonObject);
     if (mode === 'test') return !isAbsent;
-    if (optional || mode === 'optional') return isAbsent ? CelOptional.none : new CelOptional(member);
-    if (member === undefined) throw new CelError(`no such key: ${field}`);
-    return member;
-  };
-}
-
-function planCall(expression: Call): Step {
-  const { name, target } = expression;
-  const args = [...(target === undefined ? [] : [target]), ...expression.args].map(plan);
-  const [first, second, third] = args;
-  if (first !== undefined && second !== undefined) {
-    if (name === '_&&_') return planLogic(first, second, false);
-    if (name === '_||_') return planLogic(first, second, true);
-    if (name === '_?_:_' && third !== undefined) return planConditional(first, second, third);
-    if (target !== undefined && (name === 'or' || name === 'orValue')) return planOr(first, second, name === 'or');
-  }
-  const candidates = expression.overloads ?? [];
-  return (frame) => {
-    const values = args.map((arg) => arg(frame));
-    const { run, cost } = selectOverload(name, candidates, values);
-    const result = run(values);
-    frame.meter.charge(cost?.(values, result) ?? callCost);
+    const returnsOptional = optional || mode === 'optional';
+    if (returnsOptional && isAbsent) return CelOptional.none;
+    frame.meter.charge(selectCost);
+    if (returnsOptional) return new CelOptional(member);
+    const result = member === undefined ? unsetFieldValue(value, field) : member;
+    if (result === undefined) throw new CelError(`no such key: ${field}`);
     return result;
   };
 }
 
+/**
+ * Plans the operators that need no overload dispatch, and returns undefined for other calls. As in
+ * cel-go, the root variable of an index or of a conditional's branch has no cost.
+ */
+function planOperator(expression: Call, rootCost: number): Step | undefined {
+  const { name } = expression;
+  const [first, second, third] = childrenOf(expression);
+  if (first === undefined || second === undefined) return undefined;
+  switch (name) {
+    case '_&&_':
+    case '_||_':
+      return planLogic(plan(first), plan(second), name === '_||_');
+    case '_?_:_':
+      return third && planConditional(plan(first), planPath(second, 0), planPath(third, 0));
+    case 'or':
+    case 'orValue':
+      return planOr(plan(first), plan(second), name === 'or');
+    case '_[_]':
+    case '_[?_]':
+      return planIndex(planPath(first, rootCost), planPath(second, 0), name === '_[?_]');
+    default:
+      return undefined;
+  }
+}
+
+function planIndex(operand: Step, index: Step, optional: boolean): Step {
+  return (frame) => {
+    const container = operand(frame);
+    if (container instanceof CelOptional && container.value === undefined) return container;
+    const key = index(frame);
+    if (!optional && !(container instanceof CelOptional)) {
+      const element = indexed(container, key);
+      frame.meter.charge(selectCost);
+      return element;
+    }
+    const result = indexedOptionally(container, key);
+    if (result.value !== undefined) frame.meter.charge(selectCost);
+    return result;
+  };
+}
+
+function planCall(expression: Call): Step {
+  const { name, overloads = [] } = expression;
+  const args = childrenOf(expression).map(plan);
+  const call: Step = (frame) => {
+    let values = args.map((arg) => arg(frame));
+    let overload = overloads.find((candidate) => accepts(candidate, values));
+    if (overload === undefined) {
+      values = values.map(objectAsMap);
+      overload = selectOverload(name, overloads, values);
+    }
+    const result = overload.run(values);
+    frame.meter.charge(overload.cost?.(values, result) ?? callCost);
+    return result;
+  };
+  const [element, list] = args;
+  const isConstantSearch = name === '@in' && expression.args.slice(1).every(isConstant);
+  return isConstantSearch && element !== undefined && list !== undefined ? planConstantMembership(element, list, call) : call;
+}
+
 /** Functions for which cel-go's "no such overload" error omits the name and argument types. */
-const operator = /^([_!@-].*|size|type|dyn|matches)$/;
+const operator = /^([_!@-].*|size|type|dyn|matches|contains|startsWith|endsWith)$/;
 
 function selectOverload(name: string, candidates: readonly Overload[], values: readonly Value[]): Overload {
   const found = candidates.find((candidate) => accepts(candidate, values));
@@ -126,7 +181,8 @@ function planConditional(condition: Step, yes: Step, no: Step): Step {
 function planOr(first: Step, second: Step, optional: boolean): Step {
   return (frame) => {
     const value = first(frame);
-    if (!(value instanceof CelOptional)) throw noSuchOverload();
+    // A `dyn` receiver may be a plain value, which counts as present.
+    if (!(value instanceof CelOptional)) return value;
     if (value.value === undefined) return second(frame);
     return optional ? value : value.value;
   };
@@ -156,7 +212,8 @@ function planMap({ entries }: MapLiteral): Step {
       const given = value(frame);
       if (!optional) map.set(name, given);
       else if (!(given instanceof CelOptional)) throw noSuchOverload();
-      else if (given.value !== undefined) map.set(name, given.value);
+      else if (given.value === undefined) map.delete(name);
+      else map.set(name, given.value);
     }
     frame.meter.charge(mapCost);
     return map;

@@ -1,6 +1,7 @@
 import { isInt64, isNumber, isRecord } from '@flotilla/api';
 import { parseSchemaDuration } from './schema-duration.js';
-import { parseTimestamp } from './time.js';
+import { escapedName } from './schema-types.js';
+import { parseSchemaTimestamp } from './time.js';
 import { type CelType, celTypes, type ListType, listOf, type ObjectType } from './types.js';
 import { CelError, type CelList, type CelMap, type CelObject, CelUint, type Value } from './values.js';
 
@@ -28,8 +29,7 @@ function adaptText(text: string, type: CelType): Value {
   if (type.kind !== 'primitive') return text;
   switch (type.name) {
     case 'timestamp':
-      // A date without a time means midnight UTC.
-      return parseTimestamp(/^\d{4}-\d{2}-\d{2}$/.test(text) ? `${text}T00:00:00Z` : text);
+      return parseSchemaTimestamp(text);
     case 'duration':
       return parseSchemaDuration(text);
     case 'bytes':
@@ -118,4 +118,22 @@ export class JsonObject implements CelObject {
     const member = this.identity[field.property];
     return member === undefined ? undefined : adapt(member, field.type);
   }
+}
+
+/**
+ * Views a schema-typed object as a map of its fields, and returns other values unchanged. In
+ * Kubernetes such objects are maps at run time, so `dyn(self)` can be indexed and iterated.
+ */
+export function objectAsMap(value: Value): Value {
+  if (!(value instanceof JsonObject)) return value;
+  const properties = () => Object.keys(value.identity).filter((name) => value.identity[name] !== undefined);
+  const map: CelMap = {
+    celKind: 'map',
+    get size() {
+      return properties().length;
+    },
+    get: (key) => (typeof key === 'string' ? (value.get(escapedName(key) ?? key) ?? value.get(key) ?? undefined) : undefined),
+    keys: () => properties().map((name) => escapedName(name) ?? name),
+  };
+  return map;
 }

@@ -9,7 +9,7 @@ export function expandGlobalMacro(name: string, args: readonly Expression[], off
   const [argument] = args;
   if (name !== 'has' || args.length !== 1 || argument === undefined) return undefined;
   if (argument.kind !== 'select' || argument.mode !== 'value')
-    throw new CelSyntaxError(offset, 'invalid argument to has() macro');
+    throw new CelSyntaxError(argument.offset, 'invalid argument to has() macro');
   return { ...argument, offset, mode: 'test' };
 }
 
@@ -57,7 +57,8 @@ export function expandMemberMacro(
   }
   const shape = Object.hasOwn(comprehensions, `${name}/${args.length}`) ? comprehensions[`${name}/${args.length}`] : undefined;
   if (shape === undefined) return undefined;
-  const names = args.slice(0, shape.variables).map((arg) => variableName(arg, 'argument must be a simple name'));
+  const problem = ['map', 'filter', 'sortBy'].includes(name) ? 'argument is not an identifier' : 'argument must be a simple name';
+  const names = args.slice(0, shape.variables).map((arg) => variableName(arg, problem));
   const [first = '', second] = names;
   if (first === second) {
     throw new CelSyntaxError(args[1]?.offset ?? offset, `duplicate variable name: ${first}`);

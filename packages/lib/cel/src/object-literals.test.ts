@@ -19,6 +19,8 @@ function evaluate(source: string): Value {
 describe('object literals convert to JSON', () => {
   const cases: readonly (readonly [string, unknown])[] = [
     ['Object{}', {}],
+    ['Object{?a: optional.ofNonZeroValue(Object.a{}), ?b: optional.ofNonZeroValue(Object.b{c: 0})}', { b: { c: 0 } }],
+    ['Object{a: object.?missing, b: Object{}.unset, c: JSONPatch{}.from}', { a: null, b: null, c: '' }],
     ['Object{spec: Object.spec{replicas: 3, paused: true,}}', { spec: { replicas: 3, paused: true } }],
     ['Object{?a: object.?missing, ?b: object.spec.?ratio}', { b: 0.5 }],
     ['Object{namespace: "n", `x-y`: null}', { namespace: 'n', 'x-y': null }],

@@ -23,7 +23,10 @@ export function planObject({ type, typeName, fields }: ObjectLiteral, plan: (par
     const members = new ValueMap();
     for (const { name, step, optional } of steps) {
       const value = optional ? unwrapped(name, step(frame)) : step(frame);
-      if (value === undefined) continue;
+      if (value === undefined) {
+        members.delete(name);
+        continue;
+      }
       const declared = type.field(name)?.type;
       if (declared !== undefined && !matchesType(value, declared)) {
         throw new CelError(`unexpected type ${valueTypeText(value)} for ${typeName} '${name}' field`);
@@ -38,6 +41,14 @@ export function planObject({ type, typeName, fields }: ObjectLiteral, plan: (par
 function unwrapped(name: string, value: Value): Value | undefined {
   if (value instanceof CelOptional) return value.value;
   throw new CelError(`cannot initialize optional entry '${name}' from non-optional value`);
+}
+
+/** Returns the zero value of an object literal's unset field, or undefined for other operands. */
+export function unsetFieldValue(operand: Value, name: string): Value | undefined {
+  if (!isObject(operand) || operand.fields === undefined || operand.type.kind !== 'object') return undefined;
+  const field = operand.type.field(name);
+  if (field === undefined) return undefined;
+  return typeText(field.type) === 'string' ? '' : null;
 }
 
 function literalObject(type: CelType, fields: ValueMap): CelObject {

@@ -36,7 +36,8 @@ export function parse(source: string): Expression {
   if (source.length > expressionCharactersMax) {
     const size = [...source].length;
     const limit = expressionCharactersMax;
-    if (size > limit) throw new CelSyntaxError(0, `expression code point size exceeds limit: size: ${size}, limit ${limit}`);
+    if (size > limit)
+      throw new CelSyntaxError(noOffset, `expression code point size exceeds limit: size: ${size}, limit ${limit}`);
   }
   return new Parser(tokenize(source)).parse();
 }
@@ -56,8 +57,8 @@ class Parser {
     const { type, text, offset } = this.#next;
     if (type === 'end') {
       // Chains such as `a+a+a` and `a.b.c` are parsed iteratively but form deep trees, and later
-      // passes recurse.
-      if (deeperThan(expression, recursionMax)) throw new CelSyntaxError(noOffset, 'max recursion depth exceeded');
+      // passes recurse. The leaves do not count as a level.
+      if (deeperThan(expression, recursionMax + 1)) throw new CelSyntaxError(noOffset, 'max recursion depth exceeded');
       return expression;
     }
     throw new CelSyntaxError(offset, `Syntax error: mismatched input '${text}' expecting <EOF>`);
@@ -180,7 +181,9 @@ class Parser {
     const optional = this.#accept('?') !== undefined;
     const { type, text, offset: nameOffset } = this.#next;
     if (type !== 'identifier' || keywords.has(text)) {
-      throw new CelSyntaxError(nameOffset, `Syntax error: no viable alternative at input '.${text}'`);
+      const isLiteral = keywords.has(text) && text !== 'in';
+      const problem = isLiteral ? `mismatched input '${text}' expecting IDENTIFIER` : `no viable alternative at input '.${text}'`;
+      throw new CelSyntaxError(nameOffset, `Syntax error: ${problem}`);
     }
     this.#position++;
     const quoted = text.startsWith('`');

@@ -7,7 +7,7 @@ import { adapt } from './json-values.js';
 import { compile } from './program.js';
 import { CelCompileError } from './source.js';
 import { type CelType, celTypes, listOf, mapOf, objectType, typeText } from './types.js';
-import { CelError } from './values.js';
+import { CelError, type CelList } from './values.js';
 
 const item = objectType('Item', { name: celTypes.string, port: celTypes.int });
 const self = objectType('Self', {
@@ -60,6 +60,18 @@ describe('expressions that are true', () => {
     'dyn(1) == 1.0 && dyn(1u) == 1 && 2 > 1.5 && 1u < 2 && dyn(1) != "1"',
     'object.replicas == 3 && object.replicas == 3.0 && object.ratio == 1',
     'self.ratio / 2.0 == 0.5',
+    'self.items.first().value().port == 80 && self.set.last() == optional.of("b") && ![].last().hasValue()',
+    '["fd00::1"].all(ip, ip.isCanonical(ip)) && ["abc"].all(sets, sets.contains("b"))',
+    'object.replicas.orValue(1) == 3',
+    '!dyn(null)[?"key"].hasValue() && !object.?nothing[object.nothing].hasValue()',
+    'object.set[1u] == "b" && object.set[0.0] == "a"',
+    'dyn(self)["name"] == "web" && "name" in dyn(self) && !("other" in dyn(self)) && type(self) == map',
+    'size(dyn(self.items[0])) == 2 && dyn(self.items[0]).map(field, field) == ["name", "port"]',
+    'self.items[0] == object.items[0] && object.items[0] == self.items[0] && self.items[0] != object.items[1]',
+    `"%s".format([self.keyed]) == '[{"name":"x", "port":1}]'`,
+    'object.replicas in [3.0] && object.replicas in [3u] && !(object.replicas in ["3"]) && !(object.tags in [1])',
+    '[1] in [[1]] && "a" in {"a": 1} && !(double("NaN") in [double("NaN")]) && !(object.nothing in [])',
+    '{"a": 1, ?"a": optional.none()} == {}',
     "'a' in ['a', 'b'] && 'a' in self.tags && !('c' in self.tags)",
     'self.items.all(i, i.port > 0) && self.items.exists(i, i.name == "y") && self.items.exists_one(i, i.port == 80)',
     'self.items.map(i, i.port) == [80, 443] && self.items.map(i, i.port > 100, i.name) == ["y"]',
@@ -110,7 +122,7 @@ describe('expressions that fail at runtime', () => {
     ['int("x")', "type conversion error from 'string' to 'int'"],
     ['timestamp(object.name)', "type conversion error from 'string' to 'google.protobuf.Timestamp'"],
     ['duration(object.name)', "type conversion error from 'string' to 'google.protobuf.Duration'"],
-    ['"a".matches(object.name + "(")', 'Illegal regex: error parsing regexp: missing closing ): `web(`'],
+    ['"a".matches(object.name + "(")', 'error parsing regexp: missing closing ): `web(`'],
     [
       `"${'a'.repeat(2_000)}".split("").all(x, "${'a'.repeat(2_000)}".split("").all(y, y != ""))`,
       'operation cancelled: actual cost limit exceeded',
@@ -168,7 +180,9 @@ describe('expressions that do not compile', () => {
     ['true\n  && self.no', ["2:10: undefined field 'no'", '  && self.no', '.........^']],
     ['duration("x") > duration("1s")', ['1:10: invalid duration argument', 'duration("x") > duration("1s")', '.........^']],
     ['"a".matches("(")', ['1:13: invalid matches argument', '"a".matches("(")', '............^']],
-    ['has(self)', ['1:4: invalid argument to has() macro', 'has(self)', '...^']],
+    ['self.null', ["1:6: Syntax error: mismatched input 'null' expecting IDENTIFIER", 'self.null', '.....^']],
+    ['[].map(1, 2)', ['1:8: argument is not an identifier', '[].map(1, 2)', '.......^']],
+    ['has(self)', ['1:5: invalid argument to has() macro', 'has(self)', '....^']],
     ['9223372036854775808', ['1:1: invalid int literal', '9223372036854775808', '^']],
   ];
   for (const [source, [message, line, mark]] of cases) {
@@ -187,13 +201,16 @@ describe('expressions that do not compile', () => {
 
   test('limits the depth and length of an expression and the number of reported errors', () => {
     assert.match(String(outcome(`${'('.repeat(5_000)}1${')'.repeat(5_000)}`)), /expression recursion limit exceeded: 250/);
-    const chains = [`a${'*a'.repeat(5_000)}`, `a${'.b'.repeat(5_000)}`, `a${'[0]'.repeat(5_000)}`, `a${'<a'.repeat(250)}`];
+    const chains = [`a${'*a'.repeat(5_000)}`, `a${'.b'.repeat(5_000)}`, `a${'[0]'.repeat(5_000)}`, `a${'<a'.repeat(251)}`];
     for (const chain of chains) assert.equal(outcome(chain), 'ERROR: <input>:-1:0: max recursion depth exceeded');
-    assert.equal(outcome(`1${'+1'.repeat(248)} == 249`), true);
+    assert.equal(outcome(`1${'+1'.repeat(249)} == 250`), true);
     assert.equal(outcome(`false${' || false'.repeat(8_000)}`), false);
     const wrong = String(outcome(`[${'[1,"a"],'.repeat(5_000)}1]`)).split('\n');
     assert.deepEqual([wrong.length, wrong.at(-1)], [301, '4901 more errors were truncated']);
-    assert.match(String(outcome(`1${' '.repeat(100_001)}`)), /code point size exceeds limit: size: 100002, limit 100000/);
+    assert.match(
+      String(outcome(`1${' '.repeat(100_001)}`)),
+      /:-1:0: expression code point size exceeds limit: size: 100002, limit 100000/,
+    );
   });
 });
 
@@ -223,7 +240,65 @@ test('reports the cost of an evaluation, even if it fails', () => {
     } catch {}
   };
   for (const source of ['1 + 1', 'self.name', 'self.tags.a', '[1]', 'self.items.all(i, true)', 'object.nothing']) spent(source);
-  assert.deepEqual(costs, [1, 2, 3, 10, 8, 2]);
+  assert.deepEqual(costs, [1, 2, 3, 0, 8, 2]);
+});
+
+describe('runtime costs', () => {
+  const cases: readonly (readonly [string, number])[] = [
+    ['{"a": [duration("5m")]}', 0],
+    ['[self.name]', 12],
+    ['self.name in ["db", "cache", "web"]', 2],
+    ['self.name == ""', 2],
+    ['self.name.indexOf("b")', 2],
+    ['true ? self.name : ""', 1],
+    ['{"web": 1}[self.name]', 2],
+    ['object.?nothing.?deeper[?0]', 1],
+    ['self.set.map(x, x)', 28],
+    ['self.set.map(x, 0)', 6],
+    ['self.set.filter(x, x == "a")', 19],
+    ['self.set.filter(x, false)', 4],
+    ['self.set.exists_one(x, x == "z")', 6],
+    ['self.tags.transformMap(k, v, v)', 10],
+    ['self.tags.transformMapEntry(k, v, {v: k})', 70],
+    ['cidr("fd00::/8").containsIP("fd00::1")', 3],
+  ];
+  for (const [source, expected] of cases) {
+    test(`${source} costs ${expected}`, () => {
+      const costs: number[] = [];
+      compile(source, variables).evaluate(activation, (units) => costs.push(units));
+      assert.deepEqual(costs, [expected]);
+    });
+  }
+});
+
+test('comparing with a type name has a bounded estimated cost', () => {
+  const program = compile('type(object) == string', variables);
+  assert.equal(
+    program.estimatedCost(() => ({ min: 0, max: 30 })),
+    5,
+  );
+});
+
+test('set functions and concatenation reject oversized lists before reading them', () => {
+  const list: CelList = {
+    celKind: 'list',
+    type: listOf(celTypes.dyn),
+    size: 3_000_000,
+    at: () => assert.fail('the list was read'),
+    [Symbol.iterator]: () => assert.fail('the list was read'),
+  };
+  for (const source of ['sets.contains(object, object)', 'sets.intersects(object, object)', 'object + object']) {
+    assert.throws(() => compile(source, variables).evaluate(() => list), CelCostError, source);
+  }
+});
+
+test('a lazy object does not recompute a field that failed', () => {
+  let attempts = 0;
+  const lazy = new LazyObject(item, () => {
+    throw new CelError(`attempt ${++attempts}`);
+  });
+  assert.throws(() => lazy.get('name'), /attempt 1/);
+  assert.throws(() => lazy.get('name'), /attempt 1/);
 });
 
 test('maps with int and uint keys of the same value are equal', () => {

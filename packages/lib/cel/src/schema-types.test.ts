@@ -124,3 +124,17 @@ test('objects are equal if their fields are equal as typed values', () => {
   for (const change of [{ timeout: '2h' }, { set: ['a', 'c'] }, { untyped: 2 }, { limit: 1 }])
     assert.equal(equals(change), false);
 });
+
+test('a timestamp field may omit its time zone or precede the year 1', () => {
+  assert.equal(evaluateOn('self.since.getHours()', { since: '2030-01-01T08:00:00' }), 8n);
+  assert.equal(evaluateOn('self.since.getFullYear()', { since: '0001-01-01T00:00:00+01:00' }), 0n);
+});
+
+test('rules can read declared metadata only if the resource declares all implicit fields', () => {
+  const text = { type: 'string' };
+  const metadata = { type: 'object', properties: { name: text, generateName: text, uid: text } };
+  const compileWith = (properties: object) =>
+    compile('self.metadata.uid', new Map([['self', structuralType({ type: 'object', properties }, true) ?? celTypes.dyn]]));
+  assert.deepEqual(compileWith({ apiVersion: text, kind: text, metadata }).resultType, celTypes.string);
+  assert.throws(() => compileWith({ metadata }), /undefined field 'uid'/);
+});

@@ -110,8 +110,25 @@ function structuralObject(schema: StructuralSchema, root: boolean, name: string)
       const type = isRecord(inner) ? structuralType(inner, false, `${name}.${property}`) : undefined;
       return type === undefined ? [] : [[property, type]];
     });
-    return root ? [...declared, ...rootFields(name)] : declared;
+    return root && !declaresRootFields(schema) ? [...declared, ...rootFields(name)] : declared;
   });
+}
+
+/** Whether a resource declares all implicit fields. Only then is the rest of its metadata accessible. */
+function declaresRootFields(schema: StructuralSchema): boolean {
+  const metadata = propertyOf(schema, 'metadata');
+  const fields = [
+    propertyOf(schema, 'apiVersion'),
+    propertyOf(schema, 'kind'),
+    propertyOf(metadata, 'name'),
+    propertyOf(metadata, 'generateName'),
+  ];
+  return metadata['type'] === 'object' && fields.every((field) => structuralType(field) === celTypes.string);
+}
+
+function propertyOf({ properties }: StructuralSchema, name: string): StructuralSchema {
+  const property = isRecord(properties) ? properties[name] : undefined;
+  return isRecord(property) ? property : {};
 }
 
 function rootFields(name: string): readonly (readonly [string, CelType])[] {

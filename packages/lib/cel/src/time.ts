@@ -14,12 +14,33 @@ const durationMax = 2n ** 63n - 1n;
  * @throws CelError
  */
 export function parseTimestamp(text: string): CelTimestamp {
-  const match = /^(\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2})(?:[.,](\d{1,9})\d*)?(Z|[+-]\d{2}:\d{2})$/.exec(text);
-  const ms = match === null ? Number.NaN : Date.parse(`${match[1]}${match[3]}`);
-  if (match === null || Number.isNaN(ms) || !isCalendarDay(text)) {
+  const { nanos, offsetMinutes } = parseRfc3339(text);
+  return checkedTimestamp(nanos, offsetMinutes);
+}
+
+/**
+ * Parses a string with `format: date` or `date-time`. The defaults are midnight and UTC.
+ * @throws CelError
+ */
+export function parseSchemaTimestamp(text: string): CelTimestamp {
+  if (text === '') return new CelTimestamp(0n);
+  const dateTime = text.includes('T') ? text : `${text}T00:00:00`;
+  return parseRfc3339(/(?:Z|[+-]\d\d:\d\d)$/.test(dateTime) ? dateTime : `${dateTime}Z`);
+}
+
+/**
+ * Parses a timestamp without checking CEL's range. Like Go, accepts a one-digit hour.
+ * @throws CelError
+ */
+export function parseRfc3339(text: string): CelTimestamp {
+  const [, date, time = '', fraction = '', zone] =
+    /^(\d{4}-\d\d-\d\d)T(\d\d?:\d\d:\d\d)(?:[.,](\d{1,9})\d*)?(Z|[+-]\d\d:\d\d)$/.exec(text) ?? [];
+  const local = `${date}T${time.padStart(8, '0')}`;
+  const ms = zone === undefined ? Number.NaN : Date.parse(local + zone);
+  if (Number.isNaN(ms) || !isCalendarDay(text)) {
     throw new CelError("type conversion error from 'string' to 'google.protobuf.Timestamp'");
   }
-  return checkedTimestamp(BigInt(ms) * 1_000_000n + BigInt((match[2] ?? '').padEnd(9, '0')));
+  return new CelTimestamp(BigInt(ms) * 1_000_000n + BigInt(fraction.padEnd(9, '0')), (Date.parse(`${local}Z`) - ms) / 60_000);
 }
 
 function isCalendarDay(text: string): boolean {
@@ -28,14 +49,14 @@ function isCalendarDay(text: string): boolean {
 }
 
 /** @throws CelError if the timestamp is outside the years 1 to 9999 */
-export function checkedTimestamp(nanos: bigint): CelTimestamp {
+export function checkedTimestamp(nanos: bigint, offsetMinutes = 0): CelTimestamp {
   if (nanos < earliest || nanos > latest) throw new CelError('timestamp overflow');
-  return new CelTimestamp(nanos);
+  return new CelTimestamp(nanos, offsetMinutes);
 }
 
 /** @throws CelError if the duration overflows int64 nanoseconds (about 292 years) */
 export function checkedDuration(nanos: bigint): CelDuration {
-  if (nanos > durationMax || nanos < -durationMax - 1n) throw new CelError('duration overflow');
+  if (nanos > durationMax || nanos < -durationMax - 1n) throw new CelError('integer overflow');
   return new CelDuration(nanos);
 }
 
@@ -44,13 +65,11 @@ export function checkedDuration(nanos: bigint): CelDuration {
  * @throws CelError
  */
 export function parseDuration(text: string): CelDuration {
-  let nanos: bigint;
   try {
-    nanos = parseDurationNanos(text);
+    return checkedDuration(parseDurationNanos(text));
   } catch {
     throw new CelError("type conversion error from 'string' to 'google.protobuf.Duration'");
   }
-  return checkedDuration(nanos);
 }
 
 /** Formats a duration in seconds, as `string(duration)` does: `90s`, `1.5s`. */
@@ -58,11 +77,16 @@ export function durationText({ nanos }: CelDuration): string {
   return `${decimal(nanos)}s`;
 }
 
-export function timestampText({ nanos }: CelTimestamp): string {
+export function timestampText({ nanos, offsetMinutes }: CelTimestamp): string {
   const seconds = floorDivide(nanos, second);
   const fraction = nanos - seconds * second;
-  const base = new Date(Number(seconds) * 1_000).toISOString().slice(0, 19);
-  return `${base}${fraction === 0n ? '' : `.${String(fraction).padStart(9, '0').replace(/0+$/, '')}`}Z`;
+  const base = new Date(Number(seconds) * 1_000 + offsetMinutes * 60_000).toISOString().slice(0, -'.000Z'.length);
+  return `${base}${fraction === 0n ? '' : `.${String(fraction).padStart(9, '0').replace(/0+$/, '')}`}${offsetText(offsetMinutes)}`;
+}
+
+function offsetText(minutes: number): string {
+  if (minutes === 0) return 'Z';
+  return (minutes < 0 ? '-' : '+') + new Date(Math.abs(minutes) * 60_000).toISOString().slice(11, 16);
 }
 
 function decimal(nanos: bigint): string {
@@ -84,12 +108,14 @@ export function floorDivide(a: bigint, b: bigint): bigint {
  */
 export function inZone({ nanos }: CelTimestamp, zone: string): Date {
   const ms = Number(floorDivide(nanos, 1_000_000n));
-  if (zone === '' || zone === 'UTC') return new Date(ms);
+  if (zone === '' || zone === 'UTC' || zone === 'Local') return new Date(ms);
   const colon = zone.indexOf(':');
   if (colon < 0) return new Date(ms + offsetMs(ms, zone));
   // The cast is safe: `map` preserves the array's length.
   const [hours, minutes] = [zone.slice(0, colon), zone.slice(colon + 1)].map(parseInteger) as [number, number];
-  return new Date(ms + (hours * 60 + (zone.startsWith('-') ? -minutes : minutes)) * 60_000);
+  const local = new Date(ms + (hours * 60 + (zone.startsWith('-') ? -minutes : minutes)) * 60_000);
+  if (Number.isNaN(local.getTime())) throw new CelError(`time zone offset ${goQuoted(zone)} is out of range`);
+  return local;
 }
 
 function parseInteger(text: string): number {
@@ -99,21 +125,10 @@ function parseInteger(text: string): number {
 
 function offsetMs(ms: number, zone: string): number {
   try {
-    const parts = new Intl.DateTimeFormat('en-US', { ...fields, timeZone: zone }).formatToParts(new Date(ms));
-    const part = (type: string) => Number(parts.find((candidate) => candidate.type === type)?.value);
-    const local = Date.UTC(part('year'), part('month') - 1, part('day'), part('hour'), part('minute'), part('second'));
-    return local - Math.floor(ms / 1_000) * 1_000;
+    const text = new Intl.DateTimeFormat('en-US', { timeZone: zone, timeZoneName: 'longOffset' }).format(ms);
+    const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT(\D)(\d+):(\d+)(?::(\d+))?/.exec(text) ?? [];
+    return (sign === '+' ? 1_000 : -1_000) * (Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds));
   } catch {
     throw new CelError(/^[/\\]|\.\./.test(zone) ? 'time: invalid location name' : `unknown time zone ${zone}`);
   }
 }
-
-const fields = {
-  year: 'numeric',
-  month: 'numeric',
-  day: 'numeric',
-  hour: 'numeric',
-  minute: 'numeric',
-  second: 'numeric',
-  hourCycle: 'h23',
-} as const;

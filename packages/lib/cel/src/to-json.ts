@@ -52,7 +52,7 @@ export function toJson(root: Value): unknown {
     count(typeof value === 'string' || value instanceof Uint8Array ? value.length + 2 : 2);
     if (isList(value)) return Array.from(value, (item) => convert(item, depth + 1));
     if (isMap(value)) return record(value, depth);
-    if (value instanceof CelOptional && value.value !== undefined) return convert(value.value, depth + 1);
+    if (value instanceof CelOptional) return convert(value.value ?? null, depth + 1);
     if (!isObject(value)) return scalar(value);
     if (value.fields !== undefined) return record(value.fields, depth);
     // For an object that wraps JSON data, `identity` holds that data.

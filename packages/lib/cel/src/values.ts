@@ -41,7 +41,10 @@ export class CelUint {
 /** Nanoseconds since 1970, in UTC. */
 export class CelTimestamp {
   readonly nanos: bigint;
-  constructor(nanos: bigint) {
+  /** The UTC offset that the timestamp was written with. It affects only conversion to a string. */
+  readonly offsetMinutes: number;
+  constructor(nanos: bigint, offsetMinutes = 0) {
+    this.offsetMinutes = offsetMinutes;
     this.nanos = nanos;
   }
 }

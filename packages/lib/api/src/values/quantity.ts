@@ -52,14 +52,22 @@ export function parseQuantity(given: string | number): Quantity {
 }
 
 /**
+ * Like `parseQuantity`, but keeps decimal values beyond int64 exact, up to 1e90.
+ * @throws RangeError with Kubernetes' message
+ */
+export function parseLargeQuantity(text: string): Quantity {
+  return parse(text, 10n ** 90n * nanoUnit);
+}
+
+/**
  * Longer input is rejected, because arithmetic on millions of digits takes seconds. No real
  * quantity comes close.
  */
 const lengthMax = 10_000;
 
-function parse(text: string): Quantity {
+function parse(text: string, decimalMax?: bigint): Quantity {
   if (text.length > lengthMax) throw new RangeError(quantityProblem);
-  const match = /^([+-]?)(\d*)(?:\.(\d*))?((?:[eE][+-]?\d+)|[a-zA-Z]*)$/.exec(text);
+  const match = /^([+-]?)(\d*)(?:\.(\d*))?((?:[eE][+-]?\d+)|[eEinumkKMGTP]*)$/.exec(text);
   const [, sign, whole = '', fraction = '', suffix = ''] = match ?? [];
   if (match === null || (whole === '' && fraction === '')) throw new RangeError(quantityProblem);
   const binary = binarySuffixes.indexOf(suffix);
@@ -67,12 +75,13 @@ function parse(text: string): Quantity {
   const exponent = exponential ? Number(suffix.slice(1)) : decimalSuffixes.get(suffix);
   if (binary < 0 && exponent === undefined) throw new RangeError(quantitySuffixProblem);
   const digits = BigInt(whole + fraction);
+  const max = binary >= 0 ? valueMax : (decimalMax ?? valueMax);
   const scaled =
     binary >= 0
       ? divideUp(digits * 1024n ** BigInt(binary + 1) * nanoUnit, 10n ** BigInt(fraction.length))
-      : shift(digits, (exponent ?? 0) + nanoDigits - fraction.length);
-  const capped = scaled > valueMax && (binary >= 0 || whole.length + fraction.length > exactDigits);
-  const nano = capped ? valueMax : scaled;
+      : shift(digits, (exponent ?? 0) + nanoDigits - fraction.length, max);
+  const capped = scaled > max && (binary >= 0 || decimalMax !== undefined || whole.length + fraction.length > exactDigits);
+  const nano = capped ? max : scaled;
   return { nano: sign === '-' ? -nano : nano, format: binary >= 0 ? 'BinarySI' : exponential ? 'DecimalExponent' : 'DecimalSI' };
 }
 
@@ -143,10 +152,10 @@ function binaryText(value: bigint): string {
   return `${digits}${binarySuffixes[power - 1] ?? ''}`;
 }
 
-function shift(digits: bigint, places: number): bigint {
+function shift(digits: bigint, places: number, max: bigint): bigint {
   // Beyond these bounds the value is clamped or rounds up to one nano anyway, and a power such as
   // 10n ** 1000000000n is too expensive to compute.
-  if (places > 100) return digits === 0n ? 0n : valueMax;
+  if (places > 100) return digits === 0n ? 0n : max;
   if (places < -400) return digits === 0n ? 0n : 1n;
   return places >= 0 ? digits * 10n ** BigInt(places) : divideUp(digits, 10n ** BigInt(-places));
 }

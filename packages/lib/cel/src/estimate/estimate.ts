@@ -277,6 +277,9 @@ class Estimation {
   }
 
   #path(expression: Expression): Path {
+    // cel-go sizes a type name like a variable, which bounds the cost of `type(x) == int`.
+    const value = expression.kind === 'literal' ? expression.value : null;
+    if (value !== null && typeof value === 'object' && 'typeName' in value) return [value.typeName];
     if (expression.kind !== 'identifier') return this.#paths.get(expression) ?? [];
     return this.#locals.get(expression.name)?.path ?? [expression.name];
   }

@@ -18,7 +18,7 @@ export function upTo(max: number): Size {
 }
 
 export function sizeSum(a: Size, b: Size): Size {
-  return { min: a.min + b.min, max: a.max + b.max };
+  return { min: Math.min(a.min + b.min, ceiling), max: Math.min(a.max + b.max, ceiling) };
 }
 
 /** Returns the smallest range that contains both. */

@@ -43,7 +43,7 @@ class CelCidr extends CelOpaque {
   }
 
   override get size(): number {
-    return bitsOf(this.range) / 8;
+    return Math.ceil(this.range.prefix / 8);
   }
 
   equals(other: CelOpaque): boolean {

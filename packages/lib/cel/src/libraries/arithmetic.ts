@@ -30,14 +30,20 @@ export const arithmetic: readonly Overload[] = [
   overload('_+_(string, string): string', (a: string, b: string) => a + b, bothTraversed),
   overload('_+_(bytes, bytes): bytes', (a: Uint8Array, b: Uint8Array) => Buffer.concat([a, b]), bothTraversed),
   overload('_+_(list(A), list(A)): list(A)', (a: CelList, b: CelList) => concatenate(a, b)),
-  overload('_+_(timestamp, duration): timestamp', (a: CelTimestamp, b: CelDuration) => checkedTimestamp(a.nanos + b.nanos)),
-  overload('_+_(duration, timestamp): timestamp', (a: CelDuration, b: CelTimestamp) => checkedTimestamp(a.nanos + b.nanos)),
+  overload('_+_(timestamp, duration): timestamp', (a: CelTimestamp, b: CelDuration) =>
+    checkedTimestamp(a.nanos + b.nanos, a.offsetMinutes),
+  ),
+  overload('_+_(duration, timestamp): timestamp', (a: CelDuration, b: CelTimestamp) =>
+    checkedTimestamp(a.nanos + b.nanos, b.offsetMinutes),
+  ),
   overload('_+_(duration, duration): duration', (a: CelDuration, b: CelDuration) => checkedDuration(a.nanos + b.nanos)),
   overload('_-_(int, int): int', (a: bigint, b: bigint) => checkedInt(a - b)),
   overload('_-_(uint, uint): uint', (a: CelUint, b: CelUint) => checkedUint(a.value - b.value)),
   overload('_-_(double, double): double', (a: number, b: number) => a - b),
   overload('_-_(timestamp, timestamp): duration', (a: CelTimestamp, b: CelTimestamp) => checkedDuration(a.nanos - b.nanos)),
-  overload('_-_(timestamp, duration): timestamp', (a: CelTimestamp, b: CelDuration) => checkedTimestamp(a.nanos - b.nanos)),
+  overload('_-_(timestamp, duration): timestamp', (a: CelTimestamp, b: CelDuration) =>
+    checkedTimestamp(a.nanos - b.nanos, a.offsetMinutes),
+  ),
   overload('_-_(duration, duration): duration', (a: CelDuration, b: CelDuration) => checkedDuration(a.nanos - b.nanos)),
   overload('_*_(int, int): int', (a: bigint, b: bigint) => checkedInt(a * b)),
   overload('_*_(uint, uint): uint', (a: CelUint, b: CelUint) => checkedUint(a.value * b.value)),

@@ -1,4 +1,5 @@
 import { traversalCost } from '../cost.js';
+import { objectAsMap } from '../json-values.js';
 import { type CostFunction, type Overload, overload } from '../overload.js';
 import { checkedTimestamp, durationText, floorDivide, parseDuration, parseTimestamp, timestampText } from '../time.js';
 import { runtimeName } from '../types.js';
@@ -53,7 +54,7 @@ export const conversions: readonly Overload[] = [
   overload('duration(string): duration', parseDuration),
   overload('dyn(A): dyn', (a: Value) => a),
   overload('type(A): type(A)', (a: Value) =>
-    a instanceof CelTypeValue ? new CelTypeValue('type') : new CelTypeValue(runtimeName(valueType(a))),
+    a instanceof CelTypeValue ? new CelTypeValue('type') : new CelTypeValue(runtimeName(valueType(objectAsMap(a)))),
   ),
   ...(['string', 'bytes', 'list(A)', 'map(A, B)'] as const).flatMap((type) => [
     overload(`size(${type}): int`, size),
@@ -78,11 +79,10 @@ function parseInteger(text: string, pattern: RegExp, type: string): bigint {
 }
 
 function parseDouble(text: string): number {
-  const special = new Map(Object.entries({ inf: Infinity, '+inf': Infinity, '-inf': -Infinity, nan: Number.NaN }));
-  const value =
-    special.get(text.toLowerCase()) ?? (/^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/.test(text) ? Number(text) : undefined);
-  if (value === undefined) throw new CelError("type conversion error from 'string' to 'double'");
-  return value;
+  if (/^nan$/i.test(text)) return Number.NaN;
+  if (/^[+-]?inf(inity)?$/i.test(text)) return text.startsWith('-') ? -Infinity : Infinity;
+  if (/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)) return Number(text);
+  throw new CelError("type conversion error from 'string' to 'double'");
 }
 
 function truncate(value: number): bigint {
@@ -90,7 +90,7 @@ function truncate(value: number): bigint {
   return BigInt(Math.trunc(value));
 }
 
-/** Formats a double in Go's shortest form, with an exponent below 1e-4 and from 1e21 on. */
+/** Formats a double in its shortest form, with an exponent below 1e-4 and from 1e21 on. */
 export function doubleText(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';

@@ -1,5 +1,6 @@
 import { goQuoted } from '@flotilla/api';
 import { compareText, errorMessage } from '@flotilla/base';
+import { objectAsMap } from '../json-values.js';
 import { durationText, timestampText } from '../time.js';
 import { runtimeName } from '../types.js';
 import {
@@ -49,7 +50,7 @@ function formatArgument({ verb, digits = defaultPrecision }: Clause, value: Valu
     case 'X':
       return (hexText(value) ?? integer?.toString(16))?.toUpperCase();
     case 'f':
-      return fractionText(value, (number) => withThousandsSeparators(number.toFixed(Math.min(digits, 100))));
+      return fractionText(value, (number) => withThousandsSeparators(fixedText(number, Math.min(digits, 100))));
     case 'e':
       return fractionText(value, (number) => scientificText(number, digits));
   }
@@ -70,6 +71,15 @@ function fractionText(value: Value, text: (number: number) => string): string | 
   return specialNumbers.get(typeof value === 'number' ? String(value) : value);
 }
 
+/** Like `toFixed`, but rounds ties to even and never uses an exponent. */
+function fixedText(number: number, digits: number): string {
+  if (Math.abs(number) >= 1e21) return `${BigInt(number)}${(0).toFixed(digits).slice(1)}`;
+  // A double is halfway between two results only if it is an odd multiple of 2^-(digits + 1).
+  const isTie = digits < 100 && Math.abs(number * 2 ** (digits + 1)) % 2 === 1;
+  const truncated = isTie ? number.toFixed(digits + 1).replace(/\.?5$/, '') : '';
+  return /[02468]$/.test(truncated) ? truncated : number.toFixed(digits);
+}
+
 function withThousandsSeparators(number: string): string {
   return number.replace(/\d+/, (integer) => integer.replace(/\d(?=(\d{3})+$)/g, '$&,'));
 }
@@ -82,7 +92,8 @@ function scientificText(number: number, digits: number): string {
 }
 
 /** Formats a value for `%s`. Returns undefined for unsupported types, such as library types. */
-export function plainText(value: Value): string | undefined {
+export function plainText(argument: Value): string | undefined {
+  const value = objectAsMap(argument);
   if (value === null) return 'null';
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return doubleText(value);
@@ -113,7 +124,7 @@ function bytesText(bytes: Uint8Array): string {
 function literalText(value: Value): string {
   if (typeof value === 'string') return goQuoted(value);
   if (value instanceof Uint8Array) return `b${goQuoted(bytesText(value))}`;
-  if (typeof value === 'number') return Number.isFinite(value) ? value.toFixed(defaultPrecision) : `"${doubleText(value)}"`;
+  if (typeof value === 'number') return Number.isFinite(value) ? fixedText(value, defaultPrecision) : `"${doubleText(value)}"`;
   if (value instanceof CelTimestamp) return `timestamp("${timestampText(value)}")`;
   if (value instanceof CelDuration) return `duration("${durationText(value)}")`;
   const text = plainText(value);

@@ -9,7 +9,7 @@ import {
 import { ValueList } from '../collections.js';
 import { matchCost } from '../cost.js';
 import { type Overload, overload, qualifiedOverload } from '../overload.js';
-import { parseTimestamp } from '../time.js';
+import { parseRfc3339 } from '../time.js';
 import { CelOpaque, CelOptional, sizeOf, type Value } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 import { parseUrl } from './urls.js';
@@ -92,8 +92,8 @@ function uriProblems(text: string): readonly string[] {
 
 function isTime(text: string): boolean {
   try {
-    parseTimestamp(text);
-    return true;
+    parseRfc3339(text);
+    return /T\d\d:/.test(text);
   } catch {
     // Not a timestamp.
     return false;

@@ -4,6 +4,7 @@ import { compile } from '../program.js';
 import { CelError, type Value } from '../values.js';
 import { type AccessQuestion, CelAuthorizer, CelResourceCheck } from './authorizer.js';
 import { libraryTypes } from './opaque-types.js';
+import { regexOf } from './regex.js';
 
 function evaluate(source: string): Value {
   return compile(source, new Map()).evaluate(() => undefined);
@@ -11,6 +12,9 @@ function evaluate(source: string): Value {
 
 const trueExpressions: Readonly<Record<string, readonly string[]>> = {
   strings: [
+    '"a12b".findAll("[0-9]*") == ["", "12", ""]',
+    '"%.0f %.0f %.2f %.0f".format([2.5, 3.5, 0.125, 1e21]) == "2 4 0.12 1,000,000,000,000,000,000,000"',
+    'double("-Infinity") < -1e308',
     '"tacocat".charAt(3) == "o" && "tacocat".charAt(7) == ""',
     '"hello".indexOf("l") == 2 && "hello".indexOf("l", 3) == 3 && "hello".indexOf("z") == -1 && "hello".lastIndexOf("l") == 3 && "hello".lastIndexOf("l", 2) == 2',
     '"TacoCÆt".lowerAscii() == "tacocÆt" && "abc".upperAscii() == "ABC" && "  a \\t".trim() == "a"',
@@ -36,6 +40,12 @@ const trueExpressions: Readonly<Record<string, readonly string[]>> = {
     'ip("ff32::9").isLinkLocalMulticast() && !ip("ff35::9").isLinkLocalMulticast()',
     'url("postgres://a:5432,b:5433/db").getHost() == "a:5432,b:5433" && !isURL("postgres://a:5432,b:x/db")',
   ],
+  timestamps: [
+    'string(timestamp("2031-05-06T7:00:00,5-03:30") + duration("1h")) == "2031-05-06T08:00:00.5-03:30"',
+    'timestamp("2031-05-06T07:00:00+02:00").getHours() == 5 && timestamp(0).getHours("Local") == 0',
+    'timestamp("0001-02-01T00:00:00Z").getDayOfYear() == 31 && timestamp("0001-02-01T00:00:00Z").getFullYear("Asia/Tokyo") == 1',
+    'timestamp(0).getHours("America/St_Johns") == 20 && !format.date().validate("0000-03-01").hasValue()',
+  ],
   lists: [
     '[1, 2, 2].isSorted() && ![2, 1].isSorted() && [].isSorted() && ["a", "b"].isSorted()',
     '[1, 2].sum() == 3 && [1.5, 2.5].sum() == 4.0 && [duration("1s"), duration("2s")].sum() == duration("3s")',
@@ -52,6 +62,8 @@ const trueExpressions: Readonly<Record<string, readonly string[]>> = {
     'lists.range(3) == [0, 1, 2] && lists.range(-1) == []',
   ],
   quantities: [
+    'quantity("20000000000000000000") == quantity("20E") && !quantity("20000000000000000000").isInteger()',
+    'quantity("1e200").isGreaterThan(quantity("1e30")) && quantity("9Ei") == quantity("10Ei")',
     'quantity("1Gi").isGreaterThan(quantity("512Mi")) && quantity("100m").isLessThan(quantity("1")) && quantity("1k") == quantity("1000")',
     'quantity("2").compareTo(quantity("2")) == 0 && sign(quantity("-1")) == -1 && quantity("50k").asInteger() == 50000 && !quantity("50m").isInteger()',
     'quantity("1").add(quantity("500m")) == quantity("1.5") && quantity("5").sub(2) == quantity("3") && quantity("50m").asApproximateFloat() == 0.05',
@@ -68,6 +80,10 @@ const trueExpressions: Readonly<Record<string, readonly string[]>> = {
     'isCIDR("::1/128") && !isCIDR("10.0.0.0/33") && !isCIDR("10.0.0.0")',
   ],
   urls: [
+    'url("mailto:100%").getEscapedPath() == "" && url("///a").getEscapedPath() == "///a" && isURL("*")',
+    'url("/a (b)%2fé").getEscapedPath() == "/a%20%28b%29/%C3%A9" && url("/a%2fb").getEscapedPath() == "/a%2fb"',
+    'url("http://[fe80::1%25eth0]").getHostname() == "fe80::1%eth0" && url("/??a=1").getQuery() == {"?a": ["1"]}',
+    'url("HTTP://a/b c") == url("http://a/b%20c") && url("mailto:a") != url("mailto:b")',
     'url("https://u@example.com:80/a b?k=1&k=2&j=#f").getHost() == "example.com:80"',
     'url("https://[::1]:80/").getHostname() == "::1" && url("https://[::1]:80/").getPort() == "80" && url("/path").getHost() == ""',
     'url("https://example.com/a b").getEscapedPath() == "/a%20b" && url("HTTPS://example.com").getScheme() == "https"',
@@ -111,6 +127,10 @@ describe('library functions reject invalid arguments', () => {
     ['ip("x")', 'IP Address "x" parse error during conversion from string: ParseAddr("x"): unable to parse IP'],
     ['ip("fe80::1%eth0")', 'IP address "fe80::1%eth0" with zone value is not allowed'],
     ['url("../x")', 'URL parse error during conversion from string: parse "../x": invalid URI for request'],
+    ['quantity("1GB")', "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"],
+    ['duration("2000000h") + duration("2000000h")', 'integer overflow'],
+    ['dyn(1).contains("a")', 'no such overload'],
+    ['timestamp(0).getHours("99999999999:00")', 'time zone offset "99999999999:00" is out of range'],
     ['semver("1.2")', 'No Major.Minor.Patch elements found'],
     ['timestamp("2024-01-01T00:00:00Z").getHours("Nowhere")', 'unknown time zone Nowhere'],
   ];
@@ -193,4 +213,8 @@ test('the date formats cost 18 units per ten characters', () => {
   for (const name of ['date', 'datetime']) {
     assert.equal(runtimeCost(`format.${name}().validate("2030-01-01")`) - runtimeCost(`format.${name}().validate("")`), 18);
   }
+});
+
+test('a repeated regex pattern is compiled once', () => {
+  assert.equal(regexOf('^a+$'), regexOf('^a+$'));
 });

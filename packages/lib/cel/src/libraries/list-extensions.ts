@@ -1,5 +1,5 @@
 import { ValueList } from '../collections.js';
-import { CelCostError, callCost, listCost, perCallCostMax, traversalFactor } from '../cost.js';
+import { callCost, checkCostLimit, listCost, traversalFactor } from '../cost.js';
 import { compareValues, equalValues } from '../equality.js';
 import { type CostFunction, type Overload, overload, qualifiedOverload } from '../overload.js';
 import { CelError, type CelList, isList, sizeOf, type Value, valueTypeText } from '../values.js';
@@ -33,11 +33,6 @@ export function pairwiseCost(list: CelList): number {
   const first = list.at(0);
   const isText = typeof first === 'string' || first instanceof Uint8Array;
   return allocationCost(list.size ** 2 * (isText ? 2 + traversalFactor : 2));
-}
-
-/** A call is charged after it returns, so one that is certain to exceed the limit must not start. */
-function checkCostLimit(cost: number): void {
-  if (cost > perCallCostMax) throw new CelCostError();
 }
 
 function range(end: bigint): CelList {

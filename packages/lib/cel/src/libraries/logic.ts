@@ -1,4 +1,5 @@
 import { keyText, memberOf } from '../collections.js';
+import { objectAsMap } from '../json-values.js';
 import { type Overload, overload } from '../overload.js';
 import {
   CelError,
@@ -30,18 +31,20 @@ export const logic: readonly Overload[] = [
 ];
 
 /** @throws CelError if the index is out of bounds or the key is missing */
-function indexed(container: Value, index: Value): Value {
+export function indexed(container: Value, index: Value): Value {
   const found = lookup(container, index);
   if (found !== undefined) return found;
   throw new CelError(`${isList(container) ? 'index out of bounds' : 'no such key'}: ${keyText(index)}`);
 }
 
-function indexedOptionally(container: Value, index: Value): CelOptional {
+export function indexedOptionally(container: Value, index: Value): CelOptional {
   const inner = container instanceof CelOptional ? container.value : container;
   return inner === undefined ? CelOptional.none : new CelOptional(lookup(inner, index));
 }
 
-function lookup(container: Value, index: Value): Value | undefined {
+function lookup(operand: Value, index: Value): Value | undefined {
+  const container = objectAsMap(operand);
+  if (isObject(container)) return typeof index === 'string' ? container.get(index) : undefined;
   if (isMap(container)) return container.get(index);
   if (!isList(container)) return undefined;
   const position = index instanceof CelUint ? index.value : index;

@@ -1,7 +1,17 @@
 import { ValueList } from '../collections.js';
 import { type Overload, overload, qualifiedOverload } from '../overload.js';
 import { earliest } from '../time.js';
-import { CelDuration, CelError, type CelList, CelOptional, CelTimestamp, CelUint, sizeOf, type Value } from '../values.js';
+import {
+  CelDuration,
+  CelError,
+  type CelList,
+  CelOptional,
+  CelTimestamp,
+  CelUint,
+  isObject,
+  sizeOf,
+  type Value,
+} from '../values.js';
 import { plainText } from './format-text.js';
 
 /**
@@ -16,6 +26,8 @@ export const optionals: readonly Overload[] = [
   ),
   qualifiedOverload('optional', 'unwrap(list(optional_type(A))): list(A)', unwrap),
   overload('list(optional_type(A)).unwrapOpt(): list(A)', unwrap),
+  overload('list(A).first(): optional_type(A)', (list: CelList) => new CelOptional(list.at(0))),
+  overload('list(A).last(): optional_type(A)', (list: CelList) => new CelOptional(list.at(list.size - 1))),
   overload('optional_type(A).hasValue(): bool', (optional: CelOptional) => optional.value !== undefined),
   overload('optional_type(A).value(): A', ({ value }: CelOptional) => {
     if (value === undefined) throw new CelError('optional.none() dereference');
@@ -43,5 +55,6 @@ function isZero(value: Value): boolean {
   if (value instanceof CelTimestamp) return value.nanos === earliest;
   if (value instanceof CelDuration) return value.nanos === 0n;
   if (value instanceof CelOptional) return value.value === undefined;
-  return value instanceof Uint8Array || ('celKind' in value && value.celKind !== 'object') ? sizeOf(value) === 0 : false;
+  if (isObject(value)) return value.fields?.size === 0;
+  return (value instanceof Uint8Array || 'celKind' in value) && sizeOf(value) === 0;
 }

@@ -1,4 +1,4 @@
-import { parseQuantity, type Quantity } from '@flotilla/api';
+import { parseLargeQuantity, parseQuantity, type Quantity } from '@flotilla/api';
 import { traversalCost } from '../cost.js';
 import { type Overload, overload } from '../overload.js';
 import { CelError, CelOpaque, sizeOf, type Value } from '../values.js';
@@ -32,7 +32,7 @@ export const quantities: readonly Overload[] = [
   overload(`${q}.isGreaterThan(${q}): bool`, (a: CelQuantity, b: CelQuantity) => a.nano > b.nano),
   overload(`${q}.isLessThan(${q}): bool`, (a: CelQuantity, b: CelQuantity) => a.nano < b.nano),
   overload(`${q}.compareTo(${q}): int`, (a: CelQuantity, b: CelQuantity) => (a.nano < b.nano ? -1n : a.nano > b.nano ? 1n : 0n)),
-  overload(`${q}.asApproximateFloat(): double`, ({ nano }: CelQuantity) => Number(nano) / Number(nanoUnit)),
+  overload(`${q}.asApproximateFloat(): double`, ({ nano }: CelQuantity) => Number(`${nano}e-9`)),
   overload(`${q}.isInteger(): bool`, isInteger),
   overload(`${q}.asInteger(): int`, (amount: CelQuantity) => {
     if (!isInteger(amount)) throw new CelError('cannot convert value to integer');
@@ -46,7 +46,7 @@ export const quantities: readonly Overload[] = [
 
 function parse(text: string): Quantity {
   try {
-    return parseQuantity(text);
+    return parseLargeQuantity(text);
   } catch (error) {
     throw new CelError(error instanceof Error ? error.message : String(error));
   }

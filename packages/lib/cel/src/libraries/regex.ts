@@ -1,4 +1,5 @@
 import { compileGoRegexp } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import { ValueList } from '../collections.js';
 import { matchCost, traversalCost } from '../cost.js';
 import { type CostFunction, type Overload, overload } from '../overload.js';
@@ -31,18 +32,35 @@ export const regex: readonly Overload[] = [
   overload('string.endsWith(string): bool', (text: string, end: string) => text.endsWith(end), traversed),
 ];
 
+type Regex = ReturnType<typeof compileGoRegexp>;
+
+/** Caches compiled patterns, because a rule often applies one to every element of a list. */
+const cache = new Map<string, Regex>();
+const cacheEntriesMax = 64;
+
 /** @throws CelError */
-export function regexOf(pattern: string): ReturnType<typeof compileGoRegexp> {
+export function regexOf(pattern: string, errorPrefix = ''): Regex {
+  const cached = cache.get(pattern);
+  if (cached !== undefined) return cached;
   try {
-    return compileGoRegexp(pattern);
+    const compiled = compileGoRegexp(pattern);
+    if (cache.size === cacheEntriesMax) cache.clear();
+    cache.set(pattern, compiled);
+    return compiled;
   } catch (error) {
-    throw new CelError(`Illegal regex: ${error instanceof Error ? error.message : String(error)}`);
+    throw new CelError(errorPrefix + errorMessage(error));
   }
 }
 
 function findAll(text: string, pattern: string, count: number): string[] {
-  const matcher = regexOf(pattern).matcher(text);
+  const matcher = regexOf(pattern, 'Illegal regex: ').matcher(text);
   const found: string[] = [];
-  while ((count < 0 || found.length < count) && matcher.find()) found.push(matcher.group() ?? '');
+  let previousEnd = -1;
+  while ((count < 0 || found.length < count) && matcher.find()) {
+    const end = matcher.end();
+    // Go ignores an empty match directly after another match.
+    if (end !== previousEnd) found.push(matcher.group() ?? '');
+    previousEnd = end;
+  }
   return found;
 }

@@ -7,7 +7,7 @@ const orderedTypes = ['bool', 'string', 'bytes', 'timestamp', 'duration'] as con
 const numberTypes = ['int', 'uint', 'double'] as const;
 
 const shorterTraversed: CostFunction = ([a = null, b = null]) =>
-  a instanceof CelOpaque ? 1 : Math.max(1, traversalCost(Math.min(sizeOf(a), sizeOf(b))));
+  a instanceof CelOpaque ? 1 : traversalCost(Math.min(sizeOf(a), sizeOf(b)));
 
 /** The equality, ordering and `in` operators. */
 export const relations: readonly Overload[] = [

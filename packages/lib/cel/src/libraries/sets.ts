@@ -1,3 +1,4 @@
+import { checkCostLimit } from '../cost.js';
 import { equalValues } from '../equality.js';
 import { type CostFunction, type Overload, qualifiedOverload } from '../overload.js';
 import { type CelList, sizeOf, type Value } from '../values.js';
@@ -14,16 +15,17 @@ export const sets: readonly Overload[] = [
     (a: CelList, b: CelList) => contains(a, b) && contains(b, a),
     doublePairwiseCost,
   ),
-  qualifiedOverload(
-    'sets',
-    'intersects(list(A), list(A)): bool',
-    (a: CelList, b: CelList) => [...b].some((item) => has(a, item)),
-    pairwiseCost,
-  ),
+  qualifiedOverload('sets', 'intersects(list(A), list(A)): bool', intersects, pairwiseCost),
 ];
 
 function contains(set: CelList, subset: CelList): boolean {
+  checkCostLimit(set.size * subset.size);
   return [...subset].every((item) => has(set, item));
+}
+
+function intersects(a: CelList, b: CelList): boolean {
+  checkCostLimit(a.size * b.size);
+  return [...b].some((item) => has(a, item));
 }
 
 function has(set: CelList, wanted: Value): boolean {

@@ -6,16 +6,17 @@ import { CelError, type CelList, sizeOf } from '../values.js';
 import { formatText } from './format-text.js';
 
 const traversed: CostFunction = ([text = null]) => traversalCost(sizeOf(text));
+const searched: CostFunction = ([text = null]) => Math.floor(sizeOf(text) / 10);
 const rebuilt: CostFunction = ([text = null]) => traversalCost(2 * sizeOf(text));
 const joined: CostFunction = (_args, result) => traversalCost(2 * sizeOf(result));
 
 /** cel-go's strings extension, version 2. Positions count code points. */
 export const strings: readonly Overload[] = [
   overload('string.charAt(int): string', charAt),
-  overload('string.indexOf(string): int', (text: string, part: string) => indexOf(text, part, 0n), traversed),
-  overload('string.indexOf(string, int): int', indexOf, traversed),
-  overload('string.lastIndexOf(string): int', (text: string, part: string) => lastIndexOf(text, part), traversed),
-  overload('string.lastIndexOf(string, int): int', lastIndexOf, traversed),
+  overload('string.indexOf(string): int', (text: string, part: string) => indexOf(text, part, 0n), searched),
+  overload('string.indexOf(string, int): int', indexOf, searched),
+  overload('string.lastIndexOf(string): int', (text: string, part: string) => lastIndexOf(text, part), searched),
+  overload('string.lastIndexOf(string, int): int', lastIndexOf, searched),
   overload('string.lowerAscii(): string', (text: string) => text.replace(/[A-Z]+/g, (part) => part.toLowerCase()), traversed),
   overload('string.upperAscii(): string', (text: string) => text.replace(/[a-z]+/g, (part) => part.toUpperCase()), traversed),
   overload(

@@ -4,18 +4,19 @@ import { type CostFunction, type Overload, overload } from '../overload.js';
 import { CelError, type CelMap, CelOpaque, sizeOf } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 
-/** A URL split into components as by Go's net/url, without resolving or normalizing it. */
+/** A URL split into components as by Go's net/url, without resolving it. */
 class CelUrl extends CelOpaque {
   readonly type = libraryTypes.url;
-  readonly text: string;
+  /** The components that `==` compares, with a lowercase scheme and an escaped path. */
+  readonly normalized: string;
   readonly scheme: string;
   readonly host: string;
   readonly path: string;
   readonly query: string;
 
-  constructor(text: string, scheme: string, host: string, path: string, query: string) {
+  constructor(normalized: string, scheme: string, host: string, path: string, query: string) {
     super();
-    this.text = text;
+    this.normalized = normalized;
     this.scheme = scheme;
     this.host = host;
     this.path = path;
@@ -23,7 +24,7 @@ class CelUrl extends CelOpaque {
   }
 
   equals(other: CelOpaque): boolean {
-    return other instanceof CelUrl && other.text === this.text;
+    return other instanceof CelUrl && other.normalized === this.normalized;
   }
 }
 
@@ -37,7 +38,7 @@ export const urls: readonly Overload[] = [
   overload(`${u}.getHost(): string`, ({ host }: CelUrl) => host),
   overload(`${u}.getHostname(): string`, ({ host }: CelUrl) => host.replace(/:\d*$/, '').replace(/^\[|\]$/g, '')),
   overload(`${u}.getPort(): string`, ({ host }: CelUrl) => /:(\d*)$/.exec(host)?.[1] ?? ''),
-  overload(`${u}.getEscapedPath(): string`, ({ path }: CelUrl) => escapePath(path)),
+  overload(`${u}.getEscapedPath(): string`, ({ path }: CelUrl) => path),
   overload(`${u}.getQuery(): map(string, list(string))`, queryOf),
 ];
 
@@ -49,15 +50,19 @@ export function parseUrl(text: string): CelUrl {
   const fail = (why: string) =>
     new CelError(`URL parse error during conversion from string: parse ${JSON.stringify(text)}: ${why}`);
   if (text === '') throw fail('empty url');
-  if (/\p{Cc}/u.test(text)) throw fail('net/url: invalid control character in URL');
-  const match = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#.*)?$/.exec(text);
-  const [, scheme, authority, path = '', query = ''] = match ?? [];
-  if (scheme === undefined && !text.startsWith('/')) throw fail('invalid URI for request');
+  if (/[^ -~\x80-\uffff]/.test(text)) throw fail('net/url: invalid control character in URL');
+  // Without a scheme, three slashes start a path rather than an empty authority.
+  const match = /^(?:([a-z][a-z0-9+.-]*):)?(?:(?!^\/{3})\/\/([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/is.exec(text);
+  const [, rawScheme = '', authority, rest = '', query, fragment = ''] = match ?? [];
+  const scheme = rawScheme.toLowerCase();
+  if (scheme === '' && !text.startsWith('/') && text !== '*') throw fail('invalid URI for request');
+  // An opaque URL, such as `mailto:ann@example.com`, has no path.
+  const path = scheme === '' || rest.startsWith('/') ? rest : '';
   const bad = /%(?![\da-fA-F]{2}).{0,2}/.exec(path + (authority ?? ''));
   if (bad !== null) throw fail(`invalid URL escape ${JSON.stringify(bad[0])}`);
-  const host = (authority ?? '').replace(/^.*@/, '');
+  const host = (authority ?? '').replace(/^.*@/s, '');
   // Database URLs may list several hosts, as in `a:5432,b:5432`. Only their last port is checked.
-  const badPort = /^https?$/i.test(scheme ?? '') ? /:(?!\d*$)/ : /:(?!\d*$)[^:]*$/;
+  const badPort = /^https?$/i.test(scheme) ? /:(?!\d*$)/ : /:(?!\d*$)[^:]*$/;
   if (host.startsWith('[') ? !/^\[[^\]]+\](:\d*)?$/.test(host) : badPort.test(host)) {
     const port = host.slice(host.startsWith('[') ? host.indexOf(']') + 1 : host.indexOf(':'));
     throw fail(
@@ -66,7 +71,11 @@ export function parseUrl(text: string): CelUrl {
   }
   if (/[\s<>"^`{|}\\]/.test(host))
     throw fail(`invalid character ${JSON.stringify(/[\s<>"^`{|}\\]/.exec(host)?.[0])} in host name`);
-  return new CelUrl(text, (scheme ?? '').toLowerCase(), host, path, query);
+  const escapedPath = escapePath(path);
+  const normalized = JSON.stringify([scheme, authority, escapedPath || rest, query, fragment]);
+  // As in Go, a host may escape only non-ASCII bytes and the `%` before an IPv6 zone.
+  const decodedHost = host.replace(/(?:%25|%[89a-f][\da-f])+/gi, (escapes) => percentDecode(escapes).toString());
+  return new CelUrl(normalized, scheme, decodedHost, escapedPath, query ?? '');
 }
 
 function isUrl(text: string): boolean {
@@ -79,13 +88,26 @@ function isUrl(text: string): boolean {
   }
 }
 
+/** Keeps a path that is already fully escaped. Any other path is decoded and escaped again, as in Go. */
 function escapePath(path: string): string {
-  return path.replace(/[^A-Za-z0-9\-._~!$&'()*+,;=:@/%[\]]/gu, (character) => encodeURIComponent(character));
+  if (!/[^\w\-.~!$&'()*+,;=:@/%[\]]/.test(path)) return path;
+  return percentDecode(path)
+    .toString('latin1')
+    .replace(/[^\w\-.~$&+,;=:@/]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`);
+}
+
+function percentDecode(text: string): Buffer {
+  return Buffer.concat(text.split(/%([\da-f]{2})/i).map((part, i) => Buffer.from(part, i % 2 === 0 ? 'utf8' : 'hex')));
 }
 
 function queryOf({ query }: CelUrl): CelMap {
   const map = new ValueMap();
-  const parameters = new URLSearchParams(query);
-  for (const name of new Set(parameters.keys())) map.add(name, new ValueList(parameters.getAll(name)));
+  const parameters = new Map<string, string[]>();
+  for (const [name, value] of new URLSearchParams(`?${query}`)) {
+    const values = parameters.get(name) ?? [];
+    values.push(value);
+    parameters.set(name, values);
+  }
+  for (const [name, values] of parameters) map.add(name, new ValueList(values));
   return map;
 }
