@@ -19,7 +19,7 @@ export const clockDifferenceMsMax = 60_000;
 /** The polling interval of a wait. */
 export const pollMs = 250;
 export const pollMsMax = 5_000;
-/** Bounds a wait however much progress there is. */
+/** The overall time limit of a readiness wait, even if it keeps making progress. */
 export const waitMsMax = 30 * 60_000;
 
 /** kubeadm's defaults: 24 h for a bootstrap token, 2 h for the uploaded certificates. */

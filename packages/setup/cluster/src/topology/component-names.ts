@@ -10,7 +10,10 @@ type Folder = Pick<StatePaths, 'pki'>;
 export const cert = (paths: Folder, name: string) => join(paths.pki, `${name}.crt`);
 export const key = (paths: Folder, name: string) => join(paths.pki, `${name}.key`);
 
-/** @param index undefined on a machine that has one such process */
+/**
+ * Builds a process name such as `scheduler-2`.
+ * @param index zero-based; undefined omits the number, for a machine that runs the component only once
+ */
 export function numbered(component: string, index: number | undefined): string {
   return index === undefined ? component : `${component}-${index + 1}`;
 }

@@ -22,7 +22,10 @@ export const apiserverPort = 6443;
  * failover here: a member that dies closes its connections, which its peers detect immediately.
  */
 const quietElection = ['--heartbeat-interval=250', '--election-timeout=1250'] as const;
-/** How much history the dashboard can show. A local cluster changes little in that time. */
+/**
+ * How long the store keeps old revisions, which limits the history that the dashboard can show. A local
+ * cluster changes little in that time.
+ */
 const historyKept = '1h';
 /**
  * Bounds the Raft log entries and watch cache events that stay in memory after load. A follower or
@@ -48,7 +51,8 @@ export function store(
     `--name=${member?.name ?? name}`,
     `--data-dir=${join(paths.data, name)}`,
     `--listen-client-urls=${clientUrl}`,
-    // For `etcdctl --cluster` on this machine. API servers get the members' addresses by flag.
+    // Advertise the address that `etcdctl --cluster` can reach from this machine. API servers do not use it;
+    // they get the members' addresses from `--etcd-servers`.
     `--advertise-client-urls=https://${outsideAddress(host)}:${storeClientPort}`,
     `--listen-peer-urls=${peerUrl}`,
     `--initial-advertise-peer-urls=${peerUrl}`,
@@ -100,7 +104,8 @@ export function storePeerUrl(address: string): string {
 
 /**
  * The endpoints of the cluster's store, and the TLS files for a client.
- * @param from `outside` for programs on the machine that runs a cluster of namespace hosts
+ * @param from `outside` selects the forwarded loopback addresses, for clients outside a local cluster's
+ * network namespaces
  */
 export function storeOf(
   cluster: Cluster,
@@ -215,7 +220,8 @@ function electedArgs(paths: StatePaths, host: Host, port: number, certName: stri
 }
 
 /**
- * The start stage of a leader-elected component. Pods need only one replica; the rest are standbys.
+ * The startup stage of one replica of a leader-elected component. The first replica is enough to run pods, so
+ * the standbys start in a later stage.
  */
 function electedStage(index = 0): number {
   return index === 0 ? stages.pods : stages.helpers;
@@ -314,7 +320,7 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
           `--container-runtime-endpoint=${runtime === 'builtin' ? 'builtin://' : runtime}`,
           `--image-dir=${join(paths.data, 'images')}`,
         ]),
-    // /var/log belongs to the node that is installed in the machine's standard directory.
+    // Only a kubelet that is installed in the standard state directory may use the machine-wide /var/log/pods.
     ...(member !== undefined && paths.data === '/var/lib/flotilla/data' ? ['--pod-logs-dir=/var/log/pods'] : []),
     // A local cluster shares the disk with other programs, so disk pressure must not evict pods.
     ...(member === undefined ? ['--eviction-hard=memory.available<100Mi'] : []),

@@ -18,7 +18,7 @@ export const certificateNames = {
   metrics: 'metrics-server',
   metricsClient: 'metrics-client',
   gateway: 'gateway',
-  /** For the control API between the supervisors of a Compose cluster. */
+  /** The CA for the control API between the process supervisors of a Docker Compose cluster. */
   supervisorCa: 'supervisor-ca',
   supervisor: (host: string) => `supervisor-${host}`,
   supervisorClient: 'supervisor-client',

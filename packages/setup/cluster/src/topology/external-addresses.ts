@@ -5,22 +5,22 @@ import type { ProcessSpec } from './process-spec.js';
 export interface OutsidePorts {
   readonly api: number;
   readonly stats: number;
-  /** Absent: there is no dashboard. */
+  /** The dashboard's port; undefined if the dashboard is disabled. */
   readonly dashboard?: number | undefined;
 }
 
 export interface OutsideView {
-  /** The same processes, with addresses at which this machine's programs reach them. */
+  /** The cluster's process specs, with their addresses replaced by the forwarded loopback addresses. */
   readonly specs: readonly ProcessSpec[];
   /** The required port forwards, as `outside=inside`: `127.11.1.1:2379=172.31.241.11:2379`. */
   readonly doors: readonly string[];
 }
 
-/** Lower ports usually need root, so they are published at port + `movedBy`: DNS is on 10053. */
+/** Binding a port below this one usually needs root, so such ports are published at port + `movedBy`: DNS is on 10053. */
 const freePortsFrom = 1_024;
 const movedBy = 10_000;
 
-/** Maps the addresses of processes on namespace hosts to loopback addresses of this machine. */
+/** Maps the addresses of processes inside a local cluster's network namespaces to loopback addresses of this machine. */
 export function outsideView(cluster: Cluster, specs: readonly ProcessSpec[], ports: OutsidePorts): OutsideView {
   const hosts = [cluster.bridge, ...cluster.controlPlanes, ...cluster.nodes];
   const outsideOf = new Map(
@@ -30,7 +30,10 @@ export function outsideView(cluster: Cluster, specs: readonly ProcessSpec[], por
   const dashboard = specs.find(({ component }) => component === 'dashboard')?.address.split(':')[1];
   const portOf = (port: string): number | undefined =>
     port === String(cluster.apiPort) ? ports.api : port === dashboard ? ports.dashboard : ports.stats;
-  /** @param inside `host:port` */
+  /**
+   * Records a port forward and returns its loopback `host:port`.
+   * @param inside the target `host:port` in the cluster's network
+   */
   const through = (inside: string): string => {
     const [host = '', port = ''] = inside.split(':');
     const own = outsideOf.get(host);

@@ -84,7 +84,7 @@ test('static pods come from /etc/kubernetes/manifests, unless the KubeletConfigu
   );
 });
 
-test("the proxy gets its configuration, whose fields Flotilla's flags do not override", () => {
+test('the proxy gets --config, and no default flag for a field that its KubeProxyConfiguration sets', () => {
   const proxyConfiguration = '{"mode":"","nodePortAddresses":["10.1.0.0/16"]}';
   const args = argsOf({ ...first, settings: { ...settings, proxyConfiguration } }, 'proxy');
   assert.deepEqual(
@@ -93,7 +93,7 @@ test("the proxy gets its configuration, whose fields Flotilla's flags do not ove
   );
 });
 
-test('the node load balancer needs its setting, and gives way to a pool or a cloud provider', () => {
+test('--node-load-balancer is passed only if it is enabled and there is no address pool or cloud provider', () => {
   const flagsWith = (more: Partial<Machine['settings']>) =>
     argsOf({ ...first, bindPort: 7_443, settings: { ...settings, ...more } }, 'controller-manager').join(' ');
   assert.match(flagsWith({ nodeLoadBalancer: true }), /--node-load-balancer-reserved-ports=7443\/TCP,/);
@@ -105,7 +105,7 @@ test('the node load balancer needs its setting, and gives way to a pool or a clo
     assert.doesNotMatch(flagsWith(more), /--node-load-balancer/);
 });
 
-test("an external address goes to the kubelet and into the API's certificate", () => {
+test("a machine's external IP is passed to the kubelet and added to the API server certificate's SANs", () => {
   const machine = { ...first, externalIp: '203.0.113.7' };
   assert.ok(argsOf(machine, 'kubelet').includes('--node-external-ip=203.0.113.7'));
   assert.ok(clusterOf(machine).apiHosts.includes('203.0.113.7'));

@@ -37,15 +37,18 @@ export interface ClusterSettings {
   /** The KubeProxyConfiguration of every proxy, as JSON. */
   readonly proxyConfiguration?: string;
   readonly clusterName?: string;
-  /** Set unless it is `cluster.local`. */
+  /** The cluster's DNS domain; undefined for the default, `cluster.local`. */
   readonly dnsDomain?: string;
   /** kubeadm's `etcd.external`. */
   readonly externalStore?: ExternalStore;
-  /** The addresses of the hosts that `init-store` set up. */
+  /** The addresses of the dedicated store machines, which `flotilla init-store` sets up. */
   readonly storeHosts?: readonly string[];
   /** Addresses, ranges and CIDRs for LoadBalancer Services. */
   readonly loadBalancerAddresses?: readonly string[];
-  /** Set by `init` for a new cluster; see `hasNodeLoadBalancer`. */
+  /**
+   * Whether LoadBalancer Services use the nodes' addresses. `flotilla init` sets it for a new cluster;
+   * `hasNodeLoadBalancer` gives the effective value.
+   */
   readonly nodeLoadBalancer?: boolean;
   /** Set by `init --disable`. */
   readonly disabledAddons?: readonly AddonName[];
@@ -64,7 +67,7 @@ export interface Machine {
   readonly bindPort?: number | undefined;
   readonly settings: ClusterSettings;
   readonly runtime: Plan['runtime'];
-  /** `key=value:Effect`, for the first registration. */
+  /** The taints that the Node gets when it first registers, each as `key=value:Effect`. */
   readonly taints: readonly string[];
   /** Flags of this machine's kubelet alone. */
   readonly kubeletArgs: readonly string[];
@@ -93,8 +96,8 @@ export function dnsAddressOf({ serviceSubnet }: Pick<ClusterSettings, 'serviceSu
 }
 
 /**
- * The cluster as one machine sees it. Unlike the administrator, a control plane's components use
- * the local API server, so that they keep working when the endpoint is unreachable.
+ * The cluster as one machine sees it. Only the admin kubeconfig uses the control plane endpoint: a control
+ * plane's components use the local API server, so that they keep working when that endpoint is unreachable.
  */
 export function clusterOf({ host, externalIp, controlPlane, settings, bindPort = apiserverPort }: Machine): Cluster {
   const endpoint = splitEndpoint(settings.controlPlaneEndpoint);
@@ -178,7 +181,8 @@ export function machineProcesses(machine: Machine, paths: StatePaths): ProcessSp
       ...kubeletArgs,
     ],
   };
-  // A flag would override the file's field.
+  // Omit the default flags for fields that the kubelet or proxy configuration file sets, because a flag would
+  // override the field.
   const superseded = [
     ...(sets(settings.kubeletConfiguration, 'clusterDNS') ? ['--cluster-dns='] : []),
     ...(sets(settings.proxyConfiguration, 'mode') ? ['--proxy-mode='] : []),
@@ -206,7 +210,7 @@ export function storeSnapshotArgs({ data }: Pick<StatePaths, 'data'>): readonly 
   return [`--snapshot-schedule-interval=${snapshotEvery}`, `--snapshot-schedule-dir=${join(data, 'snapshots')}`];
 }
 
-/** Whether the topology is stacked, and this is a control plane. */
+/** Whether this machine runs a store member, which is true for a control plane in a stacked etcd topology. */
 export function hasStoreMember({ controlPlane, settings }: Machine): boolean {
   return controlPlane && settings.externalStore === undefined && settings.storeHosts === undefined;
 }
@@ -243,7 +247,8 @@ function balancerOf(plan: Plan, host: Host, virtualIp: string): ProcessSpec {
     apiPort: splitEndpoint(plan.cluster.adminUrl?.slice('https://'.length) ?? '').port,
   };
   const spec = loadbalancer({ ...plan, cluster, statsAddress: `${host.address}:${statsPort}` });
-  // Every control plane has the same service account key, and no other node has it.
+  // The virtual IP election uses the service account key as its shared secret, because every control plane
+  // has it and no other node does.
   const key = `--virtual-ip-key-file=${join(plan.paths.pki, 'sa.key')}`;
   return { ...spec, host: host.name, args: [...spec.args, ...fastHealthChecks.balancer, key, `--virtual-ip=${virtualIp}`] };
 }
@@ -253,7 +258,10 @@ function memberEntry({ name, address }: Host): string {
   return `${name}=${storePeerUrl(address)}`;
 }
 
-/** An address pool or a cloud provider takes precedence over the setting. */
+/**
+ * Whether LoadBalancer Services use the nodes' addresses: `nodeLoadBalancer` must be true, with no address
+ * pool or external cloud provider configured.
+ */
 export function hasNodeLoadBalancer({ nodeLoadBalancer, loadBalancerAddresses, extraArgs }: ClusterSettings): boolean {
   const isOtherProvider = (arg: string) => arg === '--cloud-provider=external' || arg.startsWith('--load-balancer-addresses=');
   return (

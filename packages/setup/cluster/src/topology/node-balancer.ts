@@ -4,13 +4,19 @@ import { cert } from './component-names.js';
 import { certificateNames } from './credential-names.js';
 import { type Plan, type ProcessSpec, type StatePaths, stages } from './process-spec.js';
 
-/** Below Linux's ephemeral ports, and clear of those of named local clusters. */
+/**
+ * The port of the node-local API load balancer. It is below Linux's ephemeral range, and does not collide
+ * with the ports of named local clusters.
+ */
 const port = 16_443;
 const statsAddress = '127.0.0.1:16404';
-/** Every API server's certificate is valid for 127.0.0.1. */
+/**
+ * The URL of the node-local API load balancer. TLS verification succeeds, because every API server's
+ * certificate is valid for 127.0.0.1.
+ */
 export const nodeBalancerUrl = `https://127.0.0.1:${port}`;
 
-/** The balancer's backends, which the supervisor keeps current. */
+/** The file that lists the backends of the node-local API load balancer. The supervisor keeps it up to date. */
 export function apiServersFile({ data }: Pick<StatePaths, 'data'>): string {
   return join(data, 'api-servers.cfg');
 }

@@ -8,8 +8,9 @@ const tcpPorts = [...Object.values(componentPorts), ...Object.values(addonPorts)
 const udpPorts = [8_472, 8_682];
 
 /**
- * The controller manager's flags. Proxies spare any port that is in use, but the cluster's own must
- * also be safe while their process restarts.
+ * The controller manager flags that publish LoadBalancer Services on node addresses. Proxies skip ports that
+ * are in use, but the components' ports are also reserved, so that no Service takes one while its component
+ * restarts.
  */
 export function nodeLoadBalancerArgs(cluster: Cluster): readonly string[] {
   if (cluster.hasNodeLoadBalancer !== true) return [];

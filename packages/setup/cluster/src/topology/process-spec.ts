@@ -2,7 +2,7 @@ import type { Cluster } from './cluster.js';
 
 /** A process's health check endpoint. */
 interface HealthEndpoint {
-  /** The base URL of `path` and `/metrics`. */
+  /** The base URL under which the process serves its health check and `/metrics`. */
   readonly url: string;
   readonly path: string;
 }
@@ -30,11 +30,11 @@ export interface ProcessSpec {
   /** The `host:port` that the process serves, for display. */
   readonly address: string;
   readonly health: HealthEndpoint;
-  /** One of `stages`. */
+  /** The startup stage, from `stages`. The process starts once those of earlier stages are healthy. */
   readonly stage: number;
-  /** A kubelet's root directory: its pods are stopped after it when the cluster goes down. */
+  /** For a kubelet, its root directory. Cluster shutdown uses it to stop the pods after the kubelet has stopped. */
   readonly podsRootDir?: string;
-  /** Whether it requests listeners on this machine's network from its supervisor. */
+  /** Whether the process asks its supervisor to publish ports on this machine's network. */
   readonly opensDoors?: boolean;
 }
 
@@ -56,9 +56,9 @@ export interface StatePaths {
  * file.
  */
 export interface Tracing {
-  /** `host:port`, or `unix:///path`. */
+  /** The trace collector's address, as `host:port` or `unix:///path`. */
   readonly endpoint: string;
-  /** For API servers and schedulers. */
+  /** The path of the tracing configuration file for API servers and schedulers. */
   readonly tracingConfig: string;
   readonly kubeletConfig: string;
 }
@@ -77,10 +77,11 @@ export interface Plan {
   readonly dashboardAddress: string;
   /** `loopback`: all hosts are addresses of one machine. `host-routes`: each host is a machine, and routes join their pods. */
   readonly podNetwork: 'loopback' | 'host-routes';
-  /** How kubelets run containers; `auto`, and a socket, are for machines with one kubelet. */
+  /** The container runtime of the kubelets. `auto` and a CRI socket are for machines that run only one kubelet. */
   readonly runtime: 'process' | 'builtin' | 'auto' | `unix://${string}`;
   /**
-   * Set for local clusters, where low idle CPU use matters more than detecting a partition quickly.
+   * If true, heartbeats are less frequent. Set for local clusters, where low idle CPU use matters more than
+   * detecting a partition quickly.
    */
   readonly quiet: boolean;
   /**
@@ -92,7 +93,7 @@ export interface Plan {
 /** The bootstrap settings of a store member whose cluster may gain members later. */
 export interface StoreMember {
   readonly name: string;
-  /** `name=https://host:2380,…`, as etcd's flag. */
+  /** The value of etcd's `--initial-cluster` flag: `name=https://host:2380,…`. */
   readonly initialCluster: string;
   /** `existing` if the member was added to a running cluster. */
   readonly state: 'new' | 'existing';

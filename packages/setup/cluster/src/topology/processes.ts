@@ -9,9 +9,10 @@ import type { ExtraArgs, Plan, ProcessSpec, StatePaths } from './process-spec.js
 const replicasMax = 2;
 
 /**
- * The hosts of an add-on's processes: nodes for the gateway, control planes for the others. A local
- * cluster with only one such host uses one of the other kind too. Elsewhere only nodes have routes
- * to pods, and only control planes may hold the other add-ons' credentials.
+ * Selects the hosts that run an add-on: worker nodes for the gateway, control planes for the other add-ons. A
+ * local cluster with only one such host puts the second replica on a host of the other role. Other clusters
+ * cannot, because only their nodes have routes to pods, and only control planes may hold the other add-ons'
+ * credentials.
  */
 export function addonHosts(cluster: Cluster, name: AddonName): readonly Host[] {
   if (name === 'local-storage' || !hasAddon(cluster, name)) return [];
@@ -20,7 +21,7 @@ export function addonHosts(cluster: Cluster, name: AddonName): readonly Host[] {
   return [...preferred, ...(bridge === undefined ? [] : others)].slice(0, replicasMax);
 }
 
-/** The ports of the load balancer's host, other than the API's. */
+/** The ports of the load balancer's statistics page and of the dashboard, which run on the same host. */
 const inside = { stats: 8_404, dashboard: 8_480 } as const;
 
 /** The processes of a cluster whose hosts are loopback addresses of one machine, in starting order. */
@@ -42,7 +43,10 @@ export function localProcesses(
   return withExtraArgs(planProcesses(plan), extraArgs);
 }
 
-/** The processes of a cluster of namespace hosts, with addresses as reached from this machine. */
+/**
+ * The processes of a local cluster whose hosts are Linux network namespaces, with the loopback addresses at
+ * which this machine reaches them.
+ */
 export function namespaceProcesses(
   cluster: Cluster,
   paths: StatePaths,
@@ -107,7 +111,7 @@ function planProcesses(plan: Plan): ProcessSpec[] {
   ];
 }
 
-/** The add-on processes. Only hosts with their own networks run them. */
+/** The DNS, metrics and gateway add-on processes. Clusters whose hosts are only loopback addresses do not run them. */
 function planAddons(plan: Plan): ProcessSpec[] {
   return [
     ...addonHosts(plan.cluster, 'dns').map((host, i) => dns(plan, host, i)),

@@ -12,7 +12,11 @@ export interface StoreHost {
   readonly state: 'new' | 'existing';
 }
 
-/** A store host knows nothing of the Kubernetes cluster that uses it. As on a control plane, `flotilla env` names only its own member. */
+/**
+ * A placeholder `Cluster` for a dedicated store machine, which knows nothing of the Kubernetes cluster that
+ * uses it. It lists only the local store member, so `flotilla env` prints only that endpoint, as on a control
+ * plane.
+ */
 export function clusterOfStoreHost({ host }: StoreHost): Cluster {
   return {
     name: 'flotilla',

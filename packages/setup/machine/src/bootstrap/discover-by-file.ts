@@ -14,7 +14,7 @@ export async function discoverByFile(path: string): Promise<{ readonly info: Clu
   try {
     if (/^https?:\/\//.test(path)) throw new Error('URLs are not supported; download the file and name its path');
     const kubeconfig = decodeText(readFileSync(path));
-    // The kubeconfig in the cluster-info ConfigMap has no context.
+    // A kubeconfig copied from the cluster-info ConfigMap has no context, so that case is parsed separately.
     const config = parseConfig(kubeconfig, { allowsDuplicates: true });
     if (!isRecord(config) || !config['current-context'])
       return { info: parseClusterInfo({ kubeconfig }, path), token: undefined };

@@ -83,7 +83,8 @@ async function readClusterInfo(endpoint: string, dispatcher: Agent): Promise<Ans
     throw unreachable(endpoint, error);
   }
   if (code === 200) {
-    const { data = {} } = JSON.parse(text) as { readonly data?: Readonly<Record<string, string>> }; // a ConfigMap
+    // The cast is safe, because the request was for a ConfigMap.
+    const { data = {} } = JSON.parse(text) as { readonly data?: Readonly<Record<string, string>> };
     const clusterMs = Date.parse(date);
     return { data, clusterMs: Number.isNaN(clusterMs) ? undefined : clusterMs };
   }

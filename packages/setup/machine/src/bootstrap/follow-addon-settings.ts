@@ -3,7 +3,10 @@ import { type Machine, openCluster, type StateDir } from '@flotilla/cluster';
 import { withClient } from './api-clients.js';
 import { downloadSettings } from './publish-cluster-config.js';
 
-/** Returns a control plane with the cluster's current `--disable` and `--node-load-balancer`, which may have changed since it joined. */
+/**
+ * Returns a control plane's configuration updated with the cluster's current `--disable` and
+ * `--node-load-balancer` settings, which may have changed since it joined.
+ */
 export async function withCurrentAddons(state: StateDir, machine: Machine, warn: (line: string) => void): Promise<Machine> {
   if (!machine.controlPlane) return machine;
   try {

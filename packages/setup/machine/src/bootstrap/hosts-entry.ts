@@ -14,7 +14,7 @@ export function removeHostsEntry(): void {
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
   const kept = lines.filter((line) => !line.endsWith(marker));
   if (kept.length === lines.length) return;
-  // Overwriting needs no free space, so a full disk cannot leave the file empty.
+  // Overwrite /etc/hosts in place, then truncate it. That needs no free space, so a full disk cannot leave the file empty.
   const bytes = Buffer.from(kept.join('\n'));
   writeFileSync(file, bytes, { flag: 'r+' });
   truncateSync(file, bytes.length);

@@ -72,7 +72,10 @@ export async function joinAsControlPlane(
   );
 }
 
-/** Repeats until the set of control planes is stable, so that concurrent joins omit none. */
+/**
+ * Applies the add-ons' objects for all control planes, and repeats until the set of control planes is stable,
+ * so that one that joins concurrently is not omitted.
+ */
 async function applyAddonsOnAllControlPlanes(client: ApiClient, machine: Machine, pki: string): Promise<void> {
   let hosts: readonly Host[];
   do {

@@ -15,9 +15,9 @@ const printedCommand =
   /^flotilla join (\S+) --token (\S+) --discovery-token-ca-cert-hash (\S+)(?: --control-plane --certificate-key (\S+))?$/m;
 
 /**
- * The JoinConfiguration that equals a printed `joinCommand`. On standard input, it keeps the token and
- * the certificate key out of process lists and sudo's log.
- * @throws ConfigError, which does not repeat the output
+ * Converts a printed `flotilla join` command to a JoinConfiguration. Passing that on standard input keeps the
+ * token and the certificate key out of process lists and sudo's log.
+ * @throws ConfigError whose message does not include `output`
  */
 export function joinConfiguration(output: string): string {
   const [, apiServerEndpoint, token, hash, certificateKey] = printedCommand.exec(output) ?? [];

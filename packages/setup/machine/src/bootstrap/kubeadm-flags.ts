@@ -69,6 +69,8 @@ export interface KubeadmOptions {
 }
 
 /**
+ * Checks the kubeadm compatibility flags and skipped phases, and collects warnings for those that are
+ * ignored.
  * @param config the InitConfiguration or JoinConfiguration
  * @throws ConfigError for a flag or phase that is rejected
  */

@@ -60,8 +60,9 @@ export function addIgnorePreflightFlag(command: Command): void {
 }
 
 /**
+ * Reads this machine's options from the `init` or `join` flags and the configuration file.
  * @param config the InitConfiguration or JoinConfiguration
- * @throws ConfigError naming the flag
+ * @throws ConfigError naming the invalid flag
  */
 export function readMachineOptions(flags: MachineFlags, config: Readonly<Record<string, unknown>>): MachineOptions {
   const found = ownAddress(readNetworkFacts());

@@ -44,7 +44,7 @@ test('a node adopts a changed address, but a control plane does not', () => {
   assert.equal(movedTo(node, { routes: '', interfaces: {} }), undefined);
 });
 
-test('a changed CIDR is rejected with the CIDRs in use', (t) => {
+test('reconfiguring a machine with a different CIDR fails with an error that names the CIDRs in use', (t) => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-state-')));
   t.after(() => rmSync(state.root, { recursive: true }));
   const machine = (serviceSubnet: string): Machine => ({

@@ -11,7 +11,8 @@ import { nodeClient, requestCertificate, requestServingCertificate } from './req
 
 /**
  * Writes the cluster's CA and the node's client certificate, which health checks also use.
- * @param sharedWithProxy for a cluster that does not issue proxy certificates
+ * @param sharedWithProxy if true, the proxy gets the node's credentials too, for a cluster that does not
+ * issue proxy certificates
  */
 export function writeNodeClient(
   pki: string,
@@ -24,7 +25,7 @@ export function writeNodeClient(
   const text = kubeconfig({ serverUrl: server, userName: `system:node:${node}`, caCert: ca, pair, json: true });
   if (sharedWithProxy) writePrivate(join(pki, kubeconfigNames.proxy(node)), text);
   writePair(pki, certificateNames.healthClient, pair);
-  // Last, because `join` takes this file as the sign that all credentials exist.
+  // Write the kubelet's kubeconfig last, because `flotilla join` takes it as the sign that all credentials exist.
   writePrivate(join(pki, kubeconfigNames.kubelet(node)), text);
 }
 

@@ -7,7 +7,10 @@ import type { ClusterInfo } from '../joining/cluster-info.js';
 import { retryWhileBusy } from '../wait-for.js';
 import { requestCertificate } from './request-certificate.js';
 
-/** False on a machine of an earlier version, whose proxy has the node's or kube-proxy's identity. */
+/**
+ * Whether the proxy's kubeconfig has this node's dedicated proxy user. False on a machine set up by an
+ * earlier version, whose proxy authenticates as the node or as kube-proxy.
+ */
 export function proxyHasOwnIdentity(pki: string, node: string): boolean {
   return userInKubeconfig(readFileSync(join(pki, kubeconfigNames.proxy(node)), 'utf8')) === proxyIdentity.user(node);
 }
@@ -27,7 +30,8 @@ export async function requestProxyCredentials(client: ApiClient, pki: string, no
     signerName: proxyIdentity.signer,
     usages: ['client auth', 'digital signature'],
   });
-  // The annotation comes first: an attempt that fails before it writes the file is repeated.
+  // Annotate the Node before writing the proxy's kubeconfig, because a failed call is repeated only if the
+  // kubeconfig has not been written.
   const metadata = { annotations: { [proxyIdentity.annotation]: 'true' } };
   await retryWhileBusy('annotate this node', () => client.resource(resourceTypes.nodes).patch(node, { metadata }));
   const text = kubeconfig({ serverUrl: info.server, userName, caCert: info.ca, pair, json: true });

@@ -49,7 +49,10 @@ const sharedFiles = [
   ...['sa.pub', 'sa.key'],
 ];
 
-/** The files of an external etcd, by kubeadm's keys in the Secret. Every control plane has them at the same paths. */
+/**
+ * The TLS files of an external etcd, each as its key in the `kubeadm-certs` Secret and its path, which is the
+ * same on every control plane.
+ */
 function externalFiles(store: ExternalStore | undefined): readonly (readonly [key: string, path: string])[] {
   const files = {
     'external-etcd-ca.crt': store?.caFile,
@@ -206,7 +209,7 @@ export async function downloadCertificates(
         `the uploaded certificates are missing or have expired (they are kept for two hours); run "flotilla certs upload" on a control plane, and join with the key that it prints`,
       );
     });
-  // A machine may have its own client certificate for etcd.
+  // Do not overwrite existing external etcd files, because a machine may have its own client certificate.
   const missing = externalFiles(store).filter(([, path]) => !existsSync(path));
   const files = [...missing, ...sharedFiles.map((file) => [file, join(pki, file)] as const)].flatMap(([file, path]) => {
     const data = secret.data?.[file];

@@ -80,7 +80,10 @@ export async function observe(state: StateDir, reached: Reached): Promise<readon
   return processes;
 }
 
-/** Adds the unhealthy processes and how to resume to a failed wait. The last line names the cause. */
+/**
+ * Runs `wait`. If it throws a ConfigError, extends the message with the unhealthy processes and instructions
+ * to resume. The message's last line names the cause.
+ */
 export async function withReasons(state: StateDir, wait: () => Promise<unknown>): Promise<void> {
   try {
     await wait();

@@ -42,8 +42,8 @@ export function nodeClient(node: string): Wanted {
 }
 
 /**
- * Requests a kubelet's serving certificate. If the API or a Service has the node's name, the
- * certificate has only the address, which is what API servers dial.
+ * Requests a kubelet's serving certificate. If the node's name is reserved for the API server or a Service,
+ * the only SAN is the node's IP address, which is what API servers dial.
  * @param client authenticated as the node
  * @param current the certificate to renew, in PEM
  */

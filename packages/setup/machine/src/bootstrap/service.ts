@@ -73,7 +73,7 @@ export async function startService(state: StateDir): Promise<string> {
   const control = new ControlClient(state);
   const processes = await control.processes();
   const running = processes !== undefined;
-  // An interrupted `down` leaves the supervisor running without its kubelet.
+  // Start a stopped kubelet, because an interrupted `flotilla down` leaves the supervisor running without it.
   for (const { name, component, wanted } of processes ?? [])
     if (component === 'kubelet' && !wanted) await control.act(name, 'start');
   if (!running) await ensureOciRuntime(state.load(), (line) => console.log(`[runtime] ${line}`));

@@ -14,7 +14,7 @@ const untilOthersHaveJoined = /too many learner members|not enough started membe
 
 interface Member {
   readonly ID: string;
-  /** Empty until it has started. */
+  /** The member's name, which is empty until the member has started. */
   readonly name?: string;
   readonly peerURLs: readonly string[];
   readonly isLearner?: boolean;
@@ -95,7 +95,10 @@ export class StoreMembers {
     });
   }
 
-  /** @returns false if the host has no member, or has the last one */
+  /**
+   * Removes a host's member from the store.
+   * @returns false, without a change, if the host has no member or its member is the only one
+   */
   async remove({ address }: Host): Promise<boolean> {
     const members = await this.list();
     const member = members.find(({ peerURLs }) => peerURLs.includes(storePeerUrl(address)));
@@ -122,7 +125,8 @@ export class StoreMembers {
         failure = error;
         continue;
       }
-      const answer = JSON.parse(text) as T & { readonly message?: string }; // etcd's gateway
+      // The cast trusts the response format of etcd's JSON gateway.
+      const answer = JSON.parse(text) as T & { readonly message?: string };
       if (code !== 200) throw new Error(`${url}: ${answer.message ?? text}`);
       return answer;
     }

@@ -61,7 +61,7 @@ export function ownArchive(): Archive | undefined {
 export async function upgradeToArchive({ path, sha256 }: Archive, stateDir: string, flags: readonly string[]): Promise<number> {
   const prefix = existsSync(keptArchive) ? ['--prefix', resolve(checkoutRoot, '../../..')] : [];
   const args = [installScript, '--archive', path, '--sha256', sha256, ...prefix, 'upgrade', 'apply', ...flags];
-  process.on('SIGINT', () => {}); // the script gets Ctrl-C too, and rolls back
+  process.on('SIGINT', () => {}); // Ignore Ctrl-C here: install.sh receives it too, and rolls back.
   const [code] = await once(
     spawn('sh', args, { stdio: 'inherit', env: { ...process.env, FLOTILLA_STATE_DIR: stateDir } }),
     'exit',

@@ -15,7 +15,10 @@ export interface ReleasePlan {
   readonly scratch: string;
 }
 
-/** Resolves its own link, so that running processes keep their version when the link changes. */
+/**
+ * The `flotilla` launcher script. It resolves the symlink that it was started through, so that running
+ * processes keep their version when an upgrade changes the symlink.
+ */
 const launcher = `#!/bin/sh
 root=$(dirname "$(dirname "$(readlink -f "$0")")")
 exec "$root/node/bin/node" "$root/packages/cli/bundle/main.js" "$@"
@@ -52,7 +55,7 @@ function buildArchive({ npmPackage, output, scratch }: ReleasePlan, { architectu
     mkdirSync(dirname(target), { recursive: true });
     copyFileSync(source, target);
   }
-  // The same input gives the same checksum, by which hosts recognize an installed version.
+  // These tar flags make the archive reproducible, because hosts recognize an installed version by its checksum.
   const reproducible = [
     '--sort=name',
     '--mtime=2000-01-01 UTC',

@@ -17,7 +17,10 @@ import { readNodeRuntime } from './node-runtime.js';
 const { test } = fileRequires(program('curl', 'readelf', 'flock'));
 const machineState = '{ "machine": {} }';
 
-/** A temporary host. In its releases, a shell stands in for Node.js and logs each command. */
+/**
+ * Creates a temporary directory to install into, and helpers that build fake releases, in which a shell
+ * stands in for Node.js and logs each command.
+ */
 function setUp(t: TestContext) {
   const root = mkdtempSync(join(tmpdir(), 'flotilla install '));
   t.after(() => rmSync(root, { recursive: true }));
@@ -76,7 +79,7 @@ test('rejects a supplied Node.js that is missing or too old', (t) => {
   assert.throws(() => readNodeRuntime(join(root, 'node'), root), /20\.18 is too old/);
 });
 
-test('a piped install.sh downloads the archive and runs the command', async (t) => {
+test('install.sh piped to sh downloads the archive, then runs the flotilla subcommand in its arguments', async (t) => {
   const { release, serve, sh, read } = setUp(t);
   const url = `${await serve()}/v1`;
   assert.equal(sha256Of(release('v1')), verifiedArchive(release('v1', '', url)).sha256, 'the archive is reproducible');
@@ -84,7 +87,7 @@ test('a piped install.sh downloads the archive and runs the command', async (t) 
   assert.equal(read('log'), 'v1 version\nv1 join --token x\n');
 });
 
-test('a damaged archive, one that does not run, or a failed check changes nothing', async (t) => {
+test('install.sh leaves the installation unchanged if the archive is damaged, does not run, or fails its check', async (t) => {
   const { release, install, installed, write, read } = setUp(t);
   release('v1');
   await install('v1');

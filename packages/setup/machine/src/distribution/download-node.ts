@@ -19,7 +19,7 @@ export async function downloadNode(mirror: string, architecture: Architecture, d
     const url = `${mirror}/${nodeVersion}/${name}`;
     const path = join(directory, name);
     try {
-      // Unlike `fetch`, curl follows the proxy variables.
+      // Use curl, because `fetch` ignores proxy environment variables such as HTTPS_PROXY.
       await promisify(execFile)('curl', [
         '-fsSL',
         '--proto-redir',

@@ -7,7 +7,7 @@ import type { Architecture } from './archive.js';
 /** The part of a Node.js installation that goes into an archive. */
 export interface NodeRuntime {
   readonly architecture: Architecture;
-  /** The source of each file, by its path below `node/`. */
+  /** Maps each path below the archive's `node/` directory to the file that is copied there. */
   readonly files: ReadonlyMap<string, string>;
   readonly warnings: readonly string[];
 }
@@ -17,6 +17,7 @@ const systemLibrary = /^(ld-linux.*|lib(c|m|dl|rt|pthread|stdc\+\+|gcc_s))\.so/;
 const licensePaths = ['LICENSE', 'share/doc/nodejs/copyright'];
 
 /**
+ * Validates a Node.js installation, and lists the files to bundle from it.
  * @param source a directory with `bin/node`, or a tar archive of one
  * @param scratch where an archive is unpacked
  * @throws ConfigError
@@ -34,7 +35,7 @@ export function readNodeRuntime(source: string, scratch: string): NodeRuntime {
   const files = new Map([['bin/node', executable]]);
   const missing = new Set<string>();
   const findsOwnLibraries = headers.includes('$ORIGIN/../lib');
-  // The loop also visits the libraries that it adds.
+  // Collect shared libraries transitively: iterating a Map also visits the entries that are added meanwhile.
   for (const file of files.values()) {
     for (const [, name = ''] of readElf(file).matchAll(/\(NEEDED\).*\[(.+)\]/g)) {
       const library = join(root, 'lib', name);
@@ -57,7 +58,10 @@ function unpack(archive: string, scratch: string): string {
   return root;
 }
 
-/** Reads the C headers, if there are any: an executable of another architecture cannot be run. */
+/**
+ * Rejects a Node.js that is too old. The version is read from `node_version.h`, if present, because an
+ * executable for another architecture cannot be run.
+ */
 function checkVersion(root: string): void {
   const header = join(root, 'include/node/node_version.h');
   if (!existsSync(header)) return;

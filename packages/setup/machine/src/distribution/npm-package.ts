@@ -11,6 +11,7 @@ import { checkoutRoot } from '@flotilla/cluster';
 export async function packOwn(folder: string): Promise<string> {
   const flags = ['pack', '--ignore-scripts', '--json', `--pack-destination=${folder}`];
   const { stdout } = await promisify(execFile)('npm', flags, { cwd: checkoutRoot, maxBuffer: 16 * 1_024 * 1_024 });
-  const [{ filename }] = JSON.parse(stdout) as [{ readonly filename: string }]; // npm's documented output
+  // The cast follows the documented output of `npm pack --json`.
+  const [{ filename }] = JSON.parse(stdout) as [{ readonly filename: string }];
   return join(folder, filename);
 }

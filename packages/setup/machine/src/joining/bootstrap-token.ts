@@ -12,7 +12,7 @@ export interface BootstrapToken {
 
 export interface TokenOptions {
   readonly description: string;
-  /** `authentication`, `signing` */
+  /** What the token may be used for: `authentication`, `signing` or both. */
   readonly usages: readonly string[];
   readonly groups: readonly string[];
   /** Undefined if the token never expires. */
@@ -41,6 +41,7 @@ export function parseToken(text: string): BootstrapToken {
 }
 
 /**
+ * Builds a bootstrap token, `id.secret`.
  * @param bytes more than 22 random bytes; those that would cause modulo bias are discarded
  * @throws RangeError if too few remain
  */

@@ -5,9 +5,9 @@ import type { BootstrapToken } from './bootstrap-token.js';
 
 /** The public contents of `kube-public/cluster-info`: the API server's URL and CA certificate. */
 export interface ClusterInfo {
-  /** `https://host:port` */
+  /** The API server's URL, as `https://host:port`. */
   readonly server: string;
-  /** PEM */
+  /** The cluster's CA certificate, in PEM. */
   readonly ca: string;
 }
 
@@ -70,7 +70,7 @@ export function parseClusterInfo(
 ): ClusterInfo {
   const config = parseConfig(kubeconfig, { allowsDuplicates: true }) as {
     readonly clusters?: readonly { readonly cluster?: Readonly<Record<string, string | undefined>> }[];
-  } | null; // written by the cluster's creator
+  } | null; // The cast trusts the kubeconfig, which the cluster's creator wrote.
   const { server, 'certificate-authority-data': authority } = config?.clusters?.[0]?.cluster ?? {};
   if (server === undefined || authority === undefined)
     throw new ConfigError(`${source} has no server with certificate-authority-data`);

@@ -32,6 +32,7 @@ export interface SettingsFlags {
 }
 
 /**
+ * Builds the cluster-wide settings from flags and the kubeadm configuration; flags take precedence.
  * @param ownEndpoint the default control plane endpoint
  * @param bindPort the port of an endpoint that has none, as in kubeadm
  * @throws ConfigError naming the flag or field
@@ -87,8 +88,9 @@ export function readSettings(
 }
 
 /**
+ * Validates the LoadBalancer address pool.
  * @param own this machine's address
- * @throws ConfigError if the pool is malformed, or has an address that is in use
+ * @throws ConfigError if the pool is malformed, or contains an address that is in use
  */
 export function checkPool(
   { loadBalancerAddresses = [], virtualIp, controlPlaneEndpoint, storeHosts = [] }: ClusterSettings,
@@ -154,6 +156,7 @@ export function writeSettings(settings: ClusterSettings): string {
 }
 
 /**
+ * Parses the cluster settings stored in the `kubeadm-config` ConfigMap.
  * @param own the settings for which kubeadm has no field
  * @throws ConfigError if this version cannot read the stored format
  */

@@ -16,7 +16,10 @@ export function kubernetesVersionVerdict(value: unknown): Verdict {
   return { ignored: `Flotilla implements Kubernetes ${kubernetesRelease.series}` };
 }
 
-/** Includes the gates that kubeadm has removed and earlier Flotilla releases accepted. */
+/**
+ * The kubeadm feature gates that are ignored with a warning, including those that kubeadm has removed but
+ * earlier Flotilla releases accepted.
+ */
 const kubeadmGates = [
   'ControlPlaneKubeletLocalMode',
   'NodeLocalCRISocket',
@@ -24,7 +27,10 @@ const kubeadmGates = [
   'WaitForAllControlPlaneComponents',
 ];
 
-/** @param gates `{ Name: true }` */
+/**
+ * Decides whether kubeadm's `featureGates` are rejected, or ignored with a warning.
+ * @param gates a map from gate name to boolean
+ */
 export function featureGatesVerdict(gates: unknown): Verdict {
   if (!isRecord(gates)) return { rejected: 'want names with true or false' };
   for (const [name, value] of Object.entries(gates)) {

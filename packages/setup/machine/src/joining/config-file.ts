@@ -40,7 +40,8 @@ export function readConfigFile(path: string): KubeadmConfig {
 }
 
 /**
- * @param path for messages
+ * Parses and validates the documents of a kubeadm configuration file.
+ * @param path the file's name in errors and warnings
  * @throws ConfigError
  */
 export function parseConfig(text: string, path: string, warn?: (warning: string) => void): KubeadmConfig {
@@ -99,7 +100,10 @@ export function listAt(fields: Fields, path: string): readonly unknown[] {
   return value;
 }
 
-/** Flags, whether they are written as a map (v1beta3) or as a list of names and values (v1beta4). */
+/**
+ * Reads an `extraArgs` field as `--name=value` flags. It may be a map (kubeadm v1beta3) or a list of names
+ * and values (v1beta4).
+ */
 export function argsAt(fields: Fields, path: string): readonly string[] {
   const value = valueAt(fields, path) ?? [];
   const items = isRecord(value) ? Object.entries(value).map(([name, given]) => ({ name, value: given })) : listAt(fields, path);

@@ -4,7 +4,7 @@ import { checkTokenOptions, parseToken, readTtl, type TokenOptions } from './boo
 import { type KubeadmConfig, listAt, textAt } from './config-file.js';
 
 export interface ConfiguredToken {
-  /** Undefined: generate one. */
+  /** The bootstrap token, `id.secret`; if undefined, a random one is generated. */
   readonly token: string | undefined;
   readonly options: TokenOptions;
 }

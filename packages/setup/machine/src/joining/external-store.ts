@@ -5,6 +5,7 @@ import { ConfigError } from '@flotilla/process';
 import { type KubeadmConfig, listAt, textAt, valueAt } from './config-file.js';
 
 /**
+ * Reads where the store runs: in an external etcd, or on dedicated hosts.
  * @param storeHosts the values of `--store-hosts`
  * @returns an empty object for a stacked topology
  * @throws ConfigError

@@ -5,8 +5,9 @@ import { ConfigError } from '@flotilla/process';
 export type Verdict = { readonly ignored: string } | { readonly rejected: string } | undefined;
 
 /**
- * `true`: implemented. A string: ignored with a warning, for this reason. A function decides by the value. Rules apply to an object's fields,
- * or, in an array, to those of each item. A field without a rule is rejected.
+ * How a kubeadm configuration field is handled. `true` means supported; a string is the reason why it is
+ * ignored with a warning; a function decides by the value. Nested rules apply to an object's fields or,
+ * wrapped in an array, to those of each list item. A field without a rule is rejected.
  */
 type Rule = true | string | ((value: unknown) => Verdict) | FieldRules | readonly [FieldRules];
 export interface FieldRules {
@@ -21,9 +22,10 @@ export function unlessEmpty(verdict: Verdict): (value: unknown) => Verdict {
 }
 
 /**
+ * Turns the result of checking a kubeadm flag or field into a warning or an error.
  * @param subject the flag or field
- * @returns the warning, if there is one
- * @throws ConfigError for a rejection
+ * @returns a warning if it is ignored
+ * @throws ConfigError if it is rejected
  */
 export function applyVerdict(subject: string, verdict: Verdict): readonly string[] {
   if (verdict === undefined) return [];

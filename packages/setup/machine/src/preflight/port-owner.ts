@@ -27,7 +27,7 @@ function holdsAny(folder: string, sockets: readonly string[]): boolean {
       try {
         return sockets.includes(readlinkSync(`${folder}/${file}`));
       } catch {
-        return false; // closed meanwhile
+        return false; // the file descriptor was closed after it was listed
       }
     });
   } catch {
@@ -39,7 +39,7 @@ function read(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {
-    // The owner of a port is only a hint in an error message.
+    // Ignore read errors, because the owner of a port is only a hint in an error message.
     return '';
   }
 }
