@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { StatusError } from '@flotilla/api';
 import { type Reached, retryWhileBusy, waitFor } from './wait-for.js';
 
-/** Waits, in simulated time and with a timeout of two minutes, for something that takes ten. */
+/** Runs `waitFor` in simulated time, with a two-minute timeout, on a condition that becomes true after ten minutes. */
 function wait(milestoneAt: (minute: number) => number) {
   let nowMs = 0;
   const after = (delayMs: number, run: () => void) => {

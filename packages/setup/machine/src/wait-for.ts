@@ -4,7 +4,7 @@ import { ConfigError, progressPrinter, systemClock } from '@flotilla/process';
 import { ProgressDeadline } from '@flotilla/supervisor';
 import { controlPlaneWaitMs, pollMs, pollMsMax, waitMsMax } from './limits.js';
 
-/** Reports a state that was reached. One that was not reported before counts as progress. */
+/** Reports a milestone to `waitFor`. A new milestone counts as progress and extends the timeout. */
 export type Reached = (milestone: string) => void;
 
 /**

@@ -9,7 +9,7 @@ const service = (year: number, type: string, port: number, nodePort: number) =>
     spec: { type, ports: [{ port, nodePort }] },
   }) as unknown as Service;
 
-test("a LoadBalancer gets its port unless an older one, a node port or the host's own process has it", () => {
+test("a LoadBalancer Service's port is served unless an older Service, a node port or a host process uses it", () => {
   const services = [
     service(2002, 'LoadBalancer', 80, 30_002),
     service(2001, 'LoadBalancer', 80, 30_001),
@@ -28,7 +28,7 @@ test("a LoadBalancer gets its port unless an older one, a node port or the host'
   });
 });
 
-test('Ready nodes come first', () => {
+test('nodeAddresses lists Ready nodes first', () => {
   const node = (address: string, status: string) =>
     ({ status: { addresses: [{ type: 'InternalIP', address }], conditions: [{ type: 'Ready', status }] } }) as unknown as Node;
   assert.deepEqual(nodeAddresses([node('192.0.2.1', 'Unknown'), node('192.0.2.2', 'True')]), ['192.0.2.2', '192.0.2.1']);

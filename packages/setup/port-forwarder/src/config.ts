@@ -16,7 +16,7 @@ export interface Address {
   readonly port: number;
 }
 
-/** A static port forward, from an address on this machine to one in the namespace hosts. */
+/** A static port forward, from an address on this machine to one inside the local cluster's network namespaces. */
 interface FixedPort {
   readonly outside: Address;
   readonly inside: Address;

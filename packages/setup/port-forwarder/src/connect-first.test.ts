@@ -16,7 +16,7 @@ function start(targets: readonly string[]) {
   return { clock, dials, closed, result: connectFirst(targets, dial, clock) };
 }
 
-test('dials the next target while one is silent, and closes a late connection', async () => {
+test('dials the next target if the first does not respond, and closes a connection that succeeds late', async () => {
   const { clock, dials, closed, result } = start(['a', 'b']);
   assert.equal(dials.length, 1);
   clock.advance(attemptDelayMs);
@@ -28,7 +28,7 @@ test('dials the next target while one is silent, and closes a late connection', 
   assert.equal(clock.pending, 0);
 });
 
-test('retries silent targets a bounded number of times, and a single target never', async () => {
+test('redials unresponsive targets a bounded number of times, but not if there is only one target', async () => {
   for (const targets of [[], ['a'], ['a', 'b']]) {
     const { clock, dials, result } = start(targets);
     clock.advance(100 * attemptDelayMs);

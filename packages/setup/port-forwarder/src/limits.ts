@@ -1,6 +1,6 @@
 /** The backoff for retrying a port that could not be published, such as one that is in use. */
 export const reopenRetry = { baseMs: 500, maxMs: 10_000 } as const;
-/** The timeout for connecting to a target in the namespace hosts. */
+/** The timeout for connecting to a target inside the local cluster's network namespaces. */
 export const connectTimeoutMs = 5_000;
 /** A UDP client's session is closed after this long without traffic in either direction. */
 export const datagramIdleMs = 60_000;

@@ -27,7 +27,8 @@ export const daemon = defineDaemon<Options>({
   async run(options, context) {
     const { clock, random, log, metrics, signal } = context;
     const config = readConfig(options);
-    // Only ports of Services are reported, so this runs after the informer and the recorder exist.
+    // The callback may use `services` and `recorder`, which are declared below, because it is called only for
+    // Service ports, which are published after both exist.
     const ports = new PublishedPorts(supervisor(), context, (key, reason, message) => {
       const service = services.get(key);
       if (service !== undefined) recorder.warning(service, reason, message);
@@ -83,7 +84,7 @@ function supervisor(): SocketOpener {
   return {
     request: (request) => void send(request),
     onResponse: (listener) => {
-      // The supervisor sends no other messages.
+      // The message type is safe to assume, because the supervisor sends only `ListenResponse` messages.
       process.on('message', (response: ListenResponse, socket) =>
         listener(response, socket as Server | DatagramSocket | undefined),
       );

@@ -54,7 +54,9 @@ function publishedPorts(t: TestContext, opener: FakeSocketOpener): PublishedPort
   return ports;
 }
 
-test('a connection goes to the first target that accepts one, and half-closed ones work', { timeout: 10_000 }, async (t) => {
+test('a TCP connection is relayed to the first target that accepts it, and gets its response after a half-close', {
+  timeout: 10_000,
+}, async (t) => {
   const opener = new FakeSocketOpener();
   const ports = publishedPorts(t, opener);
   const inside = createServer({ allowHalfOpen: true }, (socket) => {
@@ -119,7 +121,7 @@ test('retries a port that cannot be opened, and closes one that is no longer wan
   assert.equal((opener.opened.get('TCP 127.0.0.1:30080') as Server).listening, false);
 });
 
-test('a LoadBalancer that cannot bind its port is reported, with an address that is open', async (t) => {
+test('a LoadBalancer Service whose port cannot be bound gets an event that names a working address', async (t) => {
   const opener = new FakeSocketOpener();
   opener.taken = ['TCP 127.0.0.2:80', 'TCP 127.0.0.1:30080'];
   const service = {

@@ -10,7 +10,7 @@ import { relayDatagrams } from './relay-datagrams.js';
 
 interface PublishedPort {
   wanted: PortMapping;
-  /** Set once the port is open. */
+  /** Closes the published port; undefined until the port is open. */
   close: (() => void) | undefined;
   failures: number;
   reportedMs?: number;
@@ -98,7 +98,9 @@ export class PublishedPorts {
     const { clock, random, log } = this.#context;
     if (socket === undefined) {
       if (published.failures++ === 0) log.warn({ door: key, refused }, 'cannot publish a port; retrying');
-      else this.#report(published, refused); // from the second failure on, when the Service's other ports are open
+      // Report only from the second failure on, so that the event can name the Service's other ports, which
+      // are open by then.
+      else this.#report(published, refused);
       published.cancelRetry = clock.after(backoffMs(published.failures, reopenRetry, random), () =>
         this.#request(published.wanted),
       );

@@ -15,9 +15,12 @@ export function relayConnections(
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
 ): () => void {
   const relayed = new Set<Relayed>();
-  /** Tried first, so that a lost node delays only one connection. */
+  /**
+   * The host that accepted the last connection. It is tried first, so that an unreachable node delays only
+   * one connection.
+   */
   let lastHost: string | undefined;
-  // A server handle received over IPC does not carry the sending process's options.
+  // Set the options here, because a server handle received over IPC does not carry those of the sending process.
   Object.assign(server, { allowHalfOpen: true, pauseOnConnect: true });
   const serve = async (client: Socket) => {
     client.on('error', () => {}); // the client may disconnect while the target is dialed; `close` follows

@@ -36,7 +36,10 @@ export async function runBackupTasks(deps: Deps): Promise<void> {
   }
 }
 
-/** Tasks run in a child process, which keeps the supervisor small. */
+/**
+ * Runs a backup task for as long as `isDue` is true, with backoff after a failure. A child process runs it,
+ * to keep the supervisor's memory small.
+ */
 async function runWhile({ state, clock, random, log, signal }: Deps, task: string, isDue: () => boolean): Promise<void> {
   const [executable, ...leading] = flotillaCommand;
   const args = [...leading, 'backup', 'task', task, `--state-dir=${state.root}`, `--pki-dir=${state.pki}`];

@@ -31,5 +31,8 @@ export const renewalRetryMs = 30_000;
 
 /** The intervals between a Compose host's health probes. They are short enough to reuse the connections. */
 export const hostProbeIntervalsMs = { starting: 1_000, running: 3_000 } as const;
-/** Timeouts for another host's supervisor. Spare nodes are usually absent, so every listing waits for `connectToSpare`. */
+/**
+ * Timeouts for requests to another host's supervisor. `connectToSpare` is short, because optional (spare)
+ * nodes are usually not running, so every listing waits that long.
+ */
 export const peerTimeoutsMs = { connect: 1_500, connectToSpare: 500, list: 15_000, action: 2 * stopGraceMs } as const;

@@ -15,7 +15,10 @@ export type Role = 'leader' | 'standby' | 'follower' | '';
  * are reloaded when they change.
  */
 export class Prober {
-  /** A store host has no cluster CA; its health endpoint is plain HTTP. */
+  /**
+   * The TLS credentials for probes. Undefined on a dedicated store machine, which has no cluster CA and
+   * serves health checks over plain HTTP.
+   */
   readonly #tls: ReloadingTls | undefined;
   #agent: Agent;
 
@@ -52,17 +55,21 @@ export class Prober {
       const response = await this.#get(spec.health.url, '/metrics');
       return response.statusCode === 200 ? roleIn(spec.component, await response.body.text()) : '';
     } catch {
-      // The health probe reports a process that does not respond.
+      // Ignore the error, because the health probe already reports a process that does not respond.
       return '';
     }
   }
 
-  /** @returns an empty report if the proxy does not respond; `healthy` reports that */
+  /**
+   * Fetches a Service proxy's degraded features.
+   * @returns an empty report if the proxy does not respond
+   */
   async proxyReport(spec: ProcessSpec): Promise<ProxyReport> {
     try {
-      return (await (await this.#get(spec.health.url, '/degraded')).body.json()) as ProxyReport; // the proxy's own format
+      // The cast is safe, because Flotilla's proxy serves this JSON.
+      return (await (await this.#get(spec.health.url, '/degraded')).body.json()) as ProxyReport;
     } catch {
-      // The health probe reports a proxy that does not respond.
+      // Ignore the error, because the health probe already reports a proxy that does not respond.
       return {};
     }
   }

@@ -21,6 +21,7 @@ const forwarding = '/proc/sys/net/ipv4/ip_forward';
 const nodeName = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
 /**
+ * Runs the preflight checks.
  * @param ignored case-insensitive names of checks whose errors become warnings, or `all`
  * @param tell called with each warning
  * @throws ConfigError listing all failed checks
@@ -51,7 +52,10 @@ export const rootCheck: Check = {
   problem: () => (isRoot() ? undefined : 'user is not running as root; run the command with sudo'),
 };
 
-/** The kubelet would run these static pods of kubeadm's, and they would compete for the same ports. */
+/**
+ * Checks that no kubeadm control plane manifests are left. The kubelet would run them as static pods, which
+ * would compete with Flotilla's components for ports.
+ */
 export const kubeadmManifestChecks = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'].map(
   (name): Check => {
     const file = `${staticPodPath}/${name}.yaml`;
@@ -146,7 +150,7 @@ export function allowForwarding(): string | undefined {
     writeFileSync(forwarding, '1');
     return undefined;
   } catch {
-    // Whatever the cause, the fix is the same.
+    // The write error is not reported, because the fix is the same whatever its cause.
     return `${forwarding} contents are not set to 1; sysctl -w net.ipv4.ip_forward=1`;
   }
 }

@@ -70,7 +70,7 @@ test('fields without effect, other documents and unused hosts get one warning ea
   );
 });
 
-test('the sample has no warnings, and init understands it with its options uncommented', () => {
+test('the sample cluster file parses without warnings, and yields valid init settings with its options uncommented', () => {
   assert.deepEqual(parseClusterFile(sampleConfig('a'), 'f').warnings, []);
   const all = sampleConfig('a').replace(
     /# (?=(dnsDomain|maxPods|apiserverArgs|etcd| {2}type| {2}external|loadBalancerAddresses):)/g,
@@ -110,6 +110,6 @@ for (const [from, to, message] of [
   ['internalAddress: 10.0.0.11, ', '', /"host.example.com" is not an IPv4 address; set internalAddress/],
   ['metadata: {', 'metadata: {{', /^f: /],
 ] as const)
-  test(`rejects a cluster file with ${to || 'a name without an address'}`, () => {
+  test(`rejects a cluster file in which "${from}" is replaced with "${to}"`, () => {
     assert.throws(() => parseClusterFile(text.replace(from, to), 'f'), { name: 'ConfigError', message });
   });

@@ -40,7 +40,8 @@ export interface ClusterFile extends InitPlan {
 }
 
 /**
- * @param path for messages
+ * Parses and validates a cluster file in KubeKey's format.
+ * @param path the file's name in errors and warnings
  * @throws ConfigError naming the file and the field
  */
 export function parseClusterFile(text: string, path: string): ClusterFile {
@@ -137,7 +138,7 @@ function readHost(host: unknown, index: number): RemoteHost {
   };
 }
 
-/** Resolves names, and ranges such as `node[2:10]`. */
+/** Looks up the hosts that a role group lists, expanding name ranges such as `node[2:10]`. */
 function hostsOf(names: readonly unknown[], hosts: readonly RemoteHost[]): readonly RemoteHost[] {
   const single = names.map(String).flatMap((name) => {
     const [, stem, from = '', to] = /^(.*)\[(\d{1,5}):(\d{1,5})\]$/.exec(name) ?? [];

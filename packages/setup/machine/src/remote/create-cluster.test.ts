@@ -13,8 +13,8 @@ const password = 'sudo-password';
 const printed = `flotilla join 192.0.2.1:6443 --token ${token} --discovery-token-ca-cert-hash sha256:00`;
 
 /**
- * Fake programs that contact no host. `ssh` records its arguments, and runs only `join`, through
- * `sudo`.
+ * Fake npm, sudo, flotilla and ssh scripts that contact no host. The fake `ssh` records its arguments, and
+ * executes only `flotilla join` commands, through the fake `sudo`.
  */
 const programs = {
   npm: `for arg; do :; done; : >"\${arg#*=}/package"; echo '[{"filename": "package"}]'`,

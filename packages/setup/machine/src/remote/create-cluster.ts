@@ -81,7 +81,8 @@ export async function createCluster(
       join(others, 'certs upload', ...bindPort),
       join(file.nodes, 'token create --ttl 1h --print-join-command'),
     ]);
-    // Without a load balancer, the domain resolves to each control plane itself, and nodes are spread over the control planes.
+    // Update the API endpoint's domain in each /etc/hosts. Without a load balancer, a control plane resolves
+    // it to itself, and the nodes are spread over the control planes.
     const all = [...file.controlPlanes, ...file.nodes];
     await allOrFirstError(all.map((host, i) => pointDomain(host, file.controlPlanes[i % file.controlPlanes.length] ?? first)));
     const kubeconfig = await machines.read(first, `${stateDir}/kubeconfig`);
@@ -93,7 +94,10 @@ export async function createCluster(
   }
 }
 
-/** `init` on an empty first control plane would create a second cluster, with other CAs, beside the existing one. */
+/**
+ * Fails if the first listed control plane is not set up but another one is, because `flotilla init` would
+ * then create a second cluster with different CAs.
+ */
 async function refuseLostFirst(machines: RemoteMachines, first: RemoteHost, others: readonly RemoteHost[]): Promise<void> {
   if (others.length === 0 || (await machines.saved(first)) !== undefined) return;
   const saved = await Promise.all(others.map((host) => machines.saved(host)));
@@ -104,7 +108,7 @@ async function refuseLostFirst(machines: RemoteMachines, first: RemoteHost, othe
     );
 }
 
-/** The endpoint's domain, if only /etc/hosts of the machines resolves it. */
+/** Returns the API endpoint's domain if it needs an entry in each machine's /etc/hosts, otherwise undefined. */
 function localDomain(
   { endpoint: { domain, address, externalDns } }: ClusterFile,
   existing: string | undefined,
@@ -121,7 +125,10 @@ function readUpload(path: string): string {
   }
 }
 
-/** Installs Flotilla on every machine. Those that run another version are upgraded one at a time, in the order of their shells. */
+/**
+ * Installs Flotilla on every machine. Those that run another version are upgraded one at a time: store hosts,
+ * then control planes, then nodes.
+ */
 async function installEverywhere(
   machines: RemoteMachines,
   stores: readonly RemoteHost[],

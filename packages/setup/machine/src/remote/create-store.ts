@@ -39,6 +39,6 @@ export async function createStore(
     await allOrFirstError(withoutCa.map((host) => machines.writePrivate(host, file, text)));
   }
   await allOrFirstError(others.filter((host) => !isLost(host)).map(start));
-  // The store admits one member at a time.
+  // Hosts that lost their state rejoin sequentially, because the store admits one new member at a time.
   for (const host of others.filter(isLost)) await start(host);
 }

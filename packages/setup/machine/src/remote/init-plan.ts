@@ -14,16 +14,16 @@ export interface Endpoint {
   readonly address: string | undefined;
   readonly port: number;
   readonly isVirtualIp: boolean;
-  /** DNS resolves the domain, so /etc/hosts is left alone. */
+  /** If true, DNS resolves the API endpoint's domain, so /etc/hosts is not changed. */
   readonly externalDns: boolean;
 }
 
 /** The `flotilla init` settings that are derived from a cluster file. */
 export interface InitPlan {
   readonly endpoint: Endpoint;
-  /** Excludes the flags from `endpointFlags`. */
+  /** The flags for `flotilla init`, except those for the API endpoint, which `endpointFlags` builds. */
   readonly initFlags: readonly string[];
-  /** For `--config`. */
+  /** The contents of the kubeadm configuration file for `flotilla init --config`. */
   readonly initConfig: string;
   /** An external etcd's files: where they are on this machine, and where on a control plane. */
   readonly uploads: readonly (readonly [local: string, remote: string])[];
@@ -35,7 +35,10 @@ export function readPort(where: string, text: string): number {
   throw new ConfigError(`${where}: want a port, not "${text}"`);
 }
 
-/** @throws ConfigError naming the field */
+/**
+ * Derives the `flotilla init` settings from a cluster file.
+ * @throws ConfigError naming the invalid field
+ */
 export function readInitPlan(file: Fields, stores: readonly { readonly internalAddress: string }[]): InitPlan {
   const flags = {
     'pod-network-cidr': textAt(file, 'spec.network.kubePodsCIDR'),
@@ -107,7 +110,8 @@ function readEndpoint(file: Fields): Endpoint {
   const [domain, address, balancer, externalDns = 'false'] = ['domain', 'address', 'internalLoadbalancer', 'externalDNS'].map(
     (field) => textAt(file, `${where}.${field}`),
   );
-  // `haproxy` is KubeKey's name for a balancer on each node, which nodes run whenever there is no virtual IP.
+  // `haproxy` is KubeKey's name for an API load balancer on each node. It needs no setting, because
+  // Flotilla's nodes run one whenever there is no virtual IP.
   if (balancer !== undefined && balancer !== 'haproxy' && balancer !== 'kube-vip')
     throw new ConfigError(`${where}.internalLoadbalancer: want haproxy or kube-vip, not "${balancer}"`);
   if (balancer === 'kube-vip' && !isIPv4(address ?? ''))
@@ -122,8 +126,9 @@ function readEndpoint(file: Fields): Endpoint {
 }
 
 /**
- * The flags of `flotilla init` for an endpoint.
- * @param existing the `host:port` of the cluster, if it exists. One that was not created with the domain as its endpoint keeps its own.
+ * The `flotilla init` flags for a control plane endpoint.
+ * @param existing the endpoint's current `host:port`, if the cluster exists. A cluster that was created
+ * without the domain does not switch to it.
  */
 export function endpointFlags(
   { domain, address, port, isVirtualIp, externalDns }: Endpoint,

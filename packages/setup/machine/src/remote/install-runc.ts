@@ -4,10 +4,12 @@ import { downloadRunc } from '@flotilla/supervisor';
 import type { RemoteShell } from './ssh.js';
 
 /**
- * For hosts that may be offline. A host on which the copy does not run, such as one of another architecture, is left to download its own.
+ * Supplies runc to hosts that may be offline. A host on which the copied binary does not run, such as one of
+ * another architecture, must download its own.
  * @param scratch a local directory for a download
  * @param imageDir the image store on the hosts
- * @returns a function that copies this machine's runc to a host without an OCI runtime, and says whether it did
+ * @returns a function that copies this machine's runc to a host without an OCI runtime, and returns whether
+ * it did
  */
 export function runcSupplier(
   scratch: string,

@@ -11,7 +11,7 @@ const home = `${prefix}/lib/node_modules/flotilla`;
 export interface Installer {
   isInstalled(shell: RemoteShell): Promise<boolean>;
   install(shell: RemoteShell): Promise<void>;
-  /** For a host that is already part of a cluster. */
+  /** Upgrades Flotilla on a host that is already part of a cluster. */
   upgrade(shell: RemoteShell): Promise<void>;
 }
 

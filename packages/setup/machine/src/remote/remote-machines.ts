@@ -40,7 +40,8 @@ export class RemoteMachines {
   /** @returns undefined for a host that is not part of any cluster */
   async saved(host: RemoteHost): Promise<SavedCluster | undefined> {
     const text = await this.#shell(host).run(`cat ${stateDir}/cluster.json 2>/dev/null || true`);
-    return text === '' ? undefined : (JSON.parse(text) as SavedCluster); // written by `StateDir.save` on that machine
+    // The cast is safe, because `StateDir.save` wrote the file on that host.
+    return text === '' ? undefined : (JSON.parse(text) as SavedCluster);
   }
 
   close(): void {

@@ -47,7 +47,7 @@ export class RemoteShell {
     const { name, user, password, address } = this.host;
     const asRoot = user === 'root' ? '' : `sudo ${password === undefined ? '-n' : "-S -p ''"} `;
     const sendsPassword = asRoot !== '' && password !== undefined;
-    // sudo leaves the password unread if it needs none.
+    // If sudo needs no password, the password stays on standard input, so the script first discards lines up to a marker.
     const whole = sendsPassword ? `while read -r line && [ "$line" != ${inputStarts} ]; do :; done\n${script}` : script;
     const child = spawn('ssh', [...this.#flags(), `${user}@${address}`, '--', `${asRoot}sh -c ${shellQuote(whole)}`], {
       env: { ...process.env, ...this.#passwordEnvironment() },

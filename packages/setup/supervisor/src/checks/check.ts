@@ -13,7 +13,10 @@ export interface CheckContext {
   readonly runtime: 'builtin' | 'process' | 'cri';
   /** Undefined when `doctor` runs before there is a cluster. */
   readonly saved: SavedCluster | undefined;
-  /** From the running proxies, or else from a trial in a throwaway network namespace. */
+  /**
+   * Gets the Service proxies' reports of degraded features, from the running proxies or else from a trial in
+   * a temporary network namespace.
+   */
   proxyReports(): Promise<readonly ProxyReport[]>;
 }
 
@@ -25,9 +28,12 @@ export interface Check {
   readonly passed: string;
   /** The message if the check fails, which describes what the user loses. */
   readonly degraded: string;
-  /** The result can change while the cluster runs. Other checks describe the machine as the cluster found it at startup. */
+  /**
+   * If true, the check is rerun for every report, because its result can change while the cluster runs. Other
+   * checks run once, at startup.
+   */
   readonly live?: true;
-  /** Default: always. */
+  /** Whether the check is relevant to this cluster. If omitted, the check always runs. */
   applies?(context: CheckContext): boolean;
   run(context: CheckContext): Promise<Problem | undefined>;
 }

@@ -8,7 +8,7 @@ import { isInstalled, isRoot } from '../system/unshare-flags.js';
 import type { Check, CheckContext } from './check.js';
 import { imageDirOf } from './oci-runtime.js';
 
-/** Why pods are plain processes: the common cause of several degraded modes. */
+/** Explains why pods run as host processes instead of containers, and how to fix it. Several checks fail for this reason. */
 export async function plainProcesses({ hosts, saved }: CheckContext): Promise<Problem> {
   if (hosts === 'machine')
     return { cause: 'this host uses the process:// runtime', fix: 'set --container-runtime-endpoint=builtin://' };

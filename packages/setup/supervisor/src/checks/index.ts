@@ -4,7 +4,7 @@ import { images, isolation, resourceLimits, userIds } from './container-checks.j
 import { firewall } from './firewall/index.js';
 import { connectionTracking, egress, networkPolicies, services } from './network-checks.js';
 
-/** The one list behind `doctor` and the warnings of `up`, `init`, `join` and `status`. */
+/** All checks that `flotilla doctor` runs. `up`, `init`, `join` and `status` print their failures as warnings. */
 const checks: readonly Check[] = [
   images,
   isolation,

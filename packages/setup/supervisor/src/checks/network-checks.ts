@@ -7,10 +7,11 @@ import { isInstalled } from '../system/unshare-flags.js';
 import type { Check, CheckContext, ProxyReport } from './check.js';
 import { plainProcesses } from './container-checks.js';
 
-/** What a proxy would report if it started now. */
+/** Finds out which features a Service proxy would report as degraded if it started now. */
 export async function tryProxy(): Promise<ProxyReport> {
   const { output, error } = await runTrial(inOwnNetwork(...flotillaCommand, 'proxy', 'check'));
-  return error === undefined ? (JSON.parse(output) as ProxyReport) : { services: error, policies: error }; // the proxy's own format
+  // The cast is safe, because Flotilla's proxy printed this JSON.
+  return error === undefined ? (JSON.parse(output) as ProxyReport) : { services: error, policies: error };
 }
 
 async function proxyProblem(context: CheckContext, feature: keyof ProxyReport): Promise<Problem | undefined> {
@@ -59,7 +60,7 @@ export const connectionTracking: Check = {
 
 const masquerade = 'table ip trial { chain trial { type nat hook postrouting priority 100; masquerade fully-random; }; }';
 
-/** Sends no packets: it only tests that slirp4netns or nftables masquerading can be set up. */
+/** Checks pod egress without sending packets: it tests only that slirp4netns or nftables masquerading can be set up. */
 export const egress: Check = {
   name: 'egress',
   passed: 'Pods can reach networks outside the cluster',

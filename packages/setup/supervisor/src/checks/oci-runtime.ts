@@ -11,8 +11,8 @@ export function imageDirOf(saved: SavedCluster | undefined): string | undefined 
 }
 
 /**
- * Downloads runc for the builtin runtime if no installed OCI runtime works. Without one the cluster still starts, on the fallback,
- * and the `isolation` check prints the install command.
+ * Downloads runc for the builtin runtime if no installed OCI runtime works. If that fails, the cluster still
+ * starts, with weaker container isolation, and the `isolation` check prints the install command.
  * @throws ConfigError if the runtime that the user chose does not work
  */
 export async function ensureOciRuntime(saved: SavedCluster | undefined, report: (line: string) => void): Promise<void> {

@@ -35,10 +35,13 @@ export interface ComposeHostOptions {
   readonly print: (line: string) => void;
 }
 
-/** The additional duties of a supervisor whose host is a Compose container. */
+/**
+ * The supervisor's tasks that are specific to a Docker Compose container: node preparation, health reporting,
+ * network faults and the remote control API.
+ */
 export class ComposeHost {
   readonly network: NetworkFaults;
-  /** Undefined on nodes, which may control only themselves. */
+  /** The client for the other hosts' supervisors; undefined on worker nodes, which may control only themselves. */
   readonly peers: Peers | undefined;
   readonly #options: ComposeHostOptions;
   readonly #host: Host;
@@ -59,7 +62,10 @@ export class ComposeHost {
       : undefined;
   }
 
-  /** Must run before any process starts. */
+  /**
+   * Creates the health file's directory and, on a node, prepares the container to run pods. Must run before
+   * any process starts.
+   */
   prepare(): void {
     const { state, cluster, print } = this.#options;
     mkdirSync(dirname(healthFile), { recursive: true });

@@ -4,7 +4,7 @@ import { HealthReporter } from './health-reporter.js';
 
 const store = (healthy: boolean, restarts = 0) => [{ name: 'store-1', healthy, restarts }];
 
-test('is silent during start-up, then reports each change once', () => {
+test('the health reporter prints nothing during startup, then each health change once', () => {
   const reporter = new HealthReporter(() => undefined);
   assert.deepEqual(reporter.update(store(false), 1_000), []);
   assert.deepEqual(reporter.update(store(true), 2_000), ['Started in 2 s']);

@@ -4,7 +4,10 @@ type ProcessHealth = Pick<ProcessStatus, 'name' | 'healthy' | 'restarts'>;
 
 /** Processes are expected to be unhealthy while other hosts start, but not for longer than this. */
 const startupMs = 90_000;
-/** A single probe may time out on a busy machine. */
+/**
+ * The number of consecutive failed probes before a process is reported, because a single probe may time out
+ * on a busy machine.
+ */
 const failureThreshold = 3;
 
 /** Turns the periodic health probes of a host into one line per change. */

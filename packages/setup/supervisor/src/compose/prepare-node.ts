@@ -27,12 +27,18 @@ export function prepareNode(resolvConf: string, nameServers: readonly string[], 
   }
 }
 
-/** Pods cannot reach Docker's resolver on the node's loopback interface, so they use servers that forward to it. */
+/**
+ * Builds the resolv.conf for pods. They cannot reach Docker's resolver on the node's loopback interface, so
+ * it lists name servers that forward to that resolver.
+ */
 function podResolvConf(ofNode: string, nameServers: readonly string[]): string {
   return ofNode.replace(/^nameserver\s+127\.0\.0\.11$/m, nameServers.map((address) => `nameserver ${address}`).join('\n'));
 }
 
-/** Docker mounts /proc/sys read-only. Only `net` belongs to the container, so the rest stays that way. */
+/**
+ * Makes /proc/sys/net writable. The rest of /proc/sys stays read-only, as Docker mounts it, because it does
+ * not belong to the container.
+ */
 function openNetworkSysctls(): void {
   mount('--bind', '/proc/sys/net', '/proc/sys/net');
   mount('-o', 'remount,bind,rw', '/proc/sys/net');
@@ -43,7 +49,8 @@ function openNetworkSysctls(): void {
  * processes cannot enable controllers for its children. `docker exec` then joins the cgroup of PID 1.
  */
 function delegateCgroup(): void {
-  // The file is missing with cgroup v1, and in the machine's root cgroup, which is mounted here without a cgroup namespace.
+  // Skip delegation without `cgroup.type`. That file is missing with cgroup v1, and in the machine's root
+  // cgroup, which a container without a cgroup namespace sees.
   if (!existsSync(`${cgroupRoot}/cgroup.type`)) return;
   mount('-o', 'remount,bind,rw', cgroupRoot);
   mkdirSync(leaf, { recursive: true });
@@ -55,7 +62,8 @@ function delegateCgroup(): void {
       return;
     } catch (error) {
       if (attempt === moveAttemptsMax) throw error;
-      ignoreCodes('EBUSY', 'ESRCH')(error); // a health check has just started or exited
+      // retry, because a Docker health check process has just started or exited in the cgroup
+      ignoreCodes('EBUSY', 'ESRCH')(error);
     }
   }
 }

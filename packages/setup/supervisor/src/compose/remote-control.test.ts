@@ -25,7 +25,7 @@ const cluster: Cluster = {
   compose: {},
 };
 
-test("only the supervisors' client certificate controls another host", async (t) => {
+test("the remote control API accepts only the supervisors' client certificate", async (t) => {
   const pki = mkdtempSync(join(tmpdir(), 'flotilla-peers-'));
   t.after(() => rmSync(pki, { recursive: true }));
   await ensureClusterPki(pki, cluster, Date.now());

@@ -12,7 +12,7 @@ export interface ControlApiOptions {
   readonly supervisor: Supervisor;
   readonly checks: () => Promise<readonly CheckResult[]>;
   readonly log: Logger;
-  /** Extends the listings and the fault lab to other hosts. */
+  /** The other hosts' supervisors. If set, the listing and fault injection routes cover those hosts too. */
   readonly peers?: Peers | undefined;
 }
 

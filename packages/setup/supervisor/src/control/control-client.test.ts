@@ -10,7 +10,7 @@ import { setImmediate } from 'node:timers/promises';
 import { controlAttemptsMax } from '../limits.js';
 import { ControlClient } from './control-client.js';
 
-test('reports no supervisor if it is killed during the request', async (t) => {
+test('ControlClient reports that no supervisor is running if it is killed during the request', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-control-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const path = join(folder, 'socket');
@@ -26,7 +26,7 @@ test('reports no supervisor if it is killed during the request', async (t) => {
   assert.equal(connections, 1);
 });
 
-test('a supervisor that exits while the event loop is blocked is not running, however many requests it served', async (t) => {
+test('ControlClient detects a supervisor that exited while the event loop was blocked, even after many requests', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-control-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const path = join(folder, 'socket');

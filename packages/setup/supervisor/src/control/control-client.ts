@@ -34,7 +34,7 @@ export class ControlClient {
 
   /** @returns the supervisor's process identity; undefined if none is running */
   async supervisor(): Promise<(ProcessIdentity & { readonly stopping?: boolean }) | undefined> {
-    // the format of control-api.ts
+    // The cast follows this route's response in control-api.ts.
     return (await this.#call('GET', '/supervisor')) as ProcessIdentity | undefined;
   }
 
@@ -68,7 +68,10 @@ export class ControlClient {
       throw new ConfigError('the cluster is not running; start it with "flotilla up"');
   }
 
-  /** After an upgrade, the running supervisor may be older than this command and lack the route. */
+  /**
+   * Like `#call`, but returns undefined for an unknown route, because after an upgrade the running supervisor
+   * may be older than this CLI.
+   */
   #callIfKnown(method: string, path: string): Promise<unknown> {
     return this.#call(method, path).catch((error: unknown) => {
       if (!(error instanceof ConfigError) || error.message !== `${method} ${path} is unknown`) throw error;
@@ -88,7 +91,8 @@ export class ControlClient {
 
   #callOnce(method: string, path: string): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      // No connection pool: after a blocking "systemctl stop" it would hold more dead connections than there are attempts.
+      // Do not pool connections: after a blocking `systemctl stop`, a pool could hold enough dead connections
+      // to use up all retries.
       const outgoing = request({ socketPath: this.#state.answeringSocket, method, path, agent: false }, (response) => {
         let text = '';
         response.setEncoding('utf8');

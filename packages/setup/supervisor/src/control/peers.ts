@@ -32,7 +32,10 @@ export class Peers {
     this.#clock = clock;
   }
 
-  /** The processes of an unreachable host are listed as stopped, unless it is a spare node. */
+  /**
+   * Lists the other hosts' processes. Those of an unreachable host are listed as stopped, or omitted if it is
+   * a spare node, which need not be running.
+   */
   processes(): Promise<ProcessStatus[]> {
     return this.#list('processes', ({ spare, specs }) => (spare === true ? [] : specs.map(stoppedStatus)));
   }
@@ -41,13 +44,16 @@ export class Peers {
     return this.#list('hosts', () => []);
   }
 
-  /** A result that several nodes share is listed once. */
+  /** Collects the other hosts' `flotilla doctor` check results, without duplicates. */
   async checks(): Promise<CheckResult[]> {
     const results = await this.#list<CheckResult>('checks', () => []);
     return [...new Map(results.map((result) => [JSON.stringify(result), result])).values()];
   }
 
-  /** Skips unreachable hosts: a container has no faults when it starts again. */
+  /**
+   * Reverts the injected faults on the other hosts. Unreachable hosts are skipped, because restarting a
+   * container clears its faults.
+   */
   async undo(): Promise<void> {
     await Promise.all(this.#peers.map((peer) => this.#call(peer, 'POST', '/undo').catch(ignoreUnreachable)));
   }
@@ -66,7 +72,8 @@ export class Peers {
   async #list<T>(kind: string, ifUnreachable: (peer: Peer) => T[]): Promise<T[]> {
     const lists = this.#peers.map(async (peer) => {
       const body = await this.#call(peer, 'GET', `/${kind}`).catch(ignoreUnreachable);
-      return body === undefined ? ifUnreachable(peer) : (body[kind] as T[]); // the format of control-api.ts
+      // The cast follows the list responses in control-api.ts.
+      return body === undefined ? ifUnreachable(peer) : (body[kind] as T[]);
     });
     return (await Promise.all(lists)).flat();
   }

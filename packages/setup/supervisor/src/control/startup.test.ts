@@ -22,7 +22,7 @@ test('progress extends a deadline up to its maximum, but not a fixed deadline', 
   assert.deepEqual(expiredAfter(1), [true, true]);
 });
 
-test('the cause is the last warning of the process that restarts, or else of the first unhealthy one', () => {
+test('processCause quotes the last logged problem of a restarting process, or else of the first unhealthy one', () => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-startup-')));
   mkdirSync(state.logs);
   const log = [

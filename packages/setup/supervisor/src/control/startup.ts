@@ -5,7 +5,10 @@ import { cpuSeconds, type StateDir } from '@flotilla/cluster';
 import type { ProcessStatus } from '../supervisor.js';
 import { lastProblem } from './last-log-line.js';
 
-/** The CPU seconds that count as progress: more than a process uses by only retrying. */
+/**
+ * A starting process counts as making progress each time it has used this many CPU seconds, which is more
+ * than mere retrying uses.
+ */
 const workingSeconds = 5;
 
 /** A deadline that moves whenever there is progress. */
@@ -31,7 +34,7 @@ export class ProgressDeadline {
     return this.#clock.monotonicMs() > this.#atMs;
   }
 
-  /** Reports a state. One that was not reported before counts as progress. */
+  /** Records a startup milestone. A new one counts as progress and extends the deadline. */
   reached(milestone: string): void {
     if (this.#milestones.has(milestone)) return;
     this.#milestones.add(milestone);
@@ -39,7 +42,10 @@ export class ProgressDeadline {
   }
 }
 
-/** Until a process responds, the time that it runs or waits for a CPU is the only sign that it is still starting. */
+/**
+ * Returns one string per process that changes as its startup progresses. Until a process is healthy, the only
+ * sign of progress is the time that it spends running or waiting for a CPU.
+ */
 export function processMilestones(processes: readonly ProcessStatus[]): readonly string[] {
   return processes.map(({ name, healthy, pid }) =>
     healthy ? `${name} healthy` : `${name} ${Math.floor((cpuSeconds(pid) + runQueueSeconds(pid)) / workingSeconds)}`,

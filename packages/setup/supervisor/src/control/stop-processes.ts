@@ -15,7 +15,7 @@ const pollMs = 50;
  * @returns whether anything was running
  */
 export async function stopProcesses(state: StateDir): Promise<boolean> {
-  // The socket is outside the state directory, so it responds even if the directory or the pid file is gone.
+  // Without a PID file, query the control socket. It is outside the state directory, so it works even if that was deleted.
   const supervisor = state.loadSupervisor() ?? (await new ControlClient(state).supervisor());
   if (supervisor !== undefined && signalProcess(supervisor, 'SIGTERM')) {
     const specs = state.load()?.specs ?? [];
@@ -28,7 +28,7 @@ export async function stopProcesses(state: StateDir): Promise<boolean> {
       await sleep(systemClock, pollMs);
     }
   }
-  // A supervisor that was killed leaves its processes, and pods, running.
+  // Stop orphaned processes too, because a supervisor that was killed leaves its processes and pods running.
   const left = existsSync(state.pids) ? await endLeftovers(state.pids, systemClock) : 0;
   return supervisor !== undefined || left > 0;
 }

@@ -3,7 +3,7 @@ import type { CheckResult } from '../checks/check.js';
 import { ControlClient } from './control-client.js';
 
 /**
- * Failed checks with the same cause and fix share one entry.
+ * Formats failed checks as warning lines. Those with the same cause and fix share one entry.
  * @returns no lines if every check passed
  */
 export function warningLines(results: readonly CheckResult[]): readonly string[] {

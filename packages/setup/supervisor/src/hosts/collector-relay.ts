@@ -24,7 +24,7 @@ export async function relayToCollector(socketPath: string, endpoint: string, clo
       () => client.destroy(), // the span exporter retries
     );
   });
-  await rm(socketPath, { force: true }); // left by a killed supervisor
+  await rm(socketPath, { force: true }); // a killed supervisor may have left its socket file
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(socketPath, resolve);

@@ -44,15 +44,16 @@ export class Internet {
   }
 
   /**
-   * Connects a throwaway network namespace.
-   * @returns why that fails; undefined if it works
+   * Tests slirp4netns on a temporary network namespace.
+   * @returns why it fails; undefined if it works
    */
   static async problem(): Promise<Problem | undefined> {
     if (!Internet.available) return { cause: `${program} is not installed`, fix: installCommand([program]) };
     const [unshare, ...args] = inOwnNetwork('sh', '-c', 'echo && exec cat');
     const namespace = spawn(unshare, args, { stdio: ['pipe', 'pipe', 'ignore'] });
     await Promise.race([once(namespace.stdout, 'data'), once(namespace, 'exit')]);
-    // Both exit when their standard input closes, even if this process is killed.
+    // slirp4netns and the process that holds the network namespace both exit when their standard input
+    // closes, even if this process is killed.
     const trial = spawn(program, ['--exit-fd=0', '--ready-fd=3', ...argsFor(namespace.pid ?? 0)], {
       stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
       timeout: trialTimeoutMs,

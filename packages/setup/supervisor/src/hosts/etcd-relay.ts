@@ -6,7 +6,7 @@ import { abortSocket, connectTcp, relaySockets } from '@flotilla/system';
 
 const connectTimeoutMs = 3_000;
 
-/** Runs inside a host: listens there, hands the socket to its parent, and exits. */
+/** A script that opens a listener in a host's network namespace, passes the socket to its parent process, and exits. */
 const listenScript = `
 const server = require('node:net').createServer().listen(Number(process.argv[2]), process.argv[1], () => {
   process.send('listening', server, () => process.exit(0));
@@ -15,7 +15,7 @@ const server = require('node:net').createServer().listen(Number(process.argv[2])
 interface Target {
   readonly host: string;
   readonly port: number;
-  /** The endpoint's address inside the hosts. */
+  /** The etcd endpoint's IP address inside the cluster's network namespaces. */
   readonly inside: string;
 }
 
@@ -26,8 +26,9 @@ export interface RelayHosts {
 }
 
 /**
- * Lets API servers in namespaces reach an etcd under the same URLs as this machine does, even on its loopback, so that TLS verification is
- * unchanged. Each endpoint's address is made local to the control planes, where this process listens and relays to the real one.
+ * Lets API servers in network namespaces reach an external etcd at the URLs that this machine uses, even
+ * loopback ones, so that TLS verification is unchanged. This process listens on each endpoint's address
+ * inside the control planes' network namespaces, and relays to the real endpoint.
  */
 export class EtcdRelay {
   readonly #targets: readonly Target[];
@@ -47,7 +48,8 @@ export class EtcdRelay {
   }
 
   /**
-   * Call it again whenever the hosts were recreated.
+   * Opens the relay's listeners in each control plane's network namespace. Call it again whenever those are
+   * recreated.
    * @param hostsFile where to write the hosts' /etc/hosts
    */
   async open(hosts: RelayHosts, controlPlanes: readonly string[], hostsFile: string): Promise<void> {
@@ -58,7 +60,8 @@ export class EtcdRelay {
         hostsFile,
         named.map(({ inside, host }) => `${inside} ${host}\n`).join('') + readFileSync('/etc/hosts', 'utf8'),
       );
-      await hosts.run(controlPlanes[0] ?? '', ['mount', '--bind', hostsFile, '/etc/hosts']); // all hosts share one mount namespace
+      // one mount is enough, because all hosts share a mount namespace
+      await hosts.run(controlPlanes[0] ?? '', ['mount', '--bind', hostsFile, '/etc/hosts']);
     }
     const pairs = controlPlanes.flatMap((host) => this.#targets.map((target) => ({ host, target })));
     await Promise.all(
@@ -96,7 +99,8 @@ function listenInside([program = '', ...words]: readonly string[], { host, insid
     errors += text;
   });
   return new Promise((resolve, reject) => {
-    child.once('message', (_, server) => resolve(server as Server)); // the script sends nothing else
+    // The cast is safe, because `listenScript` sends only its server.
+    child.once('message', (_, server) => resolve(server as Server));
     child.once('error', reject).once('close', () => {
       const reason = /Error: .*/.exec(errors)?.[0] ?? errors.trim();
       reject(new ConfigError(`cannot relay to etcd at ${host}:${port} (${reason}); try --hosts=loopback`));

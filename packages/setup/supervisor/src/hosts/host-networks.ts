@@ -25,7 +25,7 @@ export function hostNetworks(hosts: readonly Host[], gateway: string): HostNetwo
         name,
         [
           'link set lo up',
-          // PID 1 holds the outer network namespace.
+          // `netns 1` puts the veth peer in the network namespace of PID 1, where the bridge is.
           `link add eth0 type veth peer name ${name} netns 1`,
           `addr add ${address}/${prefixLength} dev eth0`,
           'link set eth0 up',

@@ -17,13 +17,13 @@ interface Parts {
   readonly namespaces: Namespaces;
   readonly networks: HostNetworks;
   readonly internet: Internet;
-  /** Runs after the hosts were created. */
+  /** A setup hook that runs each time the hosts' Linux namespaces have been created. */
   readonly prepare: () => Promise<void>;
   /** Functions that close the egress proxy and relays. */
   readonly egressRelays: readonly (() => Promise<void>)[];
 }
 
-/** Manages a cluster's namespace-based hosts and their egress while the supervisor runs. */
+/** Manages the Linux namespaces that act as a local cluster's hosts, and their egress, while the supervisor runs. */
 export class NamespaceHosts implements HostAccess {
   readonly #namespaces: Namespaces;
   readonly #networks: HostNetworks;
@@ -44,7 +44,7 @@ export class NamespaceHosts implements HostAccess {
     this.#clock = clock;
   }
 
-  /** First stops any namespaces that a previous supervisor left. */
+  /** Sets up a local cluster's hosts, after tearing down any Linux namespaces that a previous supervisor left. */
   static async open(
     state: StateDir,
     cluster: Cluster,
@@ -53,7 +53,7 @@ export class NamespaceHosts implements HostAccess {
   ): Promise<NamespaceHosts> {
     const namespaces = new Namespaces(state.hosts);
     await namespaces.end(clock);
-    rmSync(state.wayOut, { force: true }); // left by a killed supervisor
+    rmSync(state.wayOut, { force: true }); // a killed supervisor may have left the egress proxy's socket file
     const networks = hostNetworks(allHosts(cluster), bridge.address);
     const internet = new Internet(join(state.pids, 'internet.pid'), log);
     const egressRelays = [await serveConnect(state.wayOut)];
@@ -96,8 +96,8 @@ export class NamespaceHosts implements HostAccess {
   }
 
   async enter(host: string): Promise<readonly string[]> {
-    // If the namespaces' init was killed, so were all processes in them. Each calls this on
-    // restart, and the first recreates the namespaces.
+    // Killing the PID namespace's init kills every component. Each restart then calls this method; the first
+    // call recreates the Linux namespaces, and the others wait for it.
     this.#making ??= this.#make().finally(() => {
       this.#making = undefined;
     });
@@ -111,7 +111,8 @@ export class NamespaceHosts implements HostAccess {
     const { holder } = this.#namespaces;
     if (holder !== undefined) this.#internet.connect(holder);
     await this.#prepare().catch(async (error: unknown) => {
-      await this.#namespaces.end(this.#clock); // so that the next attempt starts over
+      // tear down the half-prepared Linux namespaces, so that the next call recreates them
+      await this.#namespaces.end(this.#clock);
       throw error;
     });
   }

@@ -15,7 +15,7 @@ const exitTimeoutMs = 10_000;
  * one network namespace per host. They exist as long as their init process does.
  */
 export class Namespaces {
-  /** Holds only state that is deleted with the namespaces. */
+  /** The directory for runtime state, which is deleted together with the Linux namespaces. */
   readonly #folder: string;
 
   constructor(folder: string) {
@@ -60,7 +60,8 @@ export class Namespaces {
     }
     child.stderr.destroy();
     child.unref();
-    child.kill('SIGKILL'); // unshare only waits for the init process, which is not needed
+    // The unshare process is no longer needed: it would only wait for the init process, which keeps running.
+    child.kill('SIGKILL');
   }
 
   /**

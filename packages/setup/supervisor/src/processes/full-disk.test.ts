@@ -62,14 +62,18 @@ test('an oversized log is truncated when there is no space for its copy', requir
   assert.deepEqual(readdirSync(directory), ['a.log']);
 });
 
-test('a full disk keeps the saved cluster, and saving it unchanged succeeds', requires(privileged), (t) => {
-  const state = new StateDir(smallDisk(t, 16_384));
-  state.save({ cluster, specs: [] });
-  fill(state.root);
-  state.save({ cluster, specs: [] });
-  assert.throws(() => state.save({ cluster: { ...cluster, apiPort: 1 }, specs: [] }), { code: 'ENOSPC' });
-  assert.deepEqual(state.load(), { cluster, specs: [] });
-});
+test(
+  'on a full disk, saving unchanged cluster state succeeds, and a failed save keeps the previous state',
+  requires(privileged),
+  (t) => {
+    const state = new StateDir(smallDisk(t, 16_384));
+    state.save({ cluster, specs: [] });
+    fill(state.root);
+    state.save({ cluster, specs: [] });
+    assert.throws(() => state.save({ cluster: { ...cluster, apiPort: 1 }, specs: [] }), { code: 'ENOSPC' });
+    assert.deepEqual(state.load(), { cluster, specs: [] });
+  },
+);
 
 test('a renewal with space for only one file does not separate a key from its certificate', requires(privileged), async (t) => {
   const directory = smallDisk(t, 524_288);

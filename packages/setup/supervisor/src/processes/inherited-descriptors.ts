@@ -9,7 +9,7 @@ const closeOnExec = 0o2000000;
 export function closeInheritedDescriptors(): void {
   for (const fd of readdirSync('/proc/self/fdinfo').map(Number)) {
     const info = `/proc/self/fdinfo/${fd}`;
-    if (fd <= 2 || !existsSync(info)) continue; // the listing's own descriptor is closed by now
+    if (fd <= 2 || !existsSync(info)) continue; // skip stdio, and the descriptor that readdirSync used, which is closed by now
     const flags = /^flags:\s*(\d+)/m.exec(readFileSync(info, 'utf8'))?.[1];
     if (flags !== undefined && (Number.parseInt(flags, 8) & closeOnExec) === 0) closeSync(fd);
   }

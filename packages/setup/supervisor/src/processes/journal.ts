@@ -5,12 +5,14 @@ import { isDiskFull } from '@flotilla/system';
 
 /** If this process logs to the journal, copies new lines of the daemons' log files there too. */
 export function forwardToJournal(files: readonly string[], log: Logger): Cancel {
-  const { dev, ino } = fstatSync(1, { bigint: true }); // see createLogger
-  if (process.env['JOURNAL_STREAM'] !== `${dev}:${ino}`) return () => {}; // as systemd.exec(5) describes
+  // Without `bigint`, a stat of a pipe or socket breaks Node.js' realpath; see createLogger.
+  const { dev, ino } = fstatSync(1, { bigint: true });
+  // stdout is the journal only if its device and inode match; see systemd.exec(5)
+  if (process.env['JOURNAL_STREAM'] !== `${dev}:${ino}`) return () => {};
   try {
     for (const file of files) appendFileSync(file, '', { mode: 0o600 });
   } catch (error) {
-    if (!isDiskFull(error)) throw error; // `tail --retry` waits for the files
+    if (!isDiskFull(error)) throw error; // a full disk is tolerated, because `tail --retry` waits until the log files exist
   }
   const tail = spawn('tail', ['--quiet', '--lines=0', '--follow=name', '--retry', `--pid=${process.pid}`, '--', ...files], {
     stdio: ['ignore', 'inherit', 'inherit'],

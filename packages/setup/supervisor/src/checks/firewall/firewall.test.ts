@@ -16,7 +16,7 @@ const needs: Needs = {
   serviceCidr: '10.96.0.0/16',
 };
 
-/** Checks a throwaway network namespace in which `script` has run. */
+/** Runs `script` in a temporary network namespace, then runs the firewall check there. */
 function problemAfter(script: string) {
   return firewallProblem(needs, true, async (command) => {
     const { output, error } = await runTrial(inOwnNetwork('sh', '-ec', `${script}\nexec "$@"`, '-', ...command));
@@ -42,7 +42,7 @@ for (const [name, script] of Object.entries({ iptables: iptables('mine'), nftabl
   });
 }
 
-test('ufw and firewalld get their own commands', options, async () => {
+test('the suggested fix uses ufw or firewall-cmd when ufw or firewalld manages the firewall', options, async () => {
   assert.equal(await problemAfter(''), undefined);
   assert.match(
     (await problemAfter(iptables('ufw-user-input')))?.fix ?? '',

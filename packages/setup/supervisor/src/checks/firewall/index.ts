@@ -13,13 +13,16 @@ type Read = (command: readonly [string, ...string[]]) => Promise<string>;
 
 const readHost: Read = async (command) => (isInstalled(command[0]) ? (await runTrial(command)).output : '');
 
-/** Reads the rules, since a real trial would need a second machine. A port counts as open if any source outside the cluster's CIDRs may use it. */
+/**
+ * Finds cluster traffic that the host firewall blocks. It reads the rules, because sending real traffic would
+ * need a second machine. A port counts as open if any source outside the cluster's CIDRs may use it.
+ */
 export async function firewallProblem(needs: Needs, hasProxy: boolean, read: Read = readHost): Promise<Problem | undefined> {
   const [iptables, tables] = await Promise.all([read(['iptables', '-w', '5', '-S']), read(['nft', 'list', 'tables'])]);
   const all = [blockedByIptables(iptables, needs, hasProxy)];
   for (const [, family = '', name = ''] of tables.matchAll(/^table (ip|inet) (?!flotilla-)([\w.-]+)$/gm)) {
     const listing = await read(['nft', '--terse', '--stateless', 'list', 'table', family, name]);
-    // The upper-case chains of `ip filter` are those that iptables has just shown.
+    // Skip the INPUT and FORWARD chains of the `ip filter` table if the iptables check has already covered them.
     const isIptables = `${family} ${name}` === 'ip filter' && iptables.includes('-P INPUT');
     all.push(
       blockedByNftables(`${family} ${name}`, isIptables ? listing.replace(/\tchain (?:INPUT|FORWARD) /g, '') : listing, needs),
@@ -39,7 +42,10 @@ export async function firewallProblem(needs: Needs, hasProxy: boolean, read: Rea
   return { cause: causes.join('; '), fix: notes.length === 0 ? commands : `${commands}   # ${notes.join('; ')}` };
 }
 
-/** For `init` and `join`, before the proxy runs. */
+/**
+ * The firewall preflight check of `flotilla init` and `join`. It does not expect the proxy's forwarding
+ * rules, because the proxy is not running yet.
+ */
 export async function firewallPreflight(machine: Machine): Promise<string | undefined> {
   const problem = await firewallProblem(needsOf(machine), false);
   return problem && `${problem.cause}; run: ${problem.fix}`;

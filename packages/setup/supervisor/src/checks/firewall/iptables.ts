@@ -1,8 +1,8 @@
 import { type Blocked, listsPort, type Needs, type Port, perProtocol } from './required-traffic.js';
 
 /**
- * Reads the output of `iptables -S`, which includes ufw's rules.
- * @param hasProxy the proxy should have added its forwarding rules by now
+ * Finds blocked cluster traffic in the output of `iptables -S`, which includes ufw's rules.
+ * @param hasProxy true if the proxy should have added its forwarding rules by now
  */
 export function blockedByIptables(listing: string, needs: Needs, hasProxy: boolean): Blocked {
   const { nodeCidr, podCidr } = needs;

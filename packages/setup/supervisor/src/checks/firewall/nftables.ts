@@ -1,8 +1,9 @@
 import { type Blocked, listsPort, type Needs, type Port, perProtocol } from './required-traffic.js';
 
 /**
- * Reads the output of `nft list table`, for firewalld's table or an administrator's own.
- * @param table with its family
+ * Finds blocked cluster traffic in the output of `nft list table`, for firewalld's table or an
+ * administrator's own.
+ * @param table the family and name, such as `inet firewalld`
  */
 export function blockedByNftables(table: string, listing: string, needs: Needs): Blocked {
   const chains = new Map(
@@ -68,7 +69,8 @@ function accepts(rule: string, { protocol, port }: Port, { podCidr, serviceCidr 
 }
 
 function firewalldCommands(ports: readonly Port[], forwarding: boolean, { nodeCidr, podCidr }: Needs): readonly string[] {
-  // Policies apply whichever zone the interface is in. firewall-cmd takes one kind of change per call.
+  // Use firewalld policies, because they apply whichever zone the interface is in. Each item is a separate
+  // call, because firewall-cmd takes one kind of change at a time.
   const policy = (name: string, egress: string, rules: readonly string[]) => [
     `--new-policy=${name}`,
     `--policy=${name} --add-ingress-zone=ANY`,

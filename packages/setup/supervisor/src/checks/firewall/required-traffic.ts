@@ -23,7 +23,7 @@ export function needsOf(machine: Machine): Needs {
   const tcp = [
     ...(controlPlane ? [53, ...(hasStoreMember(machine) ? [2379, 2380] : []), 4443, bindPort, 9153, 10_080, 10_252, 10_443] : []),
     10_250,
-    ...(hasNodeLoadBalancer(settings) ? [10_256] : []), // gateways ask for clients' addresses
+    ...(hasNodeLoadBalancer(settings) ? [10_256] : []), // the proxy's port, where gateways look up original client addresses
     ...(hasVip ? [splitEndpoint(settings.controlPlaneEndpoint).port] : []),
   ];
   const udp = [...(controlPlane ? [53] : []), 8472, ...(hasVip ? [8682] : [])];
@@ -43,7 +43,10 @@ export function needsOf(machine: Machine): Needs {
   };
 }
 
-/** @param list such as `22,6000:7000` or `22, 6000-7000` */
+/**
+ * Whether a firewall rule's port list includes `port`.
+ * @param list such as `22,6000:7000` or `22, 6000-7000`
+ */
 export function listsPort(list: string, port: number): boolean {
   return list.split(',').some((range) => {
     const [first = 0, last = first] = range.split(/[:-]/).map(Number);
@@ -64,6 +67,6 @@ export interface Blocked {
   readonly ports: readonly Port[];
   readonly forwarding: boolean;
   readonly commands: readonly string[];
-  /** The commands last only until the rules are reloaded. */
+  /** True if the rules that the suggested commands add are lost when the firewall is reloaded. */
   readonly isTemporary: boolean;
 }
