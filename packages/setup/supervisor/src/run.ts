@@ -22,7 +22,7 @@ import { keepLogsRotated } from './processes/log-rotation.js';
 import { Supervisor } from './supervisor.js';
 import { removeTree } from './system/remove-tree.js';
 
-/** Extra work for the supervisor of a machine that `init` or `join` set up. */
+/** Startup and certificate renewal hooks that the supervisor calls on a machine set up by `flotilla init` or `join`. */
 export interface MachineHooks {
   /** Runs before the first process starts. Background work must stop when `signal` aborts. */
   start(log: Logger, signal: AbortSignal): Promise<void>;
@@ -126,7 +126,10 @@ async function clearRunDirectories({ specs }: SavedCluster, log: Logger): Promis
     await removeTree(directory).catch((error: unknown) => log.warn({ err: error, directory }, "failed to empty a node's /run"));
 }
 
-/** Runs beside API servers, where hosts have their own networks. It is loaded late, because the API client is large. */
+/**
+ * Starts the add-on manager, which updates the add-ons' endpoints, if this supervisor runs an API server and
+ * the cluster has a DNS address. It is imported lazily, because the API client is large.
+ */
 async function manageAddons(state: StateDir, saved: SavedCluster, log: Logger): Promise<AddonManager | undefined> {
   if (saved.cluster.dnsAddress === undefined || !saved.specs.some(({ component }) => component === 'apiserver')) return undefined;
   try {
@@ -138,7 +141,10 @@ async function manageAddons(state: StateDir, saved: SavedCluster, log: Logger): 
   }
 }
 
-/** Renews in a child process, because the X.509 library is large. Certificates outside the state directory are renewed by their creator. */
+/**
+ * Sets up certificate renewal, which runs in a child process because the X.509 library is large. Certificates
+ * outside the state directory are left to their creator to renew.
+ */
 function renewalOf(state: StateDir, machine: MachineHooks | undefined, log: Logger): Cancel {
   if (dirname(state.pki) !== state.root) return () => {};
   const [executable, ...leading] = flotillaCommand;
@@ -157,6 +163,6 @@ function makeRoomForPods(): void {
   try {
     leaveRoomForGroups();
   } catch {
-    // The cgroup is not delegated: kubelets report that limits are not enforced.
+    // Ignore the error: the cgroup is not delegated to this user, and kubelets will report that limits are not enforced.
   }
 }

@@ -17,7 +17,7 @@ export interface ProcessStatus {
   readonly component: string;
   readonly host: string;
   readonly role: Role;
-  /** 0: not running. */
+  /** The process ID, or 0 if the process is not running. */
   readonly pid: number;
   readonly healthy: boolean;
   readonly restarts: number;
@@ -27,7 +27,7 @@ export interface ProcessStatus {
   readonly paused: boolean;
   /** Throttled by fault injection. */
   readonly slow: boolean;
-  /** False after a requested stop. */
+  /** Whether the process should be running; false after a requested stop. */
   readonly wanted: boolean;
 }
 
@@ -37,7 +37,7 @@ export interface SupervisorOptions {
   readonly output: 'files' | 'inherit';
   readonly command: readonly [executable: string, ...args: string[]];
   readonly hosts?: HostAccess;
-  /** Default: `hosts`. */
+  /** Injects network faults. Defaults to the `hosts` option. */
   readonly network?: NetworkFaults | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -130,7 +130,7 @@ export class Supervisor {
     return Promise.all(selected.map((managed) => this.#statusOf(managed)));
   }
 
-  /** Cheaper than `status`, which also reads the metrics. */
+  /** Probes the health of each process. This is cheaper than `status`, which also reads their metrics. */
   health(): Promise<Pick<ProcessStatus, 'name' | 'healthy' | 'restarts'>[]> {
     return Promise.all(
       [...this.#processes.values()].map(async ({ spec, pid, restarts }) => ({
@@ -146,7 +146,7 @@ export class Supervisor {
     const slow = this.lab.isSlow(managed);
     const paused = managed.paused && !slow;
     const [healthy, role] =
-      pid === undefined || paused // a probe would time out
+      pid === undefined || paused // do not probe a stopped or paused process, which cannot respond
         ? [false, '' as const]
         : await Promise.all([this.#prober.healthy(spec), this.#prober.role(spec)]);
     const rssBytes = pid === undefined ? 0 : residentBytes(pid);
@@ -177,7 +177,7 @@ export class Supervisor {
     const deadlineMs = clock.monotonicMs() + stageTimeoutMs;
     const waiting = [...stage];
     while (clock.monotonicMs() < deadlineMs) {
-      // One at a time: a probe of a process that is still starting only takes CPU time from it.
+      // Probe one process at a time, because probing one that is still starting only takes CPU time from it.
       while (waiting[0] !== undefined && (await this.#prober.healthy(waiting[0].spec))) waiting.shift();
       if (waiting.length === 0) return;
       await sleep(clock, stageProbeIntervalMs, signal);

@@ -86,7 +86,7 @@ test('stops the processes that a previous supervisor left, and ignores a reused 
   assert.equal(isAlive(JSON.parse(pidFile)), false);
 });
 
-test('roles are read from metrics', () => {
+test("roleIn reads a process's leader, follower or standby role from its metrics", () => {
   for (const [component, metrics, role] of [
     ['store', 'etcd_server_is_leader 1\n', 'leader'],
     ['store', '# HELP etcd_server_is_leader x\netcd_server_is_leader 0\n', 'follower'],

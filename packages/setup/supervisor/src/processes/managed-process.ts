@@ -14,7 +14,7 @@ export interface ManagedProcessDeps {
   readonly log: Logger;
   /** The command line up to the component's name: node, the flotilla executable and any flags. */
   readonly command: readonly [executable: string, ...args: string[]];
-  /** Runs the command in its host's namespaces; undefined if hosts are not namespaces. */
+  /** Runs the command in its host's Linux namespaces; undefined if the cluster's hosts have none of their own. */
   readonly hosts: HostAccess | undefined;
   /** If undefined, the process writes to the supervisor's output. */
   readonly logFile: string | undefined;
@@ -64,7 +64,7 @@ export class ManagedProcess {
     this.#deps = deps;
   }
 
-  /** undefined: not running now. */
+  /** The process ID, or undefined while the process is not running. */
   get pid(): number | undefined {
     return this.#identity?.pid;
   }
@@ -82,7 +82,7 @@ export class ManagedProcess {
   /** Suspends (SIGSTOP) or resumes (SIGCONT) the process. Does nothing if it is not running. */
   pause(still: boolean): void {
     if (still === this.paused || !this.signal(still ? 'SIGSTOP' : 'SIGCONT')) return;
-    if (!still) this.#child?.kill('SIGCONT'); // nsenter, which waits for it, has stopped as well
+    if (!still) this.#child?.kill('SIGCONT'); // also resume the parent nsenter, which stops itself when its child stops
     this.#pausedPid = still ? this.pid : undefined;
   }
 
@@ -124,7 +124,7 @@ export class ManagedProcess {
     await this.#started;
     if (this.#identity === undefined) return false;
     this.signal(signal);
-    this.pause(false); // a paused process handles no signal
+    this.pause(false); // resume first, because a suspended process cannot handle the signal
     return true;
   }
 

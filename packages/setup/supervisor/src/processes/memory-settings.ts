@@ -7,7 +7,10 @@ export const mallocSettings = {
   MALLOC_TRIM_THRESHOLD_: '131072',
 } as const;
 
-/** Shrinks V8's young generation, which halves the memory retained after load. For processes that it does not slow down. */
+/**
+ * Adds a flag to a Node.js command that shrinks V8's young generation, which halves the memory retained after
+ * load. Use it only for processes that the extra garbage collections do not slow down.
+ */
 export function collectingEarly([program = '', ...rest]: readonly string[]): readonly string[] {
   return program === process.execPath ? [program, '--max-semi-space-size=2', ...rest] : [program, ...rest];
 }

@@ -12,7 +12,8 @@ export function writePidFile(
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
 ): void {
   const attempt = () => writeFileSync(file, JSON.stringify(identity));
-  // A full disk must not keep a process from running, least of all the kubelet, which frees space.
+  // On a full disk, retry in the background instead of failing. The process must still run, especially the
+  // kubelet, which frees space.
   const retry = () => {
     try {
       if (isAlive(identity)) attempt();

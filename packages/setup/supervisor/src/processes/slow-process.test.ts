@@ -4,7 +4,7 @@ import { ManualClock } from '@flotilla/base';
 import type { ManagedProcess } from './managed-process.js';
 import { SlowProcess } from './slow-process.js';
 
-test('a slow process runs for a tenth of the time, until it is stopped or dies', () => {
+test('a throttled process runs for a tenth of the time, until it is stopped or dies', () => {
   const clock = new ManualClock();
   const managed = {
     pid: 1,
@@ -36,7 +36,7 @@ test('a slow process runs for a tenth of the time, until it is stopped or dies',
   assert.equal(ranMs(), 1_000);
 
   const third = isSlow();
-  // the state while `stop` waits for the exit
+  // Simulate a process for which `stop` was called but that has not exited yet.
   Object.assign(managed, { wanted: false, paused: false });
   assert.equal(ranMs(), 1_000);
   assert.equal(third.lasts, false);

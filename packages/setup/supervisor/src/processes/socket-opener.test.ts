@@ -7,7 +7,8 @@ import type { ListenRequest, ListenResponse } from '@flotilla/system';
 import { openSocketsFor } from './socket-opener.js';
 
 test('a client that connects before the child has the listener is reset, not left waiting', { timeout: 30_000 }, async (t) => {
-  // Node.js queues a handle until the child has acknowledged the previous one. This child never does.
+  // A fake child process that never receives the listener, as when Node.js queues a handle until the child
+  // has acknowledged the previous one.
   const child = Object.assign(new EventEmitter(), {
     connected: true,
     send: (_answer: ListenResponse, listener: Server): boolean => child.emit('queued', listener),

@@ -11,7 +11,7 @@ import { type ListenRequest, type ListenResponse, portKey } from '@flotilla/syst
  * one, and passes them to it. Ports can thus be published on demand, without prior configuration.
  */
 export function openSocketsFor(child: ChildProcess): void {
-  // The child is a Flotilla component and sends no other messages.
+  // The message type is safe to assume, because the child is a Flotilla component that sends only `ListenRequest` messages.
   child.on('message', (request: ListenRequest) => {
     open(request).then(
       (socket) => handOver(child, request, socket),
@@ -21,7 +21,8 @@ export function openSocketsFor(child: ChildProcess): void {
 }
 
 async function open({ protocol, host, port }: ListenRequest): Promise<Server | Socket> {
-  // Until the child has the listener, this process accepts its connections. Nothing here serves them, so a client must not wait.
+  // Reset connections that arrive before the child has the listener, because this process would accept them
+  // and never serve them.
   const socket = protocol === 'TCP' ? createServer(reset) : createSocket('udp4');
   if ('bind' in socket) socket.bind(port, host);
   else socket.listen(port, host);
@@ -50,6 +51,6 @@ function handOver(child: ChildProcess, request: ListenRequest, socket: Server | 
 }
 
 function answer(child: ChildProcess, message: ListenResponse): void {
-  // if the child has exited, its successor asks again
+  // ignore send errors: if the child has exited, it repeats the request after its restart
   if (child.connected) child.send(message, () => {});
 }

@@ -6,7 +6,7 @@ import { writeFileAtomic } from '@flotilla/system';
 import { isInstalled } from './unshare-flags.js';
 
 const stepTimeoutMs = 120_000;
-/** An offline machine gives up after one short attempt. */
+/** apt options that make a download on an offline machine fail after one short attempt. */
 const failFastOptions = ['Acquire::Retries=0', 'Acquire::http::Timeout=5', 'Acquire::https::Timeout=5'];
 
 /**
@@ -35,11 +35,12 @@ async function downloadPackage(dir: string): Promise<void> {
     await apt([], 'download', 'runc');
   } catch (error) {
     if (/connect|resolv|timed out/i.test(String(error))) throw error;
-    // The system's package lists are missing or stale, and only root may update them. Its update hooks write to /var.
+    // The system's package lists are missing or outdated, and only root may update them, so download private
+    // lists. Disable apt's update hooks, which write to /var.
     mkdirSync(join(dir, 'lists/partial'), { recursive: true });
     writeFileSync(join(dir, 'apt.conf'), '#clear APT::Update;\n');
     const privateLists = [`Dir::State::Lists=${dir}/lists`, `Dir::Cache=${dir}`, 'Acquire::Languages=none'];
-    // One unreachable source does not matter if another has the package.
+    // Try the download even if `apt-get update` fails, because another source may have the package.
     const updateError = await apt(privateLists, '-c', 'apt.conf', '-o', 'APT::Update::Error-Mode=any', 'update').catch(
       (cause: unknown) => cause,
     );

@@ -25,7 +25,7 @@ export function installCommand(packages: readonly string[], has: (program: strin
   return asRoot(`${install} ${[...new Set(packages.map((name) => names[name] ?? name))].join(' ')}`);
 }
 
-/** Root needs no sudo, and often has none. */
+/** Prefixes a command with sudo, unless the current user is root, for whom sudo is often not installed. */
 export function asRoot(command: string): string {
   return isRoot() ? command : `sudo ${command}`;
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { installCommand } from './install-command.js';
 import { explain } from './namespace-support.js';
 
-test('a failure to create namespaces is explained with its fix', () => {
+test('a failure to create Linux namespaces is reported with its cause and a fix', () => {
   for (const [error, settings, problem, remedy] of [
     ['spawn unshare ENOENT', {}, /ENOENT/, / util-linux/],
     ['/bin/sh: 1: ip: not found', {}, /ip: not found/, /iproute/],

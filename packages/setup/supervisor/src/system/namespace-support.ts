@@ -4,7 +4,10 @@ import type { Problem } from './problem.js';
 import { runTrial } from './try-command.js';
 import { isRoot, unshareFlags } from './unshare-flags.js';
 
-/** Everything that a host and a container need from the kernel. `unshare -U true` alone succeeds on machines where the rest fails. */
+/**
+ * A script that tries the kernel features that local hosts and containers need. `unshare -U true` is not
+ * enough, because it succeeds on machines where these fail.
+ */
 const trial = [
   'ip link add probe type bridge',
   'ip link add probe0 type veth peer name probe1',
@@ -14,14 +17,17 @@ const trial = [
   'mount -t proc proc /proc',
 ].join(' && ');
 
-/** @returns why this machine cannot create hosts and containers from namespaces; undefined if it can */
+/**
+ * Tests whether this machine can create the Linux namespaces for hosts and containers.
+ * @returns the cause and fix if it cannot, otherwise undefined
+ */
 export async function namespacesProblem(): Promise<Problem | undefined> {
   const { error } = await runTrial(['unshare', ...unshareFlags(), '/bin/sh', '-c', trial]);
   return error === undefined ? undefined : explain(error, isRoot() ? () => undefined : readSysctl);
 }
 
 /**
- * The usual causes, the most likely first.
+ * Finds the cause and fix of a failure to create Linux namespaces, checking the most likely causes first.
  * @param sysctl reads a file under /proc/sys; undefined if there is none
  */
 export function explain(error: string, sysctl: (name: string) => string | undefined): Problem {

@@ -1,6 +1,6 @@
 /** Why a feature is unavailable. */
 export interface Problem {
   readonly cause: string;
-  /** A shell command, where there is one. */
+  /** How to fix the problem, as a shell command if possible. */
   readonly fix: string;
 }

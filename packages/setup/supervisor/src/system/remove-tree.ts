@@ -19,7 +19,7 @@ export async function removeTree(folder: string): Promise<void> {
  */
 export function foreignMountBelow(folder: string, mountInfo: string): string | undefined {
   const mounts = mountInfo.split('\n').map((line) => line.split(' '));
-  // A subPath is a bind mount, possibly of the host's own tmpfs.
+  // A subPath mount blocks deletion even if it is a tmpfs, because it may be a bind mount of the host's own tmpfs.
   const isForeign = (fields: readonly string[]) =>
     fields[fields.indexOf('-') + 1] !== 'tmpfs' || fields[4]?.includes('/volume-subpaths/');
   const found = mounts.find((fields) => fields[4]?.startsWith(`${folder}/`) === true && isForeign(fields));

@@ -23,7 +23,10 @@ export function asOwnRoot([file = '', ...args]: readonly string[]): Promise<numb
   });
 }
 
-/** Re-runs the current command line, with additional flags, as root of such a user namespace. */
+/**
+ * Re-runs the current command line, with additional flags, as root of a user namespace that maps this user's
+ * subordinate IDs.
+ */
 export function rerunAsOwnRoot(...flags: readonly string[]): Promise<number> {
   const args = process.argv.slice(2);
   args.splice(args.includes('--') ? args.indexOf('--') : args.length, 0, ...flags);

@@ -1,7 +1,10 @@
 import { execFile } from 'node:child_process';
 import { isRoot } from './unshare-flags.js';
 
-/** Generous: a trial that times out on a busy machine would report a working feature as missing. */
+/**
+ * The timeout of a command that tests for a feature. It is generous, because a timeout on a busy machine
+ * would report a working feature as missing.
+ */
 export const trialTimeoutMs = 60_000;
 
 export interface TrialResult {

@@ -12,14 +12,14 @@ export interface Run<Flags> {
   readonly flags: Flags;
   /** The same seed generates the same requests. */
   readonly random: Random;
-  /** Unique per run, so that the reference server can be reused. */
+  /** A name for the objects that this run creates. It is unique per run, so that the reference API server can be reused. */
   readonly name: string;
   /** The number of objects, CRDs or expressions to generate. */
   readonly cases: number;
   print(line: string): void;
 }
 
-/** One kind of request that is sent to both servers. */
+/** A differential test that sends one kind of request to Flotilla's API server and to a reference kube-apiserver. */
 export interface Comparison<Flags> {
   /** A description for --help. */
   readonly what: string;

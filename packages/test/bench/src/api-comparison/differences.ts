@@ -16,7 +16,7 @@ const ownChoice: ReadonlySet<string> = new Set([
 ]);
 const recentMs = 600_000;
 
-/** Paths that differ on purpose. */
+/** Response field paths that are ignored, because Flotilla intentionally differs from Kubernetes there. */
 const ownPlaces: readonly RegExp[] = [
   /columnDefinitions.*description$/, // Flotilla has its own descriptions
   /managedFields.*f:\w+Time(stamp)?$/, // in Kubernetes, an unset time is null and so has a field manager
@@ -24,13 +24,17 @@ const ownPlaces: readonly RegExp[] = [
   /rows\[0\]\.object\.metadata\.annotations$/, // Kubernetes' tables lack a DaemonSet's template generation annotation
 ];
 
-/** Parts of strings that are random or differ on purpose. */
+/**
+ * Substrings that the comparison ignores, because they are random or intentionally differ between Flotilla
+ * and Kubernetes.
+ */
 const ownWords: readonly RegExp[] = [
   /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g,
   /\b10\.96\.\d+\.\d+\b/g, // addresses of Services
-  /^\d+s$/, // ages
+  /^\d+s$/, // object ages, such as `5s`
   /\n@@.*/s, // the diff in a pod update error: JSON names in Flotilla, Go names in Kubernetes
-  /(?<=template: Invalid value: )\{.*?\}(?=: field is immutable)/s, // likewise for a Job's pod template
+  // the pod template quoted in a Job update error: JSON field names in Flotilla, Go names in Kubernetes
+  /(?<=template: Invalid value: )\{.*?\}(?=: field is immutable)/s,
   /(?<=\bEvent)\.events\.k8s\.io(?= ")/, // Kubernetes reports events under the core group, whichever group was used
 ];
 

@@ -8,7 +8,10 @@ import { PodTimer } from './node/pod-timer.js';
 const podsPerRound = 40;
 const minuteMs = 60_000;
 
-/** Memory is PSS, so that pages which processes share count once. */
+/**
+ * Measures the cluster's memory before and after pod churn, as proportional set size (PSS), so that shared
+ * pages count once.
+ */
 export const benchChurn: Command = new Command('churn')
   .description(`The default cluster's memory before and after creating and deleting pods, and after a rest`)
   .argument('[rounds]', `rounds of ${podsPerRound} pods`, (text) => parseInteger(text, { min: 1 }), 61)
@@ -39,7 +42,7 @@ async function measure(rounds: number, restMinutes: number): Promise<void> {
   }
 }
 
-/** Proportional sizes in bytes by component. */
+/** The proportional set size (PSS) of each component, in bytes. */
 function sizes(stateDir: string): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
   for (const { name, pssBytes } of clusterUsage(stateDir).values()) {

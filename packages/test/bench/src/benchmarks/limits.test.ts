@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { checkLimits } from './limits.js';
 
-test('each recorded time is checked against its own limit', () => {
+test('checkLimits passes a recorded duration only if it is below its limit', () => {
   const records = '{"name":"failover","ms":226.4,"limitMs":2000}\n{"name":"takeover","ms":10000,"limitMs":10000}\n';
   assert.deepEqual(checkLimits('faults.test.ts', records), [
     { passed: true, line: 'ok      226 ms, limit  2000 ms  failover' },
@@ -10,7 +10,7 @@ test('each recorded time is checked against its own limit', () => {
   ]);
 });
 
-test('a file that recorded no time does not pass', () => {
+test('checkLimits fails a test file that recorded no duration', () => {
   assert.deepEqual(checkLimits('faults.test.ts', ''), [
     { passed: false, line: 'NONE faults.test.ts recorded no time; install what its skipped tests require' },
   ]);

@@ -33,7 +33,10 @@ function check(files: readonly string[]): void {
   if (!verdicts.every(({ passed }) => passed)) process.exitCode = 1;
 }
 
-/** @param records what `recordDuration` wrote while the test file ran */
+/**
+ * Checks each duration that a test file recorded against its limit.
+ * @param records the JSON lines that `recordDuration` wrote
+ */
 export function checkLimits(file: string, records: string): { readonly passed: boolean; readonly line: string }[] {
   if (records === '') return [{ passed: false, line: `NONE ${file} recorded no time; install what its skipped tests require` }];
   return records

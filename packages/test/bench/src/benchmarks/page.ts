@@ -76,7 +76,7 @@ async function measure(context: BrowserContext, url: string): Promise<Round> {
   const cpu = await cpuOf(context, page);
   const startMs = performance.now();
   await page.goto(url, { waitUntil: 'commit' });
-  // Use a CSS selector: a query by role takes as long as the rendering.
+  // Use a CSS selector, because a query by ARIA role would take as long as the rendering that is being measured.
   await page.locator('.rows td a').first().waitFor();
   const firstMs = performance.now() - startMs;
   const firstCpuMs = await cpu();
@@ -100,7 +100,7 @@ async function cpuOf(context: BrowserContext, page: Page): Promise<() => Promise
   };
 }
 
-/** Runs in the page. */
+/** A browser script that scrolls the list by one step per animation frame. */
 const scroll = `new Promise((resolve) => {
   const box = document.querySelector('.rows');
   let left = ${frames};

@@ -25,7 +25,8 @@ export const access: Comparison<{ codes?: boolean }> = {
     let allowed = 0;
     const work = async () => {
       for (let request = requests.pop(); request !== undefined; request = requests.pop()) {
-        // Dry runs keep the objects of both servers alike, and the requests independent.
+        // Send writes as dry runs, so that Flotilla and the reference API server keep the same objects and
+        // requests do not affect each other.
         const target = request.method === 'GET' ? request.target : `${request.target}&dryRun=All`;
         const sent = { ...request, target, agent };
         const [our, their] = await Promise.all([ours('', sent), theirs('', sent)]);

@@ -44,7 +44,8 @@ class DefinitionComparison {
   }
 
   /**
-   * Sends a request to both servers. Some schemas crash the reference server or abort its request.
+   * Sends a request to Flotilla and to the reference API server. Some schemas make the latter crash or abort,
+   * which is returned as status code 0.
    */
   #askBoth(path: string, request?: Parameters<Ask>[1]): Promise<[Reply, Reply]> {
     const brokenOff: Reply = {
@@ -133,7 +134,7 @@ const extras: readonly Schema[] = [
   { subresources: { status: {}, scale: { specReplicasPath: '.spec.a', statusReplicasPath: '.status.a' } } },
 ];
 
-/** The class of a difference: the line with names and values masked. */
+/** The key by which similar differences are grouped: the report line with names and values masked. */
 function sortOf(line: string): string {
   return line
     .replace(/\[[^\]]*\]/g, '[]')

@@ -7,18 +7,20 @@ interface Cause {
 }
 
 /**
- * One line for each thing that only one server reports. Order is ignored, since Kubernetes visits
- * fields in random order.
+ * Compares Flotilla's response with Kubernetes', and returns one line per differing error, warning or field.
+ * Order is ignored, since Kubernetes visits fields in random order.
  */
 export function compareReplies(ours: Reply, theirs: Reply): string[] {
-  if (theirs.code === 0) return []; // Kubernetes aborts on selectable fields of a schema that it cannot parse
+  // Nothing to compare: Kubernetes aborted the request, as it does for `selectableFields` with a schema that
+  // it cannot parse.
+  if (theirs.code === 0) return [];
   if (ours.code !== theirs.code || ours.code >= 300) {
     const own = messagesOf(ours);
     const other = messagesOf(theirs);
     return [...missing(own, other).map((line) => `- ${line}`), ...missing(other, own).map((line) => `+ ${line}`)];
   }
   const [own, other] = [ours, theirs].map(({ headers, json }) => ({ warnings: sortedWarnings(headers['warning']), body: json }));
-  // Go encodes unset lists as null.
+  // Ignore `status.conditions`, because Kubernetes encodes the unset list as null.
   const known = differencesOf(own, other).filter(({ path }) => path !== '.body.status.conditions');
   return known.map(({ path, ours: a, theirs: b }) => `${path}: ${JSON.stringify(a)} | ${JSON.stringify(b)}`);
 }

@@ -60,7 +60,7 @@ function outcomeOf({ code, json }: Reply): object {
   if (json?.kind === 'Status') return { code, reason: json.reason, message: withoutOwnWords(json.message ?? '') };
   const { finalizers, deletionTimestamp, deletionGracePeriodSeconds, generation } = json?.metadata ?? {};
   const isTerminating = deletionTimestamp !== undefined;
-  // Kubernetes builds some finalizer lists from a set.
+  // Sort the finalizers, because Kubernetes builds some of these lists from an unordered set.
   return {
     code,
     finalizers: finalizers?.toSorted(),
@@ -77,7 +77,10 @@ async function run(server: Ask, path: string, { method, body }: Step): Promise<o
   return { reply: outcomeOf(reply), stored: outcomeOf(await server(path)) };
 }
 
-/** @returns the class and a description of the first difference */
+/**
+ * Creates an object in Flotilla and in Kubernetes, and sends both the same random requests.
+ * @returns a grouping key and a description of the first difference
+ */
 async function compareObject({ ours, theirs }: Servers, random: Random, name: string): Promise<[string, string] | undefined> {
   const { path, object } = pick(random, deletedKinds);
   const metadata = { name, finalizers: pick(random, finalizerLists) };

@@ -61,7 +61,7 @@ function isWhole({ how, manager, body }: Partial<Edit>): boolean {
   return how !== undefined && manager !== undefined && body !== undefined;
 }
 
-/** The class of a difference, with numbers and quoted values masked. */
+/** The key by which similar differences are grouped, with numbers and quoted values masked. */
 function sortOf({ kind }: EditedKind, { path, ours, theirs }: EditDisagreement): string {
   const place = path.replace(/^(\.owners\.)\w+/, '$1*');
   return [kind, place, shown(ours), shown(theirs)].join(' ').replace(/\d+|\\"[^"]*"/g, '*');

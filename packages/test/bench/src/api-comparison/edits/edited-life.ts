@@ -38,7 +38,8 @@ export async function compareEdits(
         ask(servers.ours, kind, name, edit),
         ask(servers.theirs, kind, name, edit).catch(() => undefined), // the reference server crashed
       ]);
-      if (theirs === undefined || theirs.code >= 500) return []; // the reference server returns 5xx for some client errors
+      // stop comparing, because the reference server returns 5xx for some client errors
+      if (theirs === undefined || theirs.code >= 500) return [];
       const written = { ours: versionOf(ours) !== versions.ours, theirs: versionOf(theirs) !== versions.theirs };
       const found = differencesOf(outcomeOf(ours), outcomeOf(theirs));
       if (found.length === 0 && ours.code < 300) {
@@ -86,7 +87,7 @@ function merged(target: unknown, change: unknown): unknown {
 }
 
 function outcomeOf({ code, json }: Reply): string {
-  // The message quotes the patched object with its fields in arbitrary order.
+  // Mask the patched object that an error message quotes, because its fields are in arbitrary order.
   return json?.kind === 'Status'
     ? (`${code} ${json.message}`.replace(/"\{\\".*\}":/s, '…').split('\n@@')[0] ?? '')
     : String(code);
@@ -97,8 +98,8 @@ function versionOf({ json }: Reply): string {
 }
 
 /**
- * The object, with its managedFields keyed by manager, since their order depends on the second of
- * each write.
+ * The response's object, with its managedFields keyed by field manager, because their list order depends on
+ * the timestamps of the writes.
  */
 function stateOf({ json }: Reply, pauseMs: number): Json {
   const { managedFields = [], ...metadata } = (json?.metadata ?? {}) as Json & { managedFields?: readonly Json[] };
@@ -107,7 +108,8 @@ function stateOf({ json }: Reply, pauseMs: number): Json {
     const seconds = pauseMs > 0 && typeof time === 'string' ? Math.round((Date.now() - Date.parse(time)) / pauseMs) : typeof time;
     return [[manager, operation, subresource, apiVersion].join(' '), { ...rest, time: seconds }];
   });
-  const object = JSON.parse(JSON.stringify(json), (_, value) => value ?? undefined); // the object comparison covers nulls
+  // drop nulls, which compare-objects.ts covers
+  const object = JSON.parse(JSON.stringify(json), (_, value) => value ?? undefined);
   return { ...object, metadata, owners: { ...Object.fromEntries(owners), count: managedFields.length } };
 }
 

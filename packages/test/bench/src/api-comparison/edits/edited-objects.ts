@@ -12,7 +12,7 @@ export interface EditedKind {
   /** Names of required fields, at any depth. */
   readonly needed: ReadonlySet<string>;
   readonly subresources: readonly ('status' | 'scale')[];
-  /** Strategic merge patches are for built-in kinds. */
+  /** Whether the kind supports strategic merge patches, as only built-in kinds do. */
   readonly strategic: boolean;
 }
 

@@ -5,7 +5,7 @@ type Json = Record<string, unknown>;
 
 export const editSorts = ['apply', 'replace', 'merge', 'strategic', 'json'] as const;
 
-/** One write to an object, as JSON so that it can be shrunk. */
+/** One write to an object. It is plain JSON, so that `shrink` can minimize a failing case. */
 export interface Edit {
   readonly how: (typeof editSorts)[number];
   readonly manager: string;
@@ -13,7 +13,7 @@ export interface Edit {
   readonly subresource?: 'status' | 'scale';
   /** The API version in which the edit is sent. */
   readonly apiVersion?: string;
-  /** A configuration, a patch, or for `replace` what is merged into the object that was read. */
+  /** An apply configuration, a patch or, for `replace`, the fields to merge into the current object before the PUT. */
   readonly body: unknown;
 }
 
@@ -35,8 +35,8 @@ export class RandomEdits {
     const random = this.#random;
     const possible = sorts.filter((sort) => sort !== 'strategic' || kind.strategic);
     const how = pick(random, possible.length === 0 ? (['merge'] as const) : possible);
-    // Applying a Scale makes Kubernetes lose field ownership from updates: it then has two entries
-    // for one manager and reads the last.
+    // Never use server-side apply on the scale subresource, because Kubernetes then loses field ownership
+    // from updates: it has two entries for one field manager and reads only the last.
     const subresources = kind.subresources.filter((name) => how !== 'apply' || name !== 'scale');
     const subresource = subresources.length > 0 && random.next() < 0.25 ? pick(random, subresources) : undefined;
     const portion = subresource === 'scale' ? { spec: { replicas: randomInt(random, 1, 4) } } : this.#portion(kind.whole, 0.6);

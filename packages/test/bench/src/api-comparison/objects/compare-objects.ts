@@ -61,18 +61,20 @@ async function lifeMaker({ theirs }: Servers, random: Random, run: string): Prom
       return value;
     };
     const created = vary(structuredClone({ metadata: {}, ...sampleObjects[`${group}/${plural}`] }) as Json);
-    // Clients do not set status on create, although some of it can slip through, such as a pod's
-    // QoS class.
+    // Omit status on create, as real clients do. Otherwise parts of it could be stored, such as a pod's QoS class.
     if (definition.statusOnCreate !== true) delete created['status'];
     const newName = () => sampleNames[`${group}/${plural}`] ?? `${run}-${++names}`;
     const replaced = vary(structuredClone(created));
-    // Only some kinds revalidate generateName on update, and real clients never change it.
+    // Omit generateName from the update, because only some kinds revalidate it and real clients never change it.
     delete (replaced['metadata'] as Json | undefined)?.['generateName'];
     return { definition, newName, created, replaced };
   };
 }
 
-/** @returns the smallest objects that still show the difference, and that difference */
+/**
+ * Minimizes a case on which Flotilla and Kubernetes differ.
+ * @returns the smallest objects that still show the difference, and that difference
+ */
 async function smallest(servers: Servers, life: ObjectLife, disagreement: Disagreement): Promise<[ObjectLife, Disagreement]> {
   const { step } = disagreement;
   const sort = sortOf(life, disagreement);
@@ -88,8 +90,8 @@ async function smallest(servers: Servers, life: ObjectLife, disagreement: Disagr
 }
 
 /**
- * The class of a difference: its kind and path, regardless of the step, numbers, quoted values and
- * object names. Metadata differences are shared by all kinds.
+ * The key by which similar differences are grouped: the kind and path, regardless of the step, numbers,
+ * quoted values and object names. Metadata differences are grouped across kinds.
  */
 function sortOf({ definition }: ObjectLife, { path, ours, theirs }: Disagreement): string {
   const place = path.replace('.body.rows[0].object', '.body').replace(/(k:\{|v:).*/, '*');

@@ -61,8 +61,8 @@ export async function compareLife(servers: Servers, life: ObjectLife, last?: str
 }
 
 /**
- * If the codes or messages differ, only that is reported. A 5xx from the reference server alone is
- * not a difference.
+ * Compares Flotilla's response with Kubernetes'. If the status codes or messages differ, only that is
+ * reported. A 5xx from Kubernetes alone is not a difference.
  */
 function compareReplies(ours: Reply, theirs: Reply): Difference[] {
   if (theirs.code >= 500 && ours.code < 500) return [];

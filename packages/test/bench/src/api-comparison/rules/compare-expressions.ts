@@ -16,7 +16,10 @@ interface Cause {
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
-/** @param group the API group of the temporary CRD that holds the expressions */
+/**
+ * Evaluates CEL expressions in Flotilla and in Kubernetes, and returns the mismatches.
+ * @param group the API group of the temporary CRD that holds the expressions
+ */
 export async function compareExpressions(
   servers: Servers,
   group: string,
@@ -33,7 +36,10 @@ export async function compareExpressions(
   ];
 }
 
-/** @returns undefined if a server aborts the request or rejects the batch */
+/**
+ * Compares a batch of CEL expressions as the validation rules of one CRD.
+ * @returns undefined if a server aborts the request or rejects the batch
+ */
 async function compareTogether(
   { ours, theirs }: Servers,
   group: string,

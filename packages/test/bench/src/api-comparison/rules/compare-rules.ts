@@ -4,7 +4,7 @@ import type { Comparison, Run } from '../comparison.js';
 import { compareExpressions } from './compare-expressions.js';
 import { RandomExpressions } from './random-expressions.js';
 
-/** Rules per CRD, since Kubernetes limits their total cost. */
+/** The number of CEL validation rules per CRD. It is bounded, because Kubernetes limits their total cost. */
 const rulesAtOnce = 50;
 
 type Flags = { readonly file?: string };

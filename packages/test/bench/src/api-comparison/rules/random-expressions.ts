@@ -133,8 +133,8 @@ function unify(declared: CelType, wanted: CelType, bound: Map<string, CelType>):
 }
 
 /**
- * @param anything supplies a type for an unbound type parameter; `asKey` requires a valid map key
- * type
+ * Replaces the type parameters in a CEL type with their bindings.
+ * @param anything supplies a type for an unbound type parameter; `asKey` requires a valid map key type
  */
 function substitute(type: CelType, bound: Map<string, CelType>, anything: (asKey: boolean) => CelType, asKey = false): CelType {
   switch (type.kind) {

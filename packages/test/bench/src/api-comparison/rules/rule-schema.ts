@@ -49,7 +49,7 @@ export const sample: Json = {
   free: { any: 1 },
 };
 
-/** The field in a rule's `fieldPath`, which identifies the rule's message. */
+/** The field name for a validation rule's `fieldPath`, by which an error is traced back to that rule. */
 export function memberOfRule(index: number): string {
   return `rule${index}`;
 }
@@ -59,7 +59,10 @@ export function indexOfMember(field: string): number | undefined {
   return index === undefined ? undefined : Number(index);
 }
 
-/** @param group must be unique, so that CRDs do not collide */
+/**
+ * Builds a CRD with the given CEL validation rules.
+ * @param group must be unique, so that CRDs do not collide
+ */
 export function definitionWith(group: string, rules: readonly Json[]): Json {
   const blamed = Object.fromEntries(rules.map((_, index) => [memberOfRule(index), { type: 'boolean' }]));
   const spec = { type: 'object', properties: { ...properties, ...blamed }, 'x-kubernetes-validations': rules };

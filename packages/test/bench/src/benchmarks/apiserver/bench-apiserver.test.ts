@@ -9,7 +9,7 @@ import { PodLoad } from './pod-load.js';
 
 const { test } = fileRequires(longRun, program('h2load'));
 
-test('h2load writes each pod once, and failed requests are never counted as a rate', async (t) => {
+test('PodLoad creates, patches and deletes each pod once, and throws instead of reporting a rate if requests fail', async (t) => {
   const server = await ServerUnderTest.start({ storeMembers: 1, storeTls: true });
   t.after(() => server.wipe());
   const load = await PodLoad.prepare(server);

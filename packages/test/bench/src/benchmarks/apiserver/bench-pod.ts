@@ -3,7 +3,7 @@ import type { ApiClient } from '@flotilla/client';
 
 export const benchNamespace = 'bench';
 
-/** Also creates the default service account, in case no controller does. Both may exist. */
+/** Creates the benchmark's Namespace, and its default ServiceAccount in case no controller does. Either may already exist. */
 export async function createBenchNamespace(client: ApiClient): Promise<void> {
   await client
     .resource(kinds.namespaces)

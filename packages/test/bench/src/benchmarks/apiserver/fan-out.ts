@@ -5,7 +5,7 @@ import { median } from '../measuring/statistics.js';
 import { benchNamespace as namespace } from './bench-pod.js';
 import type { LoadTarget } from './load-target.js';
 
-/** About as many as a kubelet has: one for each ConfigMap and Secret of its pods. */
+/** Each connection carries about as many watches as a kubelet's, which has one for each ConfigMap and Secret of its pods. */
 const watchesPerConnection = 50;
 const changes = 40;
 const lineFeed = 10;

@@ -42,7 +42,10 @@ export async function connectToRunning(url: string, { token, ca, cert, key }: Cr
   };
 }
 
-/** h2load cannot present a client certificate, so it acts as a service account that manages the namespace's pods. */
+/**
+ * Gets a token for a service account that may manage the benchmark's pods, because h2load cannot present a
+ * client certificate.
+ */
 async function requestToken(client: ApiClient): Promise<string> {
   const name = 'load-generator';
   const metadata = { name, namespace };

@@ -9,7 +9,7 @@ export class PodLoad {
   readonly #collection: string;
   #patches = 0;
 
-  /** The namespace must exist. */
+  /** The benchmark's Namespace must already exist; `prepare` creates it. */
   constructor(server: LoadTarget) {
     this.#server = server;
     this.#collection = `${server.url}/api/v1/namespaces/${benchNamespace}/pods`;

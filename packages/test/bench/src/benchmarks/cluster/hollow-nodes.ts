@@ -6,7 +6,7 @@ import { runHollowNode } from '@flotilla/kubelet/testing';
 import { Authority } from '@flotilla/pki';
 import { TestAuthority } from '@flotilla/process/testing';
 
-/** The argument of the hollow nodes process. */
+/** The settings of the process that runs the hollow (simulated) nodes, passed as a JSON argument. */
 export interface HollowNodesSpec {
   /** The cluster's CA. It signs a certificate for each node, so that authorization and flow control treat it as one. */
   readonly ca: { readonly certFile: string; readonly keyFile: string };
@@ -49,4 +49,4 @@ for (let i = 0; i < spec.count; i++) {
 }
 await Promise.race([asked, ...nodes]); // one failing node stops them all
 stop.abort();
-process.exit(0); // hundreds of connections need not be closed one by one
+process.exit(0); // exit immediately instead of closing hundreds of connections one by one

@@ -8,7 +8,7 @@ import type { DnsLoadResult, LoadSpec } from './specs.js';
 
 /** Clients share sockets, as the threads of a process share its port; a server may spread load by port. */
 const clientsPerSocket = 16;
-/** Query timeout, without which a lost datagram would stall its closed loop. */
+/** The query timeout. Without it, a client whose datagram is lost would never send its next query. */
 const lostAfterMs = 1_000;
 
 /** Generates closed-loop DNS load: each client sends its next query when the response arrives. */

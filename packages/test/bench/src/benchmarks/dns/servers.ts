@@ -18,8 +18,8 @@ export function isInstalled(coredns: string): boolean {
 }
 
 /**
- * `flotilla dns` of the cluster.
- * @param upstream `address:port`
+ * Starts `flotilla dns` against the test cluster.
+ * @param upstream the upstream resolver's `address:port`
  */
 export function startOurs(cluster: TestCluster, address: string, upstream: string): Promise<ServerUnderTest> {
   const flags = [`--kubeconfig=${cluster.kubeconfig}`, `--bind-address=${address}`, `--port=${port}`, `--upstream=${upstream}`];

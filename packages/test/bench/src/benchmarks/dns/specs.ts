@@ -12,7 +12,7 @@ export interface Target {
 
 /** The generator's argument. Each client is a closed loop with one query in flight. */
 export interface LoadSpec extends Target {
-  /** Queried round-robin. */
+  /** The DNS names to query, in round-robin order. */
   readonly names: readonly string[];
   readonly type: number;
   /** The expected response code; all others count as failures. */

@@ -47,7 +47,10 @@ async function measure(cluster: WorkerSpec['cluster'], options: Options): Promis
   process.exitCode = 1;
 }
 
-/** No route leads out of a worker's namespaces, and every process and mount in them ends with it. */
+/**
+ * Runs a benchmark worker in its own Linux network, PID and mount namespaces, so that it cannot reach other
+ * hosts and leaves no processes or mounts behind.
+ */
 async function runWorker(spec: WorkerSpec, onOutcome: (outcome: Outcome) => void): Promise<boolean> {
   const namespaces = ['--net', '--pid', '--kill-child', '--mount-proc', 'sh', '-c', 'ip link set lo up && "$@"; exit $?', 'sh'];
   const program = [process.execPath, fileURLToPath(new URL('./worker.js', import.meta.url)), JSON.stringify(spec)];

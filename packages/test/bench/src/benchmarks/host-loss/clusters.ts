@@ -21,26 +21,30 @@ export const hostsOf = {
   machines: ['cp1', 'cp2', 'cp3', 'n1', 'n2'],
 } as const;
 
-/** The local cluster's load balancer has no network namespace that could be cut off. */
+/**
+ * Whether a fault can be injected into a host. The local cluster's load balancer cannot be partitioned,
+ * because it has no network namespace of its own.
+ */
 export function isPossible(fault: Fault, host: string): boolean {
   return fault !== 'cut' || host !== 'loadbalancer';
 }
 
-/** A cluster whose hosts can be lost. */
+/** A cluster into which the benchmark can inject host failures. */
 export interface LosableCluster {
   readonly kubeconfig: string;
   /** The nodes that run application pods. */
   readonly nodes: readonly string[];
   processes(): Promise<readonly HostProcess[]>;
   /**
-   * @param processes the names of those on the host
-   * @returns a function that undoes the fault
+   * Injects a fault into a host.
+   * @param processes the names of the host's processes
+   * @returns a function that reverts the fault
    */
   inject(fault: Fault, host: string, processes: readonly string[]): Promise<() => Promise<unknown>>;
   end(): Promise<void>;
 }
 
-/** The default cluster of `flotilla up`. Its `stop` is graceful. */
+/** Starts the default cluster of `flotilla up`. In it, the `stop` fault shuts a host's processes down gracefully. */
 export async function startLocal(): Promise<LosableCluster> {
   const cluster = await TestCluster.start({ hosts: 'namespaces', bare: true });
   const flotilla = async (command: string, ...args: readonly string[]) => {
@@ -60,7 +64,7 @@ export async function startLocal(): Promise<LosableCluster> {
   };
 }
 
-/** Three control planes and two nodes. Their `stop` is a power cut. */
+/** Starts three control plane machines and two nodes. On them, the `stop` fault simulates a power cut. */
 export async function startMachines(directory: string, hasVirtualIp: boolean): Promise<LosableCluster> {
   const machines = await TestMachines.start(...hostsOf.machines);
   const shell = async (host: string, script: string) => (await machines.output(host, 'sh', '-c', script)).trim();

@@ -18,7 +18,7 @@ import { eventually } from '@flotilla/testing';
 import type { Row } from '../measuring/report.js';
 import type { Fault, HostProcess, LosableCluster } from './clusters.js';
 
-/** How long the clients are watched after the limit. */
+/** How long the clients are observed after the tolerated interruption (`interruptionLimitMs`) has passed. */
 const observedMs = 6_000;
 const recoveryMs = 240_000;
 const deletionMs = 60_000;
@@ -29,7 +29,7 @@ export interface Outcome {
   readonly violations: readonly string[];
 }
 
-/** Loses one host of a healthy cluster, and measures what the clients on the other hosts see. */
+/** Injects a fault into one host of a healthy cluster, and measures the disruption for clients on the other hosts. */
 export async function runTrial(cluster: LosableCluster, witness: string, fault: Fault, host: string): Promise<Outcome> {
   const processes = await eventually('all processes are healthy', () => healthyProcesses(cluster), recoveryMs, 2_000);
   const own = processes.filter((process) => process.host === host);
@@ -52,7 +52,8 @@ export async function runTrial(cluster: LosableCluster, witness: string, fault: 
       own.map(({ name }) => name),
     );
     await sleep(Math.max(0, faultMs + interruptionLimitMs - Date.now()));
-    // The controllers of a local cluster reach the API only through its one load balancer.
+    // Skip the Namespace deletion while the load balancer is down, because a local cluster's controllers
+    // reach the API only through it.
     const canDelete = host !== 'loadbalancer';
     const [deletedMs] = await Promise.all([canDelete ? deleteNamespace(client, namespace) : Number.NaN, sleep(observedMs)]);
     const endMs = Date.now() - recordDelayMs;
@@ -91,7 +92,7 @@ async function healthyProcesses(cluster: LosableCluster): Promise<readonly HostP
   return processes;
 }
 
-/** Every endpoint is back, and every client's latest requests succeeded. */
+/** Asserts that every endpoint is ready and that every client's latest requests succeeded. */
 async function checkSteady({ nodes }: LosableCluster, client: ApiClient, witness: string): Promise<void> {
   const { items } = await client.resource(resourceTypes.endpointSlices).list({ signal: AbortSignal.timeout(requestMs) });
   for (const { metadata, endpoints } of items)
@@ -103,7 +104,10 @@ async function checkSteady({ nodes }: LosableCluster, client: ApiClient, witness
   assert.deepEqual(unsteadyProbes(readResults(witness, nodes, Date.now() - 5_000), nodes, 3), []);
 }
 
-/** @returns when the namespace was gone, or NaN if it stayed */
+/**
+ * Deletes a Namespace and waits until it is gone.
+ * @returns that time in epoch milliseconds, or NaN on an error or timeout
+ */
 async function deleteNamespace(client: ApiClient, name: string): Promise<number> {
   const namespaces = client.resource(resourceTypes.namespaces);
   const isGone = () => assert.rejects(namespaces.get(name, { signal: AbortSignal.timeout(requestMs) }), /not found/);

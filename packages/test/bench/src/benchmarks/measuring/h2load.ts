@@ -6,7 +6,7 @@ import { requiredProgram } from '../../servers/programs.js';
 import { totalCpuMs } from './process-usage.js';
 
 export interface Load {
-  /** Each connection requests them in this order, and starts over after the last. */
+  /** The URLs that each connection requests in order, starting over after the last. */
   readonly urls: readonly string[];
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-/** One row of the table: the measure, its subject and the named figures. */
+/** One row of a benchmark report: what was measured, on which system or workload, and the resulting values by name. */
 export interface Row {
   readonly measure: string;
   readonly subject: string;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { table } from './rounds.js';
 
-test('a row has the median and range of each subject, and the ratio of the medians', () => {
+test("a results table row shows each benchmarked system's median and range, and the ratio of the medians", () => {
   const rounds = (...rates: number[]) => rates.map((rate) => ({ 'requests/s': rate }));
   assert.equal(
     table(['a', 'b'], [rounds(9_000, 1_500.4, 1_200), rounds(500, 500, 500)]),

@@ -1,12 +1,12 @@
 import type { Row } from './report.js';
 import { median } from './statistics.js';
 
-/** One round's figures, by a name that includes the unit. */
+/** The values measured in one repetition of a benchmark, keyed by a name that includes the unit. */
 export type Figures = Readonly<Record<string, number>>;
 
 /**
- * Measures the subjects in turns, and prints a Markdown table of medians and ranges. With two subjects, the last column is the ratio of
- * the first one's median to the second one's.
+ * Benchmarks several systems (`subjects`) alternately, and prints a Markdown table of medians and ranges.
+ * With two systems, the last column is the ratio of the first one's median to the second one's.
  */
 export async function inTurns<Name extends string>(
   subjects: readonly Name[],
@@ -20,7 +20,10 @@ export async function inTurns<Name extends string>(
   console.log(output === 'json' ? JSON.stringify(jsonRows(subjects, results), undefined, 2) : `\n${table(subjects, results)}\n`);
 }
 
-/** The medians, with one row per subject and measure. A figure's name is its measure, a comma and its unit. */
+/**
+ * Builds the JSON report: one row of medians per benchmarked system and metric. Result names have the form
+ * `<metric>, <unit>`.
+ */
 function jsonRows(subjects: readonly string[], results: readonly (readonly Figures[])[]): Row[] {
   return subjects.flatMap((subject, index) => {
     const rounds = results[index] ?? [];
@@ -33,7 +36,10 @@ function jsonRows(subjects: readonly string[], results: readonly (readonly Figur
   });
 }
 
-/** @param results for each subject, its rounds */
+/**
+ * Formats medians and ranges as a Markdown table.
+ * @param results for each benchmarked system, the values of each repetition
+ */
 export function table(subjects: readonly string[], results: readonly (readonly Figures[])[]): string {
   const header = ['Measure', ...subjects, ...(subjects.length === 2 ? ['Ratio'] : [])];
   const rows = Object.keys(results[0]?.[0] ?? {}).map((name) => {

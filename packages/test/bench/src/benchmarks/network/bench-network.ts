@@ -24,7 +24,7 @@ const connections = 5_000;
  * a Service works.
  */
 const attemptMs = 100;
-/** The proxy batches changes within 100 ms, and each change must be measured separately. */
+/** The pause between changes. It exceeds the proxy's 100 ms batching window, so that each change is measured separately. */
 const changePauseMs = 150;
 const insideVariable = 'FLOTILLA_BENCH_NETWORK';
 
@@ -77,7 +77,10 @@ async function measure(sizes: Sizes, report: Report): Promise<void> {
   }
 }
 
-/** Every endpoint is an address of this host, so that one server answers for all. */
+/**
+ * Sets up the benchmark's network namespace. The whole pod CIDR is routed locally, so that one server
+ * responds for every endpoint.
+ */
 async function makeNetwork(): Promise<void> {
   const commands = [
     'link set lo up',
@@ -145,7 +148,7 @@ async function benchPolicies(
   await inForce;
   await sleep(2_000); // let the last policies take effect and the proxy become idle
   const subject = `${policies} over ${pods} pods`;
-  // Even-numbered policies select a pod on this node.
+  // Update only even-numbered policies, because those select a pod on this node.
   const change = (i: number) => resource.update(objects.benchPolicy((i * 2) % policies, 9_000 + i));
   const figures = await timeChanges(changes, change, kernel);
   report.add({

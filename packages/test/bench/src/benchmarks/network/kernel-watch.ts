@@ -16,7 +16,7 @@ export class KernelWatch {
     });
   }
 
-  /** When the next transaction was seen, on the clock of `performance`. */
+  /** Resolves with the `performance.now()` time at which the next nftables transaction is seen. */
   next(): Promise<number> {
     return new Promise((resolve) => this.#waiting.add(resolve));
   }

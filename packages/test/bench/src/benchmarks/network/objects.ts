@@ -27,7 +27,10 @@ export function benchService(index: number): Service {
   return { apiVersion: 'v1', kind: 'Service', metadata: { namespace, name: `web-${index}` }, spec };
 }
 
-/** @param version changing it changes the first endpoint */
+/**
+ * Builds the EndpointSlice of one benchmark Service.
+ * @param version selects the first endpoint's address; vary it to cause an update
+ */
 export function benchSlice(index: number, version = 0): EndpointSlice {
   const first = index * endpointsPerService;
   return {
@@ -44,7 +47,7 @@ export function benchSlice(index: number, version = 0): EndpointSlice {
   };
 }
 
-/** A pod for the policies; a tenth of them is on this node. */
+/** Builds a pod for the benchmark's NetworkPolicies to select. One in ten is on this node. */
 export function benchPeer(index: number): Pod {
   const group = `g${Math.floor(index / podsPerPolicy)}`;
   return {

@@ -9,7 +9,7 @@ import type { Target } from '../../servers/target.js';
 import { writeKubeconfig } from '../../servers/write-kubeconfig.js';
 import { nodeName, podRange } from './objects.js';
 
-/** `flotilla proxy` in the network of this process. */
+/** Runs `flotilla proxy` in this process's network namespace. */
 export class ProxyUnderTest {
   readonly #folder = mkdtempSync(join(tmpdir(), 'flotilla-network-'));
   #child: ChildProcess | undefined;

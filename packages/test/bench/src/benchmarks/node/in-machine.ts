@@ -1,5 +1,5 @@
-// A program that runs in a machine of its own: `in-machine.js MACHINE KUBELET DIRECTORY full|quick`, with an empty KUBELET for Flotilla's.
-// It writes its rows to `DIRECTORY.json`.
+// Runs the node benchmark inside a test machine, and writes the results to `DIRECTORY.json`. Usage:
+// `in-machine.js MACHINE KUBELET DIRECTORY full|quick`; an empty KUBELET selects Flotilla's kubelet.
 
 import { writeFileSync } from 'node:fs';
 import { kinds } from '@flotilla/api';

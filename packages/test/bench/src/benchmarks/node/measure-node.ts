@@ -8,7 +8,10 @@ import { PodTimer } from './pod-timer.js';
 const sizes = { full: { singles: 20, batches: 5 }, quick: { singles: 3, batches: 1 } } as const;
 const batchSize = 30;
 
-/** The processes that stay beside a container's own, by command line: parents and namespace holders; runc, crun, and containerd's shim and pause. */
+/**
+ * Command line patterns of the helper processes that run alongside containers: Flotilla's container.sh and
+ * pause process, and runc, crun, and containerd's shim and pause process.
+ */
 const helpers = {
   Flotilla: /\/container\.sh |^sleep infinity $/,
   others: /\/(runc|crun) --root |containerd-shim|^\/bin\/sleep 2147483647 $/,
