@@ -89,8 +89,8 @@ export const controllers: readonly Controller[] = [
 ];
 
 /**
- * The controllers that `--controllers` enables: `*` the default ones, `name` this one, `-name` not this one. The first entry
- * that names a controller decides.
+ * Selects the controllers that `--controllers` enables. `*` enables the default controllers, `foo` enables
+ * the controller foo, and `-foo` disables it. The first entry that names a controller takes precedence.
  * @throws RangeError for an unknown name
  */
 export function selectControllers(patterns: readonly string[], all: readonly Controller[] = controllers): readonly Controller[] {

@@ -122,7 +122,7 @@ describe('CRDs that are created while the controllers run', () => {
       asked++;
       return { code: 404, reason: 'NotFound' };
     };
-    // An uncached UID forces a live read of the owner.
+    // Refer to an owner UID that is not cached, so that the garbage collector must read the owner from the API server.
     await maps().create(map('cargo', owners('Boat', 'example.com/v1', { ...owner.metadata, uid: 'another' })));
     await eventually('asked repeatedly', () => asked > 2);
     assert.deepEqual(names(kinds.configMaps), ['cargo']);
@@ -159,7 +159,7 @@ describe('CRDs that are created while the controllers run', () => {
     const looks = () => cluster.requests.filter((line) => line === 'GET /apis').length;
     const before = looks();
     await undefine();
-    // The start of a second refresh shows that the first has applied the removal.
+    // Wait for two discovery requests: the second proves that the first has finished processing the CRD's deletion.
     await eventually('it is noticed', () => looks() >= before + 2);
     cluster.breakConnections();
     await eventually(

@@ -96,8 +96,8 @@ for (const last of ['claim', 'volume'] as const)
     const attachments = () => cluster.storage.list(kinds.volumeAttachments, '').length;
     await create[last === 'claim' ? 'volume' : 'claim']('late');
     await Promise.all([create.claim('early'), create.volume('early')]);
-    // One node per pod: the attachment for `early` then shows that both pods were seen, without
-    // requeueing the node of `late`.
+    // Give each pod its own node. The attachment for the pod `early` then proves that the controller has seen
+    // both pods, and does not requeue the node of the pod `late`.
     for (const name of ['late', 'early']) {
       await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name, annotations }, spec: {} });
       const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: name } }];

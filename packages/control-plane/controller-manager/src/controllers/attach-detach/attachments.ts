@@ -10,7 +10,10 @@ const volumeIndex = 'volume';
 /** The cached VolumeAttachments, plus those whose creation the cache may not show yet. */
 export class Attachments {
   readonly #informer: Informer<VolumeAttachment>;
-  /** Node names by attachment name. A failed create stays here, because it may have succeeded. */
+  /**
+   * Maps VolumeAttachments that were requested but are not cached yet to their node names. The entry of a
+   * failed create is kept, because the server may still have created the object.
+   */
   readonly #pending = new Map<string, string>();
 
   constructor(informer: Informer<VolumeAttachment>) {
@@ -25,7 +28,7 @@ export class Attachments {
     return this.#informer.byIndex(attachedNodeIndex, nodeName).filter(isManaged);
   }
 
-  /** The other nodes that have the volume, or may be about to get it. */
+  /** Returns the other nodes for which a VolumeAttachment of this volume exists or is being created. */
   otherNodesOf(volume: WantedVolume, nodeName: string): readonly string[] {
     // A VolumeAttachment has the volume handle only in its hashed name, so compute that name for
     // each node.
@@ -56,8 +59,8 @@ export class Attachments {
   }
 
   /**
-   * Forgets the node's pending attachments that are no longer wanted and were never created.
-   * @returns whether that has freed a volume
+   * Stops tracking the node's pending VolumeAttachment creates that no pod needs and that never took effect.
+   * @returns true if any was dropped, which frees its volume for other nodes
    */
   async dropAbandoned(nodeName: string, wanted: ReadonlyMap<string, unknown>, signal: AbortSignal): Promise<boolean> {
     const abandoned = [...this.#pending].filter(([name, node]) => node === nodeName && !wanted.has(name));

@@ -97,7 +97,7 @@ test('attaches two PersistentVolumes with the same handle to one node at a time'
   assert.equal(attachment('disk', 'a'), undefined);
 });
 
-test('keeps the volume of a pod whose PersistentVolume and claim are deleted', async () => {
+test("keeps a pod's volume attached after its PersistentVolume and claim are deleted", async () => {
   await mountData();
   storage().delete(kinds.persistentVolumes, '', 'data', {});
   storage().delete(kinds.persistentVolumeClaims, namespace, 'data', {});
@@ -117,7 +117,7 @@ test('waits for the unmount of a volume whose PersistentVolume and pod are delet
   await eventually('it is detached', () => attachment('data', 'a') === undefined);
 });
 
-test('keeps a volume attached that a deleted node reported in use', async () => {
+test('does not immediately detach a volume from a deleted Node that listed it in volumesInUse', async () => {
   await mountData();
   putVolume('idle');
   putPod('idle', 'a', 'idle');
@@ -129,7 +129,7 @@ test('keeps a volume attached that a deleted node reported in use', async () => 
   assert.ok(attachment('data', 'a'));
 });
 
-test('attaches nothing through a pending, misbound or foreign ephemeral claim', async () => {
+test('attaches no volume for a Pending claim, a claim whose volume is bound elsewhere, or an ephemeral claim of another owner', async () => {
   putVolume('data');
   putVolume('other-scratch');
   putClaim('pending', 'data', 'Pending');
@@ -152,7 +152,7 @@ test('reports a rejected attachment, and still attaches the other volumes of the
   await eventually('it reports the cause', () => hasEvent(/^AttachVolume.Attach failed for volume "bad" : .*denied by policy/));
 });
 
-test('reserves a volume after a create with an unknown outcome, until its pod is gone', async () => {
+test('after a VolumeAttachment create times out, keeps the volume from other nodes until its pod is deleted', async () => {
   running.cluster.fault = (line) => (/^POST .*volumeattachments/.test(line) ? { code: 504, reason: 'Timeout' } : undefined);
   putVolume('data');
   putPod('first', 'a', 'data');
@@ -178,7 +178,7 @@ test('detaches the volume of a terminating pod once no container runs', async ()
   await eventually('it is detached', () => attachment('data', 'a') === undefined);
 });
 
-test('attaches a volume when the CSIDriver that waived attachment is deleted', async () => {
+test('attaches a volume once its CSIDriver with attachRequired: false is deleted', async () => {
   const metadata = { name: driver };
   storage().put(kinds.csiDrivers, {
     apiVersion: 'storage.k8s.io/v1',

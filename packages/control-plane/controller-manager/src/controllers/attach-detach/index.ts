@@ -75,7 +75,7 @@ export const attachDetachController: Controller = {
   },
 };
 
-/** The node of a pod with claims. */
+/** Returns the name of the pod's node, or an empty list if the pod is unscheduled or uses no PersistentVolumeClaim. */
 function nodeOfPod(pod: Persisted<Pod>): readonly string[] {
   return pod.spec.nodeName && claimNamesOf(pod).length > 0 ? [pod.spec.nodeName] : [];
 }

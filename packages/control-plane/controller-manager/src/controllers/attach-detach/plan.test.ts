@@ -83,11 +83,11 @@ const cases: Record<string, { state: State; expected: Partial<Record<keyof NodeP
     state: { node: node('Unknown', ['v'], ['node.kubernetes.io/out-of-service']), attachments: [attachment('v')] },
     expected: { detach: ['a-v by force'] },
   },
-  'detaches at once from a deleted node that did not use the volume': {
+  'detaches a volume immediately from a deleted node that did not list it in volumesInUse': {
     state: { node: undefined, deletedNode: node('True'), attachments: [attachment('v')] },
     expected: { detach: ['a-v'] },
   },
-  'waits six minutes for a deleted node that used the volume, even if it was ready': {
+  'waits six minutes before it detaches a volume in use from a deleted node, even if the node was ready': {
     state: { node: undefined, deletedNode: node('True', ['v']), attachments: [attachment('v')] },
     expected: { volumesAttached: ['kubernetes.io/csi/d^v'], againMs: 6 * minute },
   },
@@ -105,7 +105,7 @@ const cases: Record<string, { state: State; expected: Partial<Record<keyof NodeP
     state: { node: undefined, attachments: [attachment('v'), attachment('w', false)] },
     expected: { detach: ['a-w'], againMs: 6 * minute },
   },
-  'recognizes a volume in use whose handle contains the separator': {
+  'recognizes a volume in volumesInUse whose handle contains the "^" separator': {
     state: { node: node('True', ['a^b/c']), attachments: [attachment('a^b/c')] },
     expected: { volumesAttached: ['kubernetes.io/csi/d^a^b/c'] },
   },

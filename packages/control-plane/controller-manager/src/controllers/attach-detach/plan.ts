@@ -21,10 +21,10 @@ export interface NodeState {
   readonly node: Persisted<Node> | undefined;
   /** The last state of a deleted Node; undefined if this process never saw it. */
   readonly deletedNode: Persisted<Node> | undefined;
-  /** By attachment name. */
+  /** The volumes that the node's pods need, by VolumeAttachment name. */
   readonly wanted: ReadonlyMap<string, WantedVolume>;
   readonly attachments: readonly Persisted<VolumeAttachment>[];
-  /** Whether another node has the volume, or is about to get it. */
+  /** Whether the volume is attached, or being attached, to another node. */
   isElsewhere(volume: WantedVolume): boolean;
   /** Since when no pod has needed an attachment, by attachment name. */
   readonly unwantedSinceMs: ReadonlyMap<string, number>;
@@ -33,7 +33,7 @@ export interface NodeState {
 
 export interface Detachment {
   readonly attachment: Persisted<VolumeAttachment>;
-  /** Whether to ignore the node's `volumesInUse`. */
+  /** If true, the volume is detached even if the node still lists it in `volumesInUse`. */
   readonly isForced: boolean;
 }
 
@@ -76,7 +76,7 @@ export function planNode(state: NodeState): NodePlan {
   const waitsMs: number[] = [];
   for (const attachment of attachments) {
     const { name, deletionTimestamp } = attachment.metadata;
-    if (deletionTimestamp !== undefined) continue; // the driver is detaching it
+    if (deletionTimestamp !== undefined) continue; // the CSI driver is already detaching the volume
     const volume = wanted.get(name);
     const isAttached = attachment.status?.attached === true;
     if (volume === undefined) {
@@ -103,7 +103,10 @@ export function planNode(state: NodeState): NodePlan {
   };
 }
 
-/** Infinite for a ready node, whose kubelet will report the unmount. */
+/**
+ * Returns the time until a volume that may still be mounted is force-detached. It is Infinity for a ready
+ * node without the out-of-service taint, because its kubelet will report the unmount.
+ */
 function msUntilForced(attachment: string, { node, deletedNode, unwantedSinceMs, nowMs }: NodeState): number {
   const lastNode = node ?? deletedNode;
   if (lastNode !== undefined && taintsOf(lastNode).some(({ key }) => key === outOfServiceTaint)) return 0;

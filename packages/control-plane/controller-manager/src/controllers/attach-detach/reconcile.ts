@@ -8,14 +8,14 @@ import { multiAttachMessage } from './messages.js';
 import { byAttachmentName, type Detachment, type NodePlan, planNode, type WantedVolume } from './plan.js';
 import type { PodVolumes, VolumeUser } from './volumes.js';
 
-/** Bounds the memory for deduplicating events; beyond it, some are repeated. */
+/** The maximum number of recorded events that are tracked for deduplication. Beyond it, an event may be repeated. */
 const reportedMax = 10_000;
-/** How long the external attacher may be silent before pods get an event, as in Kubernetes. */
+/** How long to wait for the external attacher to report a result before pods get a timeout event, as in Kubernetes. */
 const attachTimeoutMs = 120_000;
 
 export interface AttachDetachDeps {
   readonly nodes: Informer<Node>;
-  /** Must have `nodeNameIndex`. */
+  /** The pod informer, to which the caller must have added `nodeNameIndex`. */
   readonly pods: Informer<Pod>;
   readonly attachments: Attachments;
   readonly podVolumes: PodVolumes;
@@ -27,7 +27,7 @@ export interface AttachDetachDeps {
 /** Reconciles nodes' VolumeAttachments. It needs a single worker, because nodes compete for volumes. */
 export class AttachDetach {
   readonly #deps: AttachDetachDeps;
-  /** By node name, then by attachment name. */
+  /** The time since which no pod has needed each VolumeAttachment, by node name and then by attachment name. */
   readonly #unwantedSinceMs = new Map<string, ReadonlyMap<string, number>>();
   /**
    * Deleted Nodes, kept while they have attachments: the machine may still be writing to its
@@ -35,7 +35,7 @@ export class AttachDetach {
    */
   readonly #deletedNodes = new Map<string, Persisted<Node>>();
   readonly #reported = new Set<string>();
-  /** Nodes that wait for a volume that another node has. */
+  /** The names of nodes that are waiting for a volume to be detached from another node. */
   readonly #blockedNodes = new Set<string>();
 
   constructor(deps: AttachDetachDeps) {
@@ -118,11 +118,11 @@ export class AttachDetach {
     for (const { pod, volumes } of users) {
       for (const [uniqueName, volume] of volumes) {
         if (before.includes(uniqueName) || !volumesAttached.includes(uniqueName)) continue;
-        // Deduplicate the event by attachment. With a stale Node the patch repeats, so `before` is
-        // not enough.
+        // Record the event once per pod and VolumeAttachment. Comparing with the previous `volumesAttached`
+        // is not enough, because an outdated cached Node makes the status patch repeat.
         const attachment = own.find(({ metadata }) => metadata.name === attachmentName(volume, name));
         if (!this.#isFirst(`${pod.metadata.uid}/${attachment?.metadata.uid ?? uniqueName}/attached`)) continue;
-        // Kubernetes' message ends with a space.
+        // The trailing space is deliberate: it matches Kubernetes' message.
         events.normal(pod, 'SuccessfulAttachVolume', `AttachVolume.Attach succeeded for volume "${volume.name}" `);
       }
     }
@@ -171,7 +171,10 @@ export class AttachDetach {
     }
   }
 
-  /** @returns the time until the next attachment times out, or Infinity */
+  /**
+   * Records an event on pods whose VolumeAttachment has had no result for `attachTimeoutMs`.
+   * @returns the time until the next attachment times out, or Infinity
+   */
   #reportTimeouts(
     own: readonly Persisted<VolumeAttachment>[],
     wanted: ReadonlyMap<string, WantedVolume>,

@@ -39,14 +39,17 @@ export function needsVolumes(pod: Persisted<Pod>): boolean {
  */
 export class PodVolumes {
   readonly #caches: VolumeCaches;
-  /** By node name, then by pod UID. */
+  /** The CSI volumes resolved so far for each pod, by node name and then by pod UID. */
   readonly #resolved = new Map<string, ReadonlyMap<string, VolumeUser>>();
 
   constructor(caches: VolumeCaches) {
     this.#caches = caches;
   }
 
-  /** @param pods all pods of the node; other pods are forgotten */
+  /**
+   * Returns the node's pods that need volumes attached, each with those volumes.
+   * @param pods all pods on the node; the cached volumes of pods that are not listed are dropped
+   */
   usersOn(nodeName: string, pods: readonly Persisted<Pod>[]): readonly VolumeUser[] {
     const before = this.#resolved.get(nodeName);
     const users = new Map<string, VolumeUser>();

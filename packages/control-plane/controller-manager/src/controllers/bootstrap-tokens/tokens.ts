@@ -13,13 +13,19 @@ function textOf({ data = {} }: Secret, name: string): string {
   return Buffer.from(data[name] ?? '', 'base64').toString();
 }
 
-/** @returns Infinity if the token does not expire, undefined if its expiration is malformed */
+/**
+ * Returns the time at which a bootstrap token expires.
+ * @returns Infinity if the token does not expire, undefined if its expiration is malformed
+ */
 export function expiryMs(secret: Secret): number | undefined {
   const text = textOf(secret, 'expiration');
   return text === '' ? Infinity : parseTime(text);
 }
 
-/** @returns undefined if the Secret is malformed, misnamed, expired or not enabled for signing */
+/**
+ * Reads the bootstrap token from a Secret, for signing `cluster-info`.
+ * @returns undefined if the Secret is malformed, misnamed, expired or not enabled for signing
+ */
 export function signingToken(secret: Secret, nowMs: number): BootstrapToken | undefined {
   const id = textOf(secret, 'token-id');
   const token = textOf(secret, 'token-secret');
@@ -31,7 +37,7 @@ export function signingToken(secret: Secret, nowMs: number): BootstrapToken | un
   return valid && textOf(secret, 'usage-bootstrap-signing') === 'true' ? { id, secret: token } : undefined;
 }
 
-/** A JWS with detached content; the verifier already has the payload. */
+/** Signs `content` with a bootstrap token. The result is a detached JWS: it omits the payload, which the verifier has. */
 export function detachedSignature(content: string, { id, secret }: BootstrapToken): string {
   const encode = (text: string) => Buffer.from(text).toString('base64url');
   const header = encode(JSON.stringify({ alg: 'HS256', kid: id }));

@@ -11,7 +11,7 @@ const { after, before, test } = fileRequires(program('openssl'));
 
 let running: RunningControllers;
 let authority: CertificateAuthority;
-/** The decision on each request, by name. */
+/** The approver's decision on each CertificateSigningRequest, by name. */
 const decisions = new Map<string, string>();
 
 before(async () => {
@@ -76,7 +76,7 @@ test("denies a bootstrap token's CSR for the name of a ready node", async () => 
   assert.equal(await decisionOn(await ask(kubeletClient, self('ready'))), 'AutoApproved');
 });
 
-test("a node gets its own proxy's certificate only", async () => {
+test("approves a CSR for a proxy's client certificate only if the proxy's own node requests it", async () => {
   const commonName = proxyIdentity.user('ready');
   const foreign = [
     await ask(proxyIdentity.signer, { username: 'system:node:down', commonName }),
@@ -90,11 +90,11 @@ test("a node gets its own proxy's certificate only", async () => {
   );
 });
 
-test('a serving certificate for a reserved address is denied', async () => {
+test('denies a kubelet serving CSR for an IP address that is reserved for the cluster', async () => {
   assert.equal(await decisionOn(await ask(kubeletServing, { ...self('down'), hosts: ['10.0.0.100'] })), 'ReservedAddress');
 });
 
-test('renewing a serving certificate for a Service address requires the current one from the cluster CA', async () => {
+test("approves a serving CSR for a Service's address only if it includes the node's current certificate from the cluster CA", async () => {
   const hosts = ['10.0.0.1'];
   const renew = async (issuer: CertificateAuthority, node: string) => {
     const { cert } = await issuer.issue(

@@ -83,7 +83,7 @@ function currentCertificate({ metadata }: Request, asked: ParsedCsr, rootCa: str
     const isOwn = certificate.subject.split('\n').includes(`CN=${asked.commonName}`);
     return isOwn && certificate.verify(new X509Certificate(rootCa ?? '').publicKey) ? certificate : undefined;
   } catch {
-    return undefined; // a certificate is missing or malformed
+    return undefined; // the node's current certificate or the CA certificate is missing or malformed
   }
 }
 
@@ -144,7 +144,8 @@ async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): P
     );
     return done;
   }
-  if (signerName === kubeletServing) return done; // left to an administrator or another approver
+  // Leave a serving CSR pending, for an administrator or another approver to decide.
+  if (signerName === kubeletServing) return done;
   const tried = fitting.map(({ subresource }) => subresource).join(' ');
   if (tried !== '') throw new Error(`recognized csr "${key}" as [${tried}] but subject access review was not approved`);
   return done;

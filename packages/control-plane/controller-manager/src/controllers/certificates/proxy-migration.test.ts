@@ -7,7 +7,7 @@ import { proxyMigrationController } from './proxy-migration.js';
 
 const apiGroup = 'rbac.authorization.k8s.io';
 
-test("nodes lose the proxy's roles as they are upgraded, and cannot get them back", async (t) => {
+test("upgraded nodes are removed from the proxy's legacy ClusterRoleBindings, and are never added again", async (t) => {
   const { client, stop } = await startControllers([proxyMigrationController]);
   t.after(stop);
   const nodes = client.resource(kinds.nodes);

@@ -6,7 +6,10 @@ import { isControlPlane, nodeUserPrefix } from './serving-names.js';
 
 const name = 'proxy-identity-migration-controller';
 
-/** Earlier versions of `flotilla init` created these, for proxies that authenticate as their node. */
+/**
+ * The legacy ClusterRoleBindings that older `flotilla init` versions created for proxies that use their
+ * node's credentials.
+ */
 const servicesBinding = 'flotilla:node-proxier';
 const podsBinding = 'flotilla:node-network-policies';
 const legacyBindings = [servicesBinding, podsBinding];
@@ -39,15 +42,15 @@ export const proxyMigrationController: Controller = {
 };
 
 /**
- * The subjects that still need a legacy binding. A node can forge its version and annotations, so
- * the result never covers more than the binding does now. Subjects that an administrator added
- * stay.
+ * Returns the subjects that still need a legacy proxy ClusterRoleBinding. It never grants access to
+ * additional nodes, because a node can forge its version and annotations. Subjects that an administrator
+ * added are kept.
  */
 function remainingSubjects({ metadata, subjects = [] }: ClusterRoleBinding, nodes: readonly Node[]): Subjects {
   const waiting = nodes.filter(
     (node) => !isControlPlane(node) && node.metadata.annotations?.[proxyIdentity.annotation] === undefined,
   );
-  // kube-proxy on a stock node needs Services, but never pods.
+  // Nodes with the upstream kubelet keep only the binding for Services, because kube-proxy never reads pods.
   const users = waiting
     .filter((node) => metadata.name === servicesBinding || !hasStockKubelet(node))
     .map((node) => `${nodeUserPrefix}${node.metadata.name}`)
@@ -55,8 +58,8 @@ function remainingSubjects({ metadata, subjects = [] }: ClusterRoleBinding, node
   return subjects.flatMap((subject) => {
     if (subject.kind === 'User' && subject.name.startsWith(nodeUserPrefix)) return users.includes(subject.name) ? subject : [];
     if (subject.kind !== 'Group' || subject.name !== 'system:nodes') return subject;
-    // Keep the whole group bound: this role grants no more than a node's proxy has, and stock nodes
-    // that join later need it too.
+    // Keep `system:nodes` in the Services binding while any node needs it. The role grants no more than a
+    // node's proxy has anyway, and upstream Kubernetes nodes that join later need it too.
     if (metadata.name === servicesBinding) return users.length > 0 ? subject : [];
     return users.map((user) => ({ ...subject, kind: 'User', name: user }));
   });

@@ -36,7 +36,7 @@ const services = [
 ];
 const reserved = ['api.example.com', '*.api.example.com', '10.0.0.100', '10.96.0.0/16', '10.0.0.200-10.0.0.220', 'fd00::1'];
 
-/** The outcome for a node that reports exactly the name and address that it requests. */
+/** Returns `approved`, `pending` or the denial reason for a serving CSR whose name and address match those of its Node. */
 function outcome(name: string, address: string, wasCertified = false): string {
   const asked = {
     commonName: `system:node:${name}`,
@@ -54,11 +54,11 @@ function outcome(name: string, address: string, wasCertified = false): string {
   return objection === undefined ? 'approved' : (objection.denial ?? 'pending');
 }
 
-test("approves a node's own name and address", () => {
+test("approves a serving CSR for the node's own name and address", () => {
   for (const name of ['n', 'n.example.org', 'web.example.org']) assert.equal(outcome(name, '10.0.0.1'), 'approved', name);
 });
 
-test('denies the names of the API, control planes and Services', () => {
+test('denies a serving CSR for a DNS name of the API server, a control plane node or a Service', () => {
   const ofApi = [
     'kubernetes',
     'kubernetes.default',
@@ -72,13 +72,13 @@ test('denies the names of the API, control planes and Services', () => {
   for (const name of [...ofApi, ...ofServices]) assert.equal(outcome(name, '10.0.0.1'), 'ReservedName', name);
 });
 
-test('denies the addresses of the API, control planes and Services in every spelling, also on renewal', () => {
+test('denies a serving CSR for an API server, control plane or Service IP in any notation, even on renewal', () => {
   const addresses = ['10.0.0.100', '10.0.0.3', '10.96.7.7', '10.200.0.1', '10.0.0.210', '127.0.0.1', '0.0.0.0'];
   for (const address of [...addresses, '::ffff:10.0.0.100', '::ffff:a60:1', 'fd00:0::0:1', '0:0:0:0:0:0:0:1'])
     assert.equal(outcome('n', address, true), 'ReservedAddress', address);
 });
 
-test("does not approve another node's name or address", () => {
+test("leaves a serving CSR for another node's name or address pending", () => {
   assert.equal(outcome('m.example.org', '10.0.0.1'), 'pending');
   for (const address of ['10.0.0.2', '::ffff:10.0.0.2']) assert.equal(outcome('n', address, true), 'pending', address);
 });
@@ -88,7 +88,7 @@ test("approves a Service's external address only for a node that already has a c
     assert.deepEqual([outcome('n', address), outcome('n', address, true)], ['pending', 'approved']);
 });
 
-test('does not approve a missing node, or hosts that the node does not report', () => {
+test('does not approve a serving CSR if the Node does not exist or does not report the requested hosts', () => {
   const ask = (name: string, dnsNames: readonly string[], addresses: readonly string[]) => {
     const asked = { commonName: `system:node:${name}`, organizations: [], dnsNames, addresses, emails: [], urls: [] };
     return servingObjection(asked, { nodes: others, services, reserved }, () => false)?.message ?? '';

@@ -16,7 +16,7 @@ export interface Neighbours {
 
 export interface Objection {
   readonly message: string;
-  /** The reason for denying the request. Without one it stays pending, because the conflict may end. */
+  /** The reason for the CSR's Denied condition. If unset, the CSR stays pending, because the problem may be temporary. */
   readonly denial?: string;
 }
 
@@ -34,9 +34,9 @@ const alwaysReserved = [
 ];
 
 /**
- * Why a kubelet must not get the serving certificate that it requests. A node chooses its name and
- * reports its addresses, so they count only if no other part of the cluster has them.
- * @param wasCertified whether the node's current certificate has an address
+ * Returns why a kubelet's serving CSR must not be approved, or undefined if it may be. A node chooses its own
+ * name and addresses, so they are trusted only if nothing else in the cluster uses them.
+ * @param wasCertified whether the node's current certificate already covers the given address
  */
 export function servingObjection(
   { commonName, dnsNames, addresses }: ParsedCsr,
@@ -58,7 +58,7 @@ export function servingObjection(
     const message = `${address} is reserved for the API, a control plane, Services or pods; give the node another address`;
     return { message, denial: 'ReservedAddress' };
   }
-  // Some clients compare an address with a certificate's DNS names.
+  // Also reject DNS names that are IP addresses, because some clients match an IP against a certificate's DNS names.
   const isTaken = (host: string) => forbidden.has(host) || isIP(host) !== 0 || isServiceName(host, services);
   const taken = dnsNames.find(isTaken);
   if (taken !== undefined) {
@@ -74,7 +74,8 @@ export function servingObjection(
   const shared = hosts.find((host) => ofOthers.has(host));
   if (shared !== undefined) return { message: `${shared} also belongs to another node` };
 
-  // Users may publish a Service on a node's address; that must not block the node's renewal.
+  // Allow a Service's external address if the node's current certificate already covers it. Otherwise a user
+  // who publishes a Service on a node's address would block that node's renewal.
   const published = new HostSet(services.flatMap(externalAddressesOf));
   const ofService = addresses.find((one) => published.has(one) && !wasCertified(one));
   return ofService === undefined ? undefined : { message: `${ofService} is an external address of a Service` };
@@ -84,7 +85,10 @@ export function isControlPlane({ metadata }: Node): boolean {
   return metadata.labels?.['node-role.kubernetes.io/control-plane'] !== undefined;
 }
 
-/** A node writes its addresses as free text, which must not be read as a range or a wildcard. */
+/**
+ * Returns the node's name and addresses. They are free text, so any that `HostSet` would parse as a range or
+ * wildcard is omitted.
+ */
 function hostsOf({ metadata, status }: Node): readonly string[] {
   const hosts = [metadata.name ?? '', ...(status?.addresses ?? []).map(({ address }) => address)];
   return hosts.filter((host) => isAddress(host) || (/^[\w.-]+$/.test(host) && !isAddress(host.split('-')[0] ?? '')));

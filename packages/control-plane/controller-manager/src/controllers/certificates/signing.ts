@@ -15,8 +15,8 @@ const workers = 5;
 /** Certificates are backdated by this much to tolerate clock skew. */
 const backdateMs = 5 * 60_000;
 /**
- * A shorter certificate gets its full duration from now. For longer ones, the backdating counts
- * toward the duration.
+ * A certificate with a duration below this threshold is valid for its full duration from now. For a longer
+ * one, the duration starts at the backdated `notBefore`.
  */
 const shortMs = 8 * 3_600_000;
 const durationMinMs = 10 * 60_000;
@@ -70,7 +70,11 @@ async function sign(key: string, deps: SigningDeps, signal: AbortSignal): Promis
   return done;
 }
 
-/** @param expirationSeconds the requested duration, which can only shorten `usualMs` */
+/**
+ * Computes a certificate's validity period.
+ * @param expirationSeconds the duration that the CSR requests, which is capped at the default duration
+ * `usualMs`
+ */
 export function validity(
   expirationSeconds: number | undefined,
   usualMs: number,
@@ -86,7 +90,10 @@ async function updateStatus(client: ApiClient, request: Request, signal: AbortSi
   await unlessGone(client.resource(resourceTypes.certificateSigningRequests).updateStatus(request, { signal }));
 }
 
-/** @throws if the files do not match, as when only one of them has been replaced so far */
+/**
+ * Reads the signing CA's certificate and private key.
+ * @throws if the key does not match the certificate, as when only one file has been replaced so far
+ */
 export async function readKeyPair({ certFile, keyFile }: SigningSettings): Promise<{ cert: string; key: string }> {
   const [cert, key] = await Promise.all([readFile(certFile, 'utf8'), readFile(keyFile, 'utf8')]);
   if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))

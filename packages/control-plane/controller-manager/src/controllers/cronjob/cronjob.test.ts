@@ -162,7 +162,7 @@ test('editing the schedule does not start a Job for a time in the past', async (
   t.after(stop);
   await eventually('the first sync', () => status()?.lastSuccessfulTime !== undefined && status()?.active === undefined);
   const cronJobs = client.resource(kinds.cronJobs);
-  // A second CronJob's warning shows that the controller has processed the earlier events.
+  // Waits until the controller has processed all earlier changes, by creating an invalid CronJob and awaiting its warning.
   const sync = async (name: string) => {
     const { spec } = await cronJobs.get('tick', { namespace });
     const metadata = { name, namespace };
@@ -179,7 +179,7 @@ test('editing the schedule does not start a Job for a time in the past', async (
   assert.equal(jobs().length, 1);
 });
 
-test('the scheduled timestamp is in spec.timeZone, and otherwise in UTC', () => {
+test("a Job's cronjob-scheduled-timestamp annotation uses spec.timeZone, or UTC if that is unset", () => {
   const metadata = { name: 'tick', uid: 'u', resourceVersion: '1', creationTimestamp: hourAgo };
   const timestamps = [{}, { timeZone: 'Europe/Vienna' }].map((zone) => {
     const spec = { schedule: '@hourly', jobTemplate: {}, ...zone };

@@ -38,7 +38,7 @@ export function nextTime(schedule: CronSchedule, offsetAt: ZoneOffset, afterMs: 
   let at = Math.floor(afterMs / quarterMs) * quarterMs;
   while (at < endMs) {
     const offset = offsetAt(at);
-    const local = new Date(at + offset); // its UTC fields hold the local time
+    const local = new Date(at + offset); // shifted so that the getUTC* methods return local time
     if (!schedule.months.has(local.getUTCMonth() + 1)) {
       at = skipTowards(at, Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1) - offset);
     } else if (!fitsDay(schedule, local)) {

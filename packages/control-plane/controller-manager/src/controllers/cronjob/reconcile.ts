@@ -22,7 +22,8 @@ export interface CronJobDeps {
   readonly cronJobs: Informer<CronJob>;
   readonly jobs: Informer<Job>;
   /**
-   * The resourceVersion of the last status write, by key. An older CronJob may lack active Jobs.
+   * The resourceVersion of the last status write, by CronJob key. A cached CronJob that is older is not
+   * reconciled, because its `status.active` may be incomplete.
    */
   readonly written: Map<string, string>;
   readonly recorder: EventRecorder;
@@ -91,7 +92,7 @@ async function write(
   signal: AbortSignal,
 ): Promise<void> {
   const { active, ...others } = status;
-  const said = active.length === 0 ? others : status; // the server omits an empty list
+  const said = active.length === 0 ? others : status; // omit an empty `active` list, as the API server does
   const { metadata } = await writeStatus(cronJobs.resource, cronJob, said, signal);
   written.set(key, metadata.resourceVersion);
 }

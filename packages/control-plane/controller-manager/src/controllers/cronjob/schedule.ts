@@ -34,7 +34,7 @@ export function timetableOf({ spec }: CronJob): Timetable | TimetableProblem {
 export interface Due {
   /** The most recent missed schedule time, if any. */
   readonly atMs?: number;
-  /** Whether so many starts were missed that the starting deadline or a clock is suspect. */
+  /** True if so many starts were missed that the user should check `startingDeadlineSeconds` and clock skew. */
   readonly tooMany: boolean;
   /** The next schedule time. */
   readonly nextMs: number;

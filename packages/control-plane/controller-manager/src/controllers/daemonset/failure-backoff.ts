@@ -20,7 +20,9 @@ export class FailureBackoff {
   }
 
   /**
-   * @returns the remaining delay in milliseconds, or 0 to proceed, which records another failure
+   * Checks whether the failed pod for this key may be replaced now. If so, records the failure and increases
+   * the backoff.
+   * @returns the remaining backoff in milliseconds, or 0 if the pod may be replaced
    */
   next(key: string): number {
     const nowMs = this.#clock.monotonicMs();
@@ -30,7 +32,7 @@ export class FailureBackoff {
     }
     const last = this.#failures.get(key);
     if (last !== undefined && nowMs - last.atMs < last.delayMs) return last.atMs + last.delayMs - nowMs;
-    this.#failures.delete(key); // keeps the map ordered by failure time
+    this.#failures.delete(key); // reinserting the key keeps the map ordered by failure time
     this.#failures.set(key, { atMs: nowMs, delayMs: last === undefined ? firstMs : Math.min(lastMs, 2 * last.delayMs) });
     return 0;
   }

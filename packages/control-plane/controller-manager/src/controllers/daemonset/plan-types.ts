@@ -1,7 +1,7 @@
 import type { Persisted, Pod } from '@flotilla/api';
 import type { Placement } from './placement.js';
 
-/** A node with a DaemonSet's placement and pods. */
+/** A node as one DaemonSet sees it: whether the daemon pod should run there, and which of its pods are there. */
 export interface DaemonNode extends Placement {
   readonly name: string;
   /**

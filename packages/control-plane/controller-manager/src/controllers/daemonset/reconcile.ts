@@ -35,7 +35,8 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
   const { update, all, collisionCount } = await reviseHistory(set, history, signal);
   const hash = update.metadata.labels?.[hashLabel] ?? '';
   const owned = await pods.claim(set, signal);
-  // Slow start and rolling updates stop at a rejected pod, so a retry varies the node order.
+  // Shuffle the nodes on a retry. Slow start and rolling updates stop at a rejected pod, so with a fixed
+  // order one node could block the others.
   const ordered = deps.queue.failures(key) > 0 ? shuffled(deps.nodes.list(), deps.random) : deps.nodes.list();
   const { nodes, lost } = surveyNodes(set, ordered, owned);
   const nowMs = clock.wallMs();
@@ -47,7 +48,7 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
     ...(observedGeneration !== undefined && { observedGeneration }),
   };
   const { status, nextAvailableMs } = observeDaemons(set, nodes, hash, counted, nowMs);
-  // Set before an error is thrown, so that the retry backoff does not delay availability.
+  // Schedule the requeue before anything throws, so that the retry backoff does not delay reporting a pod as available.
   if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
   await writeStatus(pods.owners.resource, set, status, signal);
   if (outcome?.error !== undefined) throw outcome.error;

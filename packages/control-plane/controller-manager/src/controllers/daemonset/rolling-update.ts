@@ -67,7 +67,7 @@ function surge(changes: readonly Change[], maxSurge: number, desired: number, is
   const replaced = surging.filter(({ updated }) => isAvailable(updated));
   const candidates = alone.filter(({ node, old }) => node.shouldRun && isAvailable(old));
   const broken = alone.filter(({ old }) => !isAvailable(old));
-  // On a node that is no longer eligible, an available pod stays until enough others are available.
+  // On a node that should no longer run the daemon, keep an available old pod until enough other pods are available.
   const leaving = alone.filter(({ node, old }) => !node.shouldRun && isAvailable(old));
   const available = changes.filter(({ old, updated }) => isAvailable(old ?? updated)).length;
   const gone = [

@@ -22,7 +22,8 @@ export function observeDaemons(
   const ready = pods.filter(podIsReady);
   const waits = ready.map((pod) => msUntilAvailable(pod, spec.minReadySeconds ?? 0, nowMs) ?? 0);
   const numberAvailable = waits.filter((wait) => wait === 0).length;
-  // Surge pods and misscheduled pods count here too, because a rolling update waits for them.
+  // Include surge pods and misscheduled pods in the time until the next pod is available, because a rolling
+  // update waits for them.
   const pending = nodes
     .flatMap((node) => node.pods.map((pod) => msUntilAvailable(pod, spec.minReadySeconds ?? 0, nowMs) ?? 0))
     .filter((wait) => wait > 0);

@@ -11,7 +11,7 @@ const namespace = 'default';
 const labels = { app: 'web' };
 const template = (image: string) => ({ metadata: { labels }, spec: { containers: [{ name: 'c', image }] } });
 
-/** Without `runPods`, no pod becomes ready and no rollout completes. */
+/** Starts the controllers. Unless the test also calls `runPods`, no pod becomes ready and no rollout completes. */
 async function start(t: TestContext) {
   const { cluster, client, stop } = await startControllers([deploymentController, replicaSetController]);
   t.after(stop);
@@ -75,7 +75,7 @@ test('a rollout is reported as complete although its old ReplicaSet cannot be de
   await eventually('the deletion is retried', () => storage.list(kinds.replicaSets, namespace).length === 1);
 });
 
-test('a pod that was copied to another namespace is no replica, and does not block a Recreate rollout', async (t) => {
+test('a pod that was copied to another namespace is not counted as a replica, and does not block a Recreate rollout', async (t) => {
   const { storage, create, patch, images } = await start(t);
   create('web', { strategy: { type: 'Recreate' } });
   await eventually('the first pod', () => images().includes('one'));
