@@ -18,7 +18,8 @@ const dataOnly = { 'content-security-policy': "default-src 'none'; sandbox", 'x-
  */
 export async function proxyToApi(upstream: Upstream, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
   const { raw, method, url, headers } = request;
-  if (apiPathOf(url) === undefined) throw statusErrors.notFoundPath(); // the prefix is percent-encoded
+  // The router also matches a percent-encoded route prefix, which `apiPathOf` does not accept.
+  if (apiPathOf(url) === undefined) throw statusErrors.notFoundPath();
   const upgrade = upgradeOf(raw);
   if (upgrade !== undefined) {
     proxyWebSocket(upstream, raw, upgrade.socket, upgrade.head);

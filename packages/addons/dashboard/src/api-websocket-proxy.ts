@@ -5,7 +5,10 @@ import type { Upstream } from './upstream.js';
 
 /** Browsers cannot set WebSocket headers, so Kubernetes accepts the token as a subprotocol. */
 const bearerPrefix = 'base64url.bearer.authorization.k8s.io.';
-/** A browser requires one of its subprotocols in the response, so the dashboard offers this one where the API has none. */
+/**
+ * A placeholder subprotocol for API endpoints that define none. Browsers require the handshake response to
+ * select one of the subprotocols that they offered.
+ */
 const plainProtocol = 'flotilla.local';
 
 /** Proxies a WebSocket to the API server: a watch, logs or exec. */

@@ -1,7 +1,7 @@
 import { type Draft, type PodSpec, parseQuantity, podAmounts, resourceTypes } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 
-/** Requested and allocatable, in cores and bytes. */
+/** A node's requested and allocatable amounts of CPU (in cores) or memory (in bytes). */
 type Share = [requested: number, allocatable: number];
 
 function amount(quantity = '0'): number {
@@ -9,7 +9,8 @@ function amount(quantity = '0'): number {
 }
 
 /**
- * By node name. Summed here, so that the browser does not have to load every pod's spec.
+ * Returns the requested and allocatable CPU and memory by node name. The server sums the requests, so that
+ * the browser does not have to load every pod's spec.
  * @throws StatusError
  */
 export async function capacity(client: ApiClient): Promise<Record<string, { cpu: Share; memory: Share }>> {
@@ -26,7 +27,7 @@ export async function capacity(client: ApiClient): Promise<Record<string, { cpu:
   for (const { spec } of pods.items) {
     const node = shares.get(spec.nodeName ?? '');
     if (node === undefined) continue;
-    const requests = podAmounts(spec as Draft<PodSpec>, 'requests'); // podAmounts does not mutate it
+    const requests = podAmounts(spec as Draft<PodSpec>, 'requests'); // The cast is safe: podAmounts only reads the spec.
     for (const resource of ['cpu', 'memory'] as const)
       node[resource][0] += amount(requests[resource]) + amount(spec.overhead?.[resource]);
   }

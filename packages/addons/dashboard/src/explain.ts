@@ -4,7 +4,10 @@ import { type Told, why } from '@flotilla/why';
 
 const kinds: readonly ResourceNames[] = Object.values(resourceTypes);
 
-/** The namespace of a cluster-scoped object is empty: `/why/namespaces//old`. */
+/**
+ * The path parameters of the `/why` route. For a cluster-scoped object, `namespace` is empty, as in
+ * `/why/namespaces//old`.
+ */
 export type ExplainPath = Readonly<Record<'plural' | 'namespace' | 'name', string>>;
 
 /**

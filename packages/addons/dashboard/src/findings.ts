@@ -1,7 +1,10 @@
 import type { ApiClient } from '@flotilla/client';
 import { diagnose, type Report } from '@flotilla/why';
 
-/** The core group is `core`, and the namespace of a cluster-scoped object is `-`. */
+/**
+ * The path parameters of the `/findings` route. The core group is written `core`, and the namespace of a
+ * cluster-scoped object `-`.
+ */
 export type FindingsPath = Readonly<Record<'group' | 'version' | 'plural' | 'namespace' | 'name', string>>;
 
 /**

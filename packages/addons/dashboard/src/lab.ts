@@ -10,7 +10,7 @@ const everything = {
 };
 
 /**
- * Sends a fault lab request to the supervisor of a local cluster.
+ * Sends a fault injection request to the supervisor that runs a local cluster's processes.
  * @throws StatusError unless the user is a cluster administrator
  */
 export async function callSupervisor(socketPath: string, method: string, path: string, client: ApiClient): Promise<unknown> {
@@ -23,7 +23,8 @@ export async function callSupervisor(socketPath: string, method: string, path: s
       });
       response.once('end', () => {
         try {
-          const body = JSON.parse(text) as { readonly message?: string }; // the supervisor's own format
+          // The cast is safe, because Flotilla's process supervisor defines this format.
+          const body = JSON.parse(text) as { readonly message?: string };
           const code = response.statusCode ?? 500;
           if (code >= 400) reject(new StatusError(code, 'InternalError', body.message ?? text));
           else resolve(body);

@@ -9,10 +9,10 @@ export const podConnectTimeoutMs = 15_000;
 /** A proxied pod web page is closed after this long without use. */
 export const podPageIdleMs = 15 * 60_000;
 /**
- * Open pod pages per user, and in total. At the per-user limit, a new page closes that user's least
- * recently used one.
+ * The maximum number of proxied pod web pages per user, and in total. At the per-user limit, a new page
+ * closes that user's least recently used one.
  */
 export const podPagesOfPersonMax = 20;
 export const podPagesMax = 500;
-/** Unused single-use links per pod page. */
+/** The maximum number of unredeemed single-use links to one proxied pod web page. Above it, the oldest is revoked. */
 export const podPageKeysMax = 20;

@@ -92,7 +92,7 @@ test("proxies API requests with the user's credentials, and rejects its own rout
   assert.equal((await fetch(`${url}/sign-in`, post)).status, 413);
 });
 
-test('/findings and /capacity require authentication, and the text route still returns lines', async () => {
+test('/findings and /capacity require authentication, and /why returns the same cause as /findings in lines of text', async () => {
   cluster.storage.create(kinds.services, 'default', {
     metadata: { name: 'lonely' },
     spec: { selector: { a: 'b' }, ports: [{ port: 80 }] },
@@ -132,7 +132,7 @@ test('every client-side route serves the dashboard with a strict CSP and an ETag
   assert.equal((await fetch(url, { method: 'DELETE' })).status, 405);
 });
 
-test("a pod page's host serves no dashboard routes, and rejects requests without its key or cookie", async () => {
+test('the host name of a proxied pod port serves no dashboard routes, and rejects requests without a valid key or cookie', async () => {
   const ask = (path: string, headers: Record<string, string>) =>
     new Promise<[code: number | undefined, text: string]>((resolve, reject) => {
       const asked = request({ host, port: 8480, path, headers }, async (answer) => {
@@ -219,7 +219,7 @@ test("reads a store member's Raft state from its metrics, for authorized users o
   assert.equal((await ask()).status, 403);
 });
 
-test('the fault lab forwards requests to the supervisor only for cluster administrators', async (context) => {
+test('fault injection requests reach the process supervisor only if the user is a cluster administrator', async (context) => {
   const asked: string[] = [];
   const supervisor = createServer((request, response) => {
     asked.push(`${request.method} ${request.url}`);

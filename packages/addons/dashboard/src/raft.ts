@@ -32,7 +32,10 @@ export async function raftMembers(urls: readonly string[], client: ApiClient): P
   return Promise.all(urls.map(readMember));
 }
 
-/** @param entry `URL` or `NAME=URL` */
+/**
+ * Reads one store member's Raft state from its metrics.
+ * @param entry the member's metrics address, as `URL` or `NAME=URL`
+ */
 async function readMember(entry: string): Promise<RaftMember> {
   const [, name, url = entry] = /^([\w.-]+)=(.*)$/.exec(entry) ?? [];
   const member = { ...(name !== undefined && { name }), address: new URL(url).host };

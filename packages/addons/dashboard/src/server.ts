@@ -54,7 +54,7 @@ export async function serveDashboard(options: ServerOptions): Promise<() => Prom
         .send(status);
     },
   });
-  // Every GET has a route, so only the method can be wrong.
+  // Respond with 405 instead of 404: a catch-all route matches every GET, so an unmatched request has the wrong method.
   app.setNotFoundHandler(() => {
     throw statusErrors.methodNotAllowed();
   });

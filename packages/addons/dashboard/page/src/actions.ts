@@ -103,7 +103,7 @@ export async function drain(
  */
 export async function runNow(cronJob: KubeObject): Promise<string> {
   const { name, namespace, uid } = cronJob.metadata;
-  // The template may have a name, which only one Job could take.
+  // Copy only the template's labels and annotations. If its name were copied too, a second Job would collide with the first.
   const { metadata: { labels, annotations } = {} as ObjectMeta, spec } = cronJob['spec'].jobTemplate;
   const job = await api(`/apis/batch/v1/namespaces/${namespace}/jobs`, {
     method: 'POST',

@@ -50,7 +50,7 @@ export interface Call {
  * @throws ApiError
  */
 export async function api<T = KubeObject>(path: string, call: Call = {}): Promise<T> {
-  return withTypedItems(await ask(`/k8s${path}`, call)) as T; // the caller knows the response type
+  return withTypedItems(await ask(`/k8s${path}`, call)) as T; // The cast is unchecked: the caller declares the response type.
 }
 
 /** Adds `kind` and `apiVersion` to a list's items, which the API server omits for built-in kinds. */
@@ -74,7 +74,8 @@ export async function apiText(path: string, call: Call = {}): Promise<string> {
  * @throws ApiError
  */
 export async function ask<T>(path: string, call: Call = {}): Promise<T> {
-  return parseJson(await (await request(path, call)).text()) as T; // the caller knows the response type
+  // The cast is unchecked: the caller declares the response type.
+  return parseJson(await (await request(path, call)).text()) as T;
 }
 
 async function request(path: string, { method = 'GET', accept, body, contentType, signal, onWarning }: Call): Promise<Response> {
@@ -100,7 +101,7 @@ function messageOf(text: string): string | undefined {
   try {
     return (JSON.parse(text) as { message?: string }).message;
   } catch {
-    // Not JSON.
+    // The error body is not JSON, so use its text as the message.
     return text.trim() || undefined;
   }
 }

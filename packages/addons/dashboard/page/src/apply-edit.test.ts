@@ -16,7 +16,7 @@ const version = (resourceVersion: string, image: string, ready: number, uid = 'u
   status: { ready },
 });
 
-/** Edits an argument of version 7 while the server holds `stored`. */
+/** Submits an edit of a container's `args`, based on resourceVersion 7, to a fake API server that holds `stored`. */
 async function editAgainst(stored: KubeObject) {
   const written: KubeObject[] = [];
   const call = async (_path: string, { method, body }: Call = {}) => {
@@ -41,7 +41,7 @@ test('an edit is not applied to a recreated object', async () => {
   assert.deepEqual(await editAgainst(version('8', 'web:1', 0, 'other')), { written: [], conflicts: ['metadata.uid'] });
 });
 
-test('a status update is not a conflict', async () => {
+test("an edit is applied without a conflict if only the object's status changed concurrently", async () => {
   const spec = { containers: [{ name: 'web', image: 'web:1', args: ['debug'] }] };
   assert.deepEqual(await editAgainst(version('8', 'web:1', 1)), {
     written: [{ spec, metadata: { resourceVersion: '8' } }],
@@ -49,7 +49,7 @@ test('a status update is not a conflict', async () => {
   });
 });
 
-test('conflicts are the fields that both sides changed differently', () => {
+test('a field conflicts if the edit and a concurrent update set it to different values', () => {
   const cases: readonly (readonly [patch: object, base: object, latest: object, conflicts: string[]])[] = [
     [{ a: 2 }, { a: 1 }, { a: 3 }, ['a']],
     [{ a: 2 }, { a: 1 }, { a: 2 }, []],

@@ -2,7 +2,7 @@ import { ApiError, type api, type KubeObject } from './api.js';
 import { conflictsOf, mergePatch, withResourceVersion } from './merge-patch.js';
 import { objectText } from './object-text.js';
 
-/** A controller may update the status between two attempts. */
+/** How often an edit is sent. A retry can conflict again, because a controller may update the status in between. */
 const attemptsMax = 5;
 
 export interface Edit {

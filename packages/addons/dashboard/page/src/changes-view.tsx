@@ -8,9 +8,9 @@ import { resourceOf } from './resources.js';
 import { Link, objectPath } from './routing.js';
 
 const minuteMs = 60_000;
-/** The history retention of a cluster created by `flotilla up`. */
+/** How far back a comparison can go. A cluster created by `flotilla up` retains old revisions for this long. */
 const minutesMax = 60;
-/** The resources that are compared: mainly those that users edit. */
+/** The resources that the Changes view checks for changes: mainly those that users edit. */
 const compared: readonly (readonly [group: string, plural: string])[] = [
   ...([
     ['apps', 'deployments'],

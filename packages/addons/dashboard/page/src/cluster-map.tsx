@@ -8,12 +8,12 @@ import { countText, type Resource } from './resources.js';
 import { useLiveTable } from './use-live-table.js';
 import { usePoll } from './use-poll.js';
 
-/** With more nodes, each is a small tile, and only the selected one is a card. */
+/** Above this many nodes, the map draws each node as a small tile, and only the selected node as a detailed card. */
 const cardsMax = 12;
 const capacityEveryMs = 5_000;
 const membersEveryMs = 1_500;
 
-/** The load balancer, control planes and nodes, live, with the fault lab's controls where it is available. */
+/** A live map of the load balancer, control planes and nodes, with fault injection controls where they are available. */
 export function ClusterMap({ kinds }: { readonly kinds: { readonly nodes: Resource; readonly pods: Resource } }) {
   const lab = useLab();
   const members = usePoll<readonly Member[]>(lab.isUnavailable ? '/raft/members' : undefined, membersEveryMs).value ?? [];
@@ -31,7 +31,8 @@ export function ClusterMap({ kinds }: { readonly kinds: { readonly nodes: Resour
       belongs(processes) ? <HostCard key={name} lab={lab} name={name} processes={processes} /> : [],
     );
   const controlPlanes = hostCards((processes) => runs(processes, 'apiserver'));
-  // The host of a local cluster's port forwarder is not part of the cluster. The fault lab lists it.
+  // Select only dedicated load balancer hosts. The host that forwards a local cluster's published ports is
+  // not part of the cluster, so only the fault lab view lists it.
   const entry = hostCards(
     (processes) => runs(processes, 'loadbalancer') && !runs(processes, 'apiserver') && !runs(processes, 'kubelet'),
   );

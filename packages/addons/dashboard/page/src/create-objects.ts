@@ -48,7 +48,7 @@ async function parseObjects(text: string): Promise<readonly KubeObject[]> {
   const objects = parseManifestDocuments(text).flatMap(({ value, duplicates }, index) => {
     const duplicate = duplicates.find(({ isMerged }) => !isMerged);
     if (duplicate !== undefined) throw new Error(`Remove the duplicate key: ${duplicate.message}.`);
-    const { kind, items } = value as Record<string, unknown>; // the parser skips null documents
+    const { kind, items } = value as Record<string, unknown>; // The cast is safe, because the parser skips null documents.
     const listed: unknown[] = String(kind).endsWith('List') && Array.isArray(items) ? items : [value];
     if (!listed.every(isObject))
       throw new Error(`Document ${index + 1} must be a YAML mapping with apiVersion, kind and metadata.`);

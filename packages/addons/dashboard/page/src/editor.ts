@@ -84,7 +84,10 @@ async function lint(manifest: string, schemaFor: EditorOptions['schemaFor']): Pr
   return diagnostics;
 }
 
-/** One change per differing line where possible, so that a status update leaves the cursor in place. */
+/**
+ * Computes the editor changes that turn `before` into `after`. It replaces only the lines that differ, so
+ * that an update of the object's status leaves the cursor in place.
+ */
 function changeBetween(before: string, after: string) {
   if (before === after) return undefined;
   const old = before.split(/(?<=\n)/);

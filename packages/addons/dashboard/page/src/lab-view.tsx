@@ -1,7 +1,7 @@
 import { HostActions, ProcessActions, UndoButton, useLab } from './lab.js';
 import { processState } from './map-model.js';
 
-/** The fault lab as a table, with restarts and memory. */
+/** The fault injection view: a table of the cluster's processes, with their restart counts and memory usage. */
 export function LabView() {
   const lab = useLab();
   return (

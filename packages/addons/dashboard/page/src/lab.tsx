@@ -6,10 +6,10 @@ import { isDenied, usePoll } from './use-poll.js';
 const everyMs = 1_500;
 
 export interface Lab {
-  /** Undefined while loading, and where the lab is unavailable. */
+  /** The local cluster's processes. Undefined while loading, and if fault injection is unavailable. */
   readonly processes: readonly LabProcess[] | undefined;
   readonly hosts: readonly LabHost[];
-  /** The cluster is not a local one, or the user is not an administrator. */
+  /** True if faults cannot be injected, because the cluster is not local or the user is not an administrator. */
   readonly isUnavailable: boolean;
   readonly error: string | undefined;
   readonly act: (path: string) => () => void;

@@ -14,7 +14,7 @@ const retryMs = { first: 500, last: 15_000 } as const;
 export class LiveTable implements ShownTable {
   readonly resource: Resource;
   readonly namespace: string;
-  /** Incremented on changes, at most once per animation frame. */
+  /** Incremented when the table changes, at most once per animation frame, so that views re-render. */
   readonly version = signal(0);
   readonly error = signal<string | undefined>(undefined);
   readonly loaded = signal(false);
@@ -57,7 +57,8 @@ export class LiveTable implements ShownTable {
       } catch (error) {
         if (signal.aborted) return;
         this.error.value = error instanceof Error ? error.message : String(error);
-        if (error instanceof ApiError && [401, 403, 404].includes(error.code)) return; // a retry cannot succeed
+        // Stop, because a retry would fail in the same way.
+        if (error instanceof ApiError && [401, 403, 404].includes(error.code)) return;
         this.#revision = '';
       }
       const delay = Math.min(retryMs.last, retryMs.first * 2 ** this.#failures++);
@@ -97,7 +98,7 @@ export class LiveTable implements ShownTable {
       };
       opened.onmessage = ({ data }: MessageEvent<string | ArrayBuffer>) => {
         const text = typeof data === 'string' ? data : new TextDecoder().decode(data);
-        const event = parseJson(text) as TableEvent; // a Table watch sends nothing else
+        const event = parseJson(text) as TableEvent; // The cast is safe, because the watch requested the Table format.
         if (event.type === 'ERROR') {
           reject(new ApiError(event.object.code ?? 500, event.object.message ?? 'the watch has ended'));
           opened.close();

@@ -50,7 +50,8 @@ export function LogsTab({ resource, object }: { readonly resource: Resource; rea
     return () => stop.abort();
   }, [uid, previous]);
 
-  // Nodes filter the retained logs by the search text, since they hold more than the browser can.
+  // Request the logs of deleted pods and earlier runs again when the search text changes. The nodes do the
+  // filtering, because they retain more lines than the browser can hold.
   const asksGone = gone !== undefined;
   useEffect(() => {
     if (!asksGone) return;
@@ -148,7 +149,7 @@ async function linesOfGone(
   const lines = (await apiText(path, { signal })).split('\n').filter((line) => line !== '');
   type Line = { readonly time: string; readonly pod: string; readonly container: string; readonly text: string };
   return lines
-    .map((line) => JSON.parse(line) as Line) // the API server's own format
+    .map((line) => JSON.parse(line) as Line) // The cast is safe, because Flotilla's API server defines this format.
     .sort((a, b) => compareText(a.time, b.time))
     .map(({ pod, container, text }) => ({ from: isPod ? container : pod, text }));
 }

@@ -6,7 +6,7 @@ import type { Resource } from './resources.js';
 import { Link, listPath, objectPath } from './routing.js';
 import { bytesText, coresText } from './usage-chart.js';
 
-/** The kubelet's default limit. */
+/** The maximum number of pods drawn per node. It equals the kubelet's default `maxPods`. */
 const podsShownMax = 110;
 
 type Share = readonly [requested: number, allocatable: number];

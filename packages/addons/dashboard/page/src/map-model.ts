@@ -3,7 +3,10 @@ import { type Column, cellText, type Row, sorted } from './table-rows.js';
 export interface LabProcess {
   readonly name: string;
   readonly component: string;
-  /** Absent while a supervisor from before an upgrade is running. */
+  /**
+   * The host that runs the process. Absent if the cluster's process supervisor still runs an older version
+   * after an upgrade.
+   */
   readonly host?: string;
   readonly role: string;
   readonly pid: number;
@@ -34,7 +37,7 @@ export interface MapPod {
 
 export interface MapNode {
   readonly name: string;
-  /** As kubectl prints it: `Ready,SchedulingDisabled`. */
+  /** The node's STATUS column as kubectl prints it, such as `Ready,SchedulingDisabled`. */
   readonly status: string;
   readonly isReady: boolean;
   readonly pods: readonly MapPod[];
@@ -87,7 +90,7 @@ export function placePods(
     const { name } = row.object.metadata;
     const status = nodeStatusOf(row);
     const isReady = status.startsWith('Ready');
-    // The status of a pod on a lost node is stale.
+    // Show running pods on a node that is not Ready as unknown, because their status may be out of date.
     const own = (byNode.get(name) ?? []).map(
       (pod): MapPod => (isReady || pod.state !== 'running' ? pod : { ...pod, state: 'unknown' }),
     );

@@ -1,7 +1,7 @@
 import { ageText } from './age.js';
 import { place, setQuery } from './routing.js';
 
-/** The history retention of a cluster created by `flotilla up`. */
+/** How far back the user can go. A cluster created by `flotilla up` retains old revisions for this long. */
 const secondsMax = 3_600;
 const stepSeconds = 10;
 /** How far back the History button initially goes. */

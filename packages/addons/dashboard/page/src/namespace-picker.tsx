@@ -12,13 +12,13 @@ export function shownNamespace(): string {
   return place.value.searchParams.get('ns') ?? '';
 }
 
-/** The query with which a link keeps the selected namespace. */
+/** The query string to append to a link, so that the next view keeps the selected namespace. */
 export function namespaceQuery(): string {
   return lastNamespace.value === '' ? '' : `?ns=${encodeURIComponent(lastNamespace.value)}`;
 }
 
 interface PickerProps {
-  /** The namespace that applies if none is selected. Without it, all namespaces do. */
+  /** The namespace to use if the user has selected none. Default: all namespaces. */
   readonly fallback?: string | undefined;
 }
 
@@ -37,7 +37,7 @@ function Choices({ resource, fallback }: PickerProps & { readonly resource: Reso
   const selected = shownNamespace() || (fallback ?? '');
   const select = ({ currentTarget }: { readonly currentTarget: { readonly value: string } }) =>
     setQuery({ ns: currentTarget.value.trim() });
-  // A user with access to single namespaces may not list them.
+  // Fall back to a text input, because a user with access to only some namespaces may be forbidden to list namespaces.
   if (!table.loaded.value && table.error.value !== undefined)
     return <input key={selected} aria-label="Namespace" placeholder="Namespace" defaultValue={selected} onChange={select} />;
   const names = new Set([selected, fallback ?? '', ...[...table.rows.values()].map(({ object }) => object.metadata.name)]);

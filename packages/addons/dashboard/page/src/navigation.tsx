@@ -31,7 +31,10 @@ const sections: Readonly<Record<string, readonly (readonly [group: string, plura
   ],
 };
 
-/** @param isOpen on narrow screens, where it is a menu */
+/**
+ * The navigation sidebar.
+ * @param isOpen whether it is expanded on narrow screens, where it collapses into a menu
+ */
 export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
   const daily = Object.values(sections).flat();
   const rest = resources.value.filter(({ group, plural }) => !daily.some(([g, p]) => g === group && p === plural));

@@ -177,7 +177,7 @@ test("finds a pod's dependencies in its volumes and envFrom, and the pod selecto
   assert.deepEqual(podSelectorOf({ plural: 'networkpolicies' }, object({})), {}, 'one of a NetworkPolicy selects all');
 });
 
-test('lists TCP ports, and offers pod pages only over HTTP on localhost', () => {
+test('lists the TCP ports of pods and Services, and offers to open them only if the dashboard uses HTTP on localhost', () => {
   const object = (spec: object): KubeObject => ({ apiVersion: 'v1', kind: 'X', metadata: { name: 'x', uid: 'x' }, spec });
   const ports = [{ name: 'http', containerPort: 80 }, { containerPort: 53, protocol: 'UDP' }, { containerPort: 81 }];
   assert.deepEqual(portsOf({ plural: 'pods' }, object({ containers: [{ ports }, {}] })), [

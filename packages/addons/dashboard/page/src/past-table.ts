@@ -17,7 +17,7 @@ export class PastTable implements ShownTable {
     try {
       const { revision } = await revisionBefore(atMs, await newestRevision());
       if (stop.aborted) return;
-      // One page, because a continue token for an old revision expires before its history does.
+      // List without pagination, because a continue token for an old revision expires before that revision is compacted.
       await readTable(resource, namespace, { ...exactlyAt(revision), limit: '0' }, stop, ({ columnDefinitions, rows }) => {
         this.columns = columnDefinitions ?? this.columns;
         for (const row of rows) this.rows.set(row.object.metadata.uid, row);

@@ -21,9 +21,9 @@ export function portsOf({ plural }: Pick<Resource, 'plural'>, { spec }: KubeObje
 }
 
 /**
- * A pod page is served at `<name>.localhost`, so that it has its own origin. Browsers resolve such
- * names to their own machine, and the page uses plain HTTP.
- * @returns why pod pages are unavailable at this dashboard URL, or undefined if they work
+ * The dashboard proxies a pod's web page at `<name>.localhost`, so that it has its own origin. Browsers
+ * resolve such names to their own machine, and the proxy uses plain HTTP.
+ * @returns why this cannot work at the given dashboard URL, or undefined if it can
  */
 export function whyNoPodPages({ protocol, hostname }: Pick<URL, 'protocol' | 'hostname'>): string | undefined {
   if (!/^(127\.\d+\.\d+\.\d+|\[::1\]|localhost)$/.test(hostname))
@@ -76,7 +76,7 @@ export function Ports({ resource, object }: { readonly resource: Resource; reado
   );
 }
 
-/** The target of a port link: opens a pod page on the server, then redirects to it. */
+/** The view that a port link opens. It asks the dashboard's server to proxy the port, then redirects to the proxy's URL. */
 export function OpenPort() {
   const [error, setError] = useState<string>();
   const [, , plural, namespace = '', name = '', port = ''] = place.value.pathname.split('/').map(decodeURIComponent);

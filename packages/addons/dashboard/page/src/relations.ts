@@ -90,7 +90,7 @@ interface PodTemplate {
 /** @returns undefined unless the object is a workload */
 export function podTemplateOf({ spec }: KubeObject): PodTemplate | undefined {
   const template = (spec?.jobTemplate?.spec ?? spec)?.template;
-  // A custom resource may use these field names for something else.
+  // Check that these are container lists, because a custom resource may use the same field names for something else.
   const lists: unknown[] = [template?.spec?.containers, template?.spec?.initContainers ?? []];
   return lists.every((items) => Array.isArray(items) && items.every((item) => typeof item?.name === 'string'))
     ? template

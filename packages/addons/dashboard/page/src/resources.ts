@@ -42,7 +42,7 @@ export async function loadResources(): Promise<void> {
   );
   const found = [...(core?.items ?? []), ...(named?.items ?? [])].flatMap(resourcesOf);
   const text = JSON.stringify(found);
-  if (text === JSON.stringify(resources.value)) return; // avoids a re-render
+  if (text === JSON.stringify(resources.value)) return; // Skip an unchanged discovery result, to avoid a re-render.
   localStorage.setItem(resourcesKey, text);
   resources.value = found;
 }
@@ -84,7 +84,7 @@ export function apiPath({ group, version, plural, namespaced }: Resource, namesp
   return `${root}${within}/${plural}${name === undefined ? '' : `/${encodeURIComponent(name)}`}`;
 }
 
-/** `NetworkPolicies`: the plural, capitalized like the kind. */
+/** Returns the resource's plural, capitalized like its kind, such as `NetworkPolicies`. */
 export function titleOf({ kind, plural }: Pick<Resource, 'kind' | 'plural'>): string {
   let shared = 0;
   while (shared < kind.length && kind[shared]?.toLowerCase() === plural[shared]) shared++;

@@ -57,7 +57,7 @@ export async function schemaOf(resource: Resource): Promise<KindSchema | undefin
   return root && { schemas, root };
 }
 
-/** The fields of the object at a path; each `path` is the field's own name. */
+/** Lists the fields that the schema defines directly under `path`. The `path` of each result is only that field's name. */
 export function fieldsAt({ schemas, root }: KindSchema, path: readonly string[]): readonly Field[] {
   const owner = path.reduce((schema, name) => itemOf(schemas, schema?.properties?.[name]), itemOf(schemas, root));
   return Object.keys(owner?.properties ?? {}).flatMap((name) => walk(schemas, owner ?? {}, [name]) ?? []);

@@ -57,7 +57,7 @@ export function Search() {
     return () => {
       for (const end of ends) end();
     };
-    // `found` does not change while the search is open.
+    // `found` is omitted from the dependencies, because it does not change while the search is open.
   }, [isOpen]);
   const hits = isOpen && text !== '' ? hitsOf(text.toLowerCase(), found) : [];
   const open = (hit: Hit | undefined) => {

@@ -16,7 +16,7 @@ export function signIn(value: string): void {
 }
 
 export function signOut(): void {
-  // Close the user's pod pages too. If the token has expired this fails, but they no longer work.
+  // Also close the user's proxies to pod web pages. With an expired token this request fails, but so do the proxies.
   const headers = { authorization: `Bearer ${token.value}` };
   // Best effort: the page signs out even if the server is unreachable.
   void fetch('/pod-pages', { method: 'DELETE', headers, keepalive: true }).catch(() => {});

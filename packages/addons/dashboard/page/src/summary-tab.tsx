@@ -16,7 +16,7 @@ interface SummaryProps {
   readonly object: KubeObject;
 }
 
-/** An object's findings, relations, conditions and events. */
+/** The Summary tab: an object's diagnosed problems, related objects, conditions and events. */
 export function SummaryTab({ resource, object }: SummaryProps) {
   const { name, labels = {}, annotations = {}, creationTimestamp } = object.metadata;
   return (
@@ -69,7 +69,8 @@ function RelationMap({ resource, object }: SummaryProps) {
   const { resourceVersion } = object.metadata;
   // Depend on the resourceVersion rather than on the object's identity.
   useEffect(() => {
-    relationsOf(resource, object).then(setRelations, () => setRelations(undefined)); // hidden if the user may not read them
+    // Hide the section on an error, for example if the user may not read the related objects.
+    relationsOf(resource, object).then(setRelations, () => setRelations(undefined));
   }, [resource, resourceVersion]);
   if (relations === undefined || relations.before.length + relations.after.length === 0) return null;
   return (

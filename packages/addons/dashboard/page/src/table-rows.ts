@@ -16,14 +16,14 @@ export interface Row {
 
 export interface Table {
   readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string; readonly remainingItemCount?: number };
-  /** A watch sends these only in its first event. */
+  /** A watch sends the column definitions only in its first event. */
   readonly columnDefinitions?: readonly Column[] | null;
   readonly rows: readonly Row[];
 }
 
 /** The data of a list view, either live or from an earlier time. */
 export interface ShownTable {
-  /** Incremented on changes. */
+  /** Incremented when the table changes, so that views re-render. */
   readonly version: ReadonlySignal<number>;
   readonly error: ReadonlySignal<string | undefined>;
   readonly loaded: ReadonlySignal<boolean>;
@@ -83,7 +83,10 @@ export function widthOf(rows: readonly Row[], column: number, title: string): nu
   return Math.min(width, widthLimits.max);
 }
 
-/** @param columns indexes of cells, the most important first; -1: the namespace */
+/**
+ * Sorts rows in natural order.
+ * @param columns the cell indexes to sort by, primary key first; -1 means the namespace
+ */
 export function sorted(rows: readonly Row[], columns: readonly number[], descending: boolean): readonly Row[] {
   const textOf = ({ cells, object }: Row, column: number) =>
     column < 0 ? (object.metadata.namespace ?? '') : cellText(cells[column]);

@@ -70,7 +70,7 @@ export function Chart({ points, resource, marks = {} }: ChartProps) {
   const current = shown.reduce((best, point) => (distance(point) < distance(best) ? point : best), last);
   const fullWidth = margin.left + size.width + margin.right;
   const hover = (event: PointerEvent) => {
-    const box = (event.currentTarget as Element).getBoundingClientRect(); // the svg element
+    const box = (event.currentTarget as Element).getBoundingClientRect(); // The cast is safe: the target is the `<svg>`.
     const offset = ((event.clientX - box.left) / box.width) * fullWidth - margin.left;
     setHoverMs(fromMs + (offset / size.width) * (last.atMs - fromMs));
   };

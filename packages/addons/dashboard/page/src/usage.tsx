@@ -11,7 +11,7 @@ const dayMs = 24 * 3_600_000;
 interface Measured {
   readonly name: string;
   readonly usage: { readonly cpu: string; readonly memory: string };
-  /** Unix seconds, cores, bytes. Only Flotilla's metrics server returns history. */
+  /** Past samples, with Unix time, CPU in cores and memory in bytes. Only Flotilla's metrics server returns them. */
   readonly history?: readonly (readonly [atSeconds: number, cpu: number, memory: number])[];
 }
 
@@ -43,7 +43,7 @@ function pointsOf({ usage, history }: Measured, before: readonly UsagePoint[], a
   return [...past.filter((point) => point.atMs > atMs - dayMs), { atMs, cpu: amount(usage.cpu), memory: amount(usage.memory) }];
 }
 
-/** Cores or bytes. */
+/** Converts a CPU or memory quantity to a number of cores or bytes. */
 function amount(quantity: string): number {
   return Number(parseQuantity(quantity).nano) / 1e9;
 }
@@ -54,7 +54,10 @@ const nodesShownMax = 6;
 const nodeItems = ({ items }: KubeObject) =>
   (items as (KubeObject & Omit<Measured, 'name'>)[]).map((item) => ({ ...item, name: item.metadata.name }));
 
-/** @param name one node; without it, those that use the most CPU */
+/**
+ * CPU and memory charts for nodes.
+ * @param name the node to show; by default, the nodes that use the most CPU are shown
+ */
 export function NodeUsage({ name }: { readonly name?: string }) {
   const all = [...useUsage('/apis/metrics.k8s.io/v1beta1/nodes', nodeItems)].filter(([one]) => (name ?? one) === one);
   const busiest = all.sort(([, a], [, b]) => (b.at(-1)?.cpu ?? 0) - (a.at(-1)?.cpu ?? 0)).slice(0, nodesShownMax);

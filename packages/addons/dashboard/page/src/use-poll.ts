@@ -1,7 +1,10 @@
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError, ask } from './api.js';
 
-/** A response that is expensive, as in a large cluster, is requested less often. */
+/**
+ * Polling pauses for this multiple of the last request's duration, so that slow requests, as in a large
+ * cluster, are sent less often.
+ */
 const idleFactor = 4;
 const pauseMsMax = 30_000;
 const timeoutMs = 20_000;
@@ -14,9 +17,10 @@ export interface Polled<T> {
 }
 
 /**
- * Requests a path repeatedly, one request at a time, while the tab is visible. It stops at 403 and 404.
- * @param path none: no requests
- * @param revision a new value triggers a request
+ * Requests a path repeatedly, one request at a time, while the tab is visible. It stops after a 403 or 404
+ * response.
+ * @param path undefined disables polling
+ * @param revision a change of this value triggers an immediate request
  */
 export function usePoll<T>(path: string | undefined, everyMs: number, revision?: unknown): Polled<T> {
   const [state, setState] = useState<{ readonly value?: T; readonly error?: Error }>({});
@@ -37,7 +41,8 @@ export function usePoll<T>(path: string | undefined, everyMs: number, revision?:
         if (isDenied(error)) return;
       }
       const tookMs = performance.now() - startMs;
-      // Fast polls keep their interval: they display faults, which also slow down their responses.
+      // Polls with a short interval do not back off: they display faults, so they must stay current when a
+      // fault slows the responses.
       const pauseMs = everyMs < 2_000 ? everyMs : Math.min(pauseMsMax, Math.max(everyMs, idleFactor * tookMs));
       if (!stop.signal.aborted) timer = setTimeout(poll, pauseMs);
     };

@@ -5,7 +5,7 @@ import { countText, type Resource, resourceOfKind } from './resources.js';
 import { Link, objectPath } from './routing.js';
 import { usePoll } from './use-poll.js';
 
-/** The cause may be in another object, whose changes are not watched. */
+/** The diagnosis is polled at this interval, because a problem's cause may be in another object, which is not watched. */
 const everyMs = 3_000;
 const shownAtFirst = 10;
 

@@ -5,7 +5,7 @@ import { type Field, type KindSchema, schemaOf, walk } from './schema.js';
 import { typeField } from './yaml-documents.js';
 
 interface YamlEditorProps {
-  /** Default: the kind that each document names. */
+  /** The resource whose schema the editor uses. By default, each YAML document's `kind` selects the schema. */
   readonly resource?: Resource;
   /** A new value replaces the editor's content. */
   readonly loaded: { readonly text: string };

@@ -43,7 +43,7 @@ export function YamlTab({ resource, object, reload }: YamlTabProps) {
   const [unapplied, setUnapplied] = useState<readonly DiffLine[]>();
   const [error, setError] = useState<string>();
 
-  // Follows the cluster until the user types.
+  // Load each new version of the object into the editor, unless the user has changed the text.
   useEffect(() => {
     void draftOf(object).then((next) => setDraft((now) => (now === undefined || now.text === now.loaded.text ? next : now)));
   }, [object.metadata.resourceVersion]);

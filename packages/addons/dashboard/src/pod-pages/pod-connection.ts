@@ -12,10 +12,13 @@ export interface PodPort {
 
 /** The channels of one forwarded port. The first byte of each message is its channel. */
 const channel = { data: 0, error: 1 } as const;
-/** Each channel begins with the port's number. */
+/** The length of the port number that precedes the data on each port-forward channel. */
 const portBytes = 2;
 const normalClosure = 1000;
-/** The kubelet buffers a whole message before it forwards it. */
+/**
+ * Writes are split into WebSocket messages of this size, because the kubelet buffers a whole message before
+ * it forwards it.
+ */
 const messageBytesMax = 64 * 1024;
 
 /**
@@ -51,7 +54,9 @@ class PodConnection extends Duplex {
   constructor(socket: WebSocket) {
     super();
     this.#socket = socket;
-    this.on('error', () => {}); // the request in progress reports errors; later ones are ignored
+    // The HTTP request that uses this stream reports its errors. This listener keeps later errors from
+    // crashing the process.
+    this.on('error', () => {});
     socket.on('message', (message: Buffer) => this.#receive(message));
     socket.once('error', (error) => this.destroy(error));
     socket.once('close', () => this.push(null));
@@ -61,7 +66,10 @@ class PodConnection extends Duplex {
     this.#socket.resume();
   }
 
-  /** Send errors are dropped, because they would destroy unread input. The socket closes after them. */
+  /**
+   * Ignores send errors, because failing the stream would discard unread data from the pod. The WebSocket
+   * closes after such an error anyway.
+   */
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
     const pieces = Math.ceil(chunk.length / messageBytesMax);
     for (let i = 0; i < pieces; i++) {

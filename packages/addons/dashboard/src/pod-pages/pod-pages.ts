@@ -26,10 +26,10 @@ interface Entry extends PodPage {
   cancel: Cancel;
 }
 
-/** The open pod pages. Each is closed after `podPageIdleMs` without use. */
+/** Tracks the pod ports that are proxied to browsers. Each proxy is closed after `podPageIdleMs` without use. */
 export class PodPages {
   readonly #clock: Clock;
-  /** Pod pages by name, in LRU order. */
+  /** The proxied pod ports by their `<name>.localhost` label, in LRU order. */
   readonly #pages = new Map<string, Entry>();
 
   constructor(clock: Clock) {
@@ -37,8 +37,9 @@ export class PodPages {
   }
 
   /**
-   * @returns the page's name, and a single-use key
-   * @throws StatusError if too many pages are open
+   * Opens or reuses the user's proxy to a pod's port.
+   * @returns the name in its host `<name>.localhost`, and a single-use access key
+   * @throws StatusError if too many proxies are open
    */
   open(client: ApiClient, target: PodPort): { readonly name: string; readonly key: string } {
     const own = [...this.#pages.values()].filter((page) => page.client === client);
@@ -83,7 +84,7 @@ export class PodPages {
     };
   }
 
-  /** Closes the pages of a user who has signed out. */
+  /** Closes the pod port proxies of a user who has signed out. */
   endOf(client: ApiClient): void {
     for (const page of this.#pages.values()) if (page.client === client) this.#end(page);
   }

@@ -12,8 +12,8 @@ const hosts = /^([0-9a-f]{32})\.localhost(?::\d+)?$/;
 const enterPath = /^\/\.flotilla\/([\w-]{32})$/;
 
 /**
- * The name of the pod page that the request's Host header addresses, if any. Such a host serves
- * only the pod's content, and no other host serves any of it.
+ * Returns the `<name>` of a `<name>.localhost` Host header, which addresses a proxied pod port. Such a host
+ * serves only the pod's content, and no other host serves any of it.
  */
 export function podPageNameOf({ headers }: IncomingMessage): string | undefined {
   return hosts.exec(headers.host ?? '')?.[1];
@@ -65,7 +65,8 @@ export function upgradePodPage(pages: PodPages, name: string, request: IncomingM
   client.on('error', () => client.destroy());
   const join = async () => {
     const asked = await open(page, request, { connection: 'Upgrade', upgrade: request.headers.upgrade });
-    client.once('close', () => asked.destroy()); // no effect after the upgrade
+    // Abort the request to the pod if the browser disconnects. After the upgrade, this has no effect.
+    client.once('close', () => asked.destroy());
     asked.on('error', () => client.destroy());
     asked.once('response', (answer) => {
       refuseUpgrade(client, answer);
@@ -80,7 +81,7 @@ export function upgradePodPage(pages: PodPages, name: string, request: IncomingM
   join().catch(() => client.destroy());
 }
 
-/** Starts the same request on a new connection to the pod, which closes with the page. */
+/** Forwards the browser's request over a new port-forward connection to the pod, which is destroyed when `page` is closed. */
 async function open(page: PodPage, { method, url, headers }: IncomingMessage, more: IncomingHttpHeaders = {}) {
   const connection = await connectPod(page.client, page.target);
   page.ended.addEventListener('abort', () => connection.destroy(), { once: true });
