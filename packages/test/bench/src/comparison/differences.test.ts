@@ -44,11 +44,11 @@ function printed(theirs: Snapshots, ours: Snapshots): string {
   return lines.join('\n');
 }
 
-test('template hashes and random name suffixes are not differences', () => {
+test('recordings that differ only in template hashes and random name suffixes compare as equal', () => {
   assert.equal(printed(recording('7c9', ['bbbbb', 'ccccc'], 'i'), recording('5d4', ['ddddd', 'fffff'], 'i')), '');
 });
 
-test('a changed field is a difference, and an extra object is reported by its name only', () => {
+test('comparing recordings reports a changed field, and reports an extra object by its name only', () => {
   assert.equal(
     printed(recording('7c9', ['bbbbb'], 'i:1'), recording('7c9', ['bbbbb'], 'i:2')),
     '\nscenario, created:\n  - Pod/web-{hash1}-* .spec.containers[c].image: "i:1"\n  + Pod/web-{hash1}-* .spec.containers[c].image: "i:2"',

@@ -36,7 +36,7 @@ export function differencesOf(
   return told.size;
 }
 
-/** How many objects there are with the name that a line begins with. */
+/** Counts the recorded objects that have the `Kind/name` with which `line` begins. */
 function countOf(lines: ReadonlyMap<string, number>, line: string): number {
   const [object = ''] = line.split(' ');
   return [...lines].find(([other]) => other.startsWith(`${object} .metadata.name: `))?.[1] ?? 0;

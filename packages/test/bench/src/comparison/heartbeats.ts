@@ -22,8 +22,9 @@ export function keepAlive(client: ApiClient, nodes: Informer<Node>): () => void 
     }
   };
   const renewAll = () => {
+    // a failed Lease renewal is retried in the next period
     for (const { metadata } of nodes.list())
-      if (metadata.annotations?.[silentAnnotation] === undefined) renew(metadata.name).catch(() => {}); // retried next period
+      if (metadata.annotations?.[silentAnnotation] === undefined) renew(metadata.name).catch(() => {});
   };
   const removeHandler = nodes.addHandler({ added: renewAll });
   const timer = setInterval(renewAll, periodMs);

@@ -46,5 +46,6 @@ process.exitCode = differences === 0 ? 0 : 1;
 
 function recorded(file: string): Record<string, Recording[string]> {
   if (!existsSync(file)) return {};
-  return JSON.parse(readFileSync(file, 'utf8')) as Record<string, Recording[string]>; // this program wrote the file
+  // The cast is safe, because this program wrote the file.
+  return JSON.parse(readFileSync(file, 'utf8')) as Record<string, Recording[string]>;
 }

@@ -46,14 +46,16 @@ function plainLines(objects: Objects, plain: (line: string) => string): Lines {
 }
 
 function eventLine(object: KubernetesObject): string {
-  const event = object as unknown as Readonly<Record<string, unknown>>; // Events of both groups are read as core Events
+  // The cast gives access to core/v1 Event fields; events.k8s.io Events are read through core/v1 too.
+  const event = object as unknown as Readonly<Record<string, unknown>>;
   const about = event['involvedObject'] as Readonly<Record<string, string>>;
   const whom = `${about['apiVersion']} ${about['kind']}/${about['name']}${about['fieldPath'] === undefined ? '' : ` ${about['fieldPath']}`}`;
   const { component = '', host = '' } = (event['source'] ?? {}) as Readonly<Record<string, string>>;
   const by = `source=${component}@${host} by=${event['reportingComponent'] ?? ''}@${event['reportingInstance'] ?? ''}`;
   const times = ['eventTime', 'firstTimestamp', 'lastTimestamp'].filter((name) => (event[name] ?? null) !== null).join(' ');
   const related = event['related'] === undefined ? '' : ` related=${fieldsText(event['related'])}`;
-  const often = Number(event['count'] ?? 1) > 1 || event['series'] !== undefined ? 'often' : 'once'; // counts depend on timing
+  // record only whether the event repeated, because exact counts depend on timing
+  const often = Number(event['count'] ?? 1) > 1 || event['series'] !== undefined ? 'often' : 'once';
   const how = `action=${event['action'] ?? ''} ${often}`;
   return `Event ${event['type']} ${event['reason']} ${whom}: ${event['message']} (${by} ${how}${related} ${times})`;
 }
@@ -120,21 +122,24 @@ function plainWords(looks: readonly Objects[]): (line: string) => string {
     let text = line;
     for (const [name, plain] of names) text = text.replaceAll(name, plain);
     for (const [hash, plain] of hashes) text = text.replaceAll(hash, plain);
-    return text
-      .replaceAll(/(\{hash\d+\}-)[a-z0-9]{5}\b/g, '$1*') // pods deleted before any checkpoint
-      .replaceAll(/((?:Created|Deleted) pod: \S+-)[a-z0-9]{5}(?= )/g, '$1*')
-      .replaceAll(/(pods \\?"\S+-)[a-z0-9]{5}(?=\\?" is forbidden)/g, '$1*')
-      .replaceAll(/\b(Create|Update|Delete)(?= (Pod|Claim) .* in StatefulSet )/g, (verb) => verb.toLowerCase()) // as in 1.34
-      .replaceAll(/(kube-api-access-)[a-z0-9]{5}\b/g, '$1*')
-      .replaceAll(/[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g, '{uid}')
-      .replaceAll(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| \+0000 UTC)/g, '{time}')
-      .replaceAll(/(Successfully assigned \S+ to )\S+/g, '$1{node}')
-      .replaceAll(/(^Pod\/\S+ \.spec\.nodeName: ).*/g, '$1{node}')
-      .replaceAll(/(nodePort: )\d+/g, '$1{node port}')
-      .replaceAll(/\b10\.96\.\d+\.\d+\b/g, '{service ip}')
-      .replaceAll(/\b10\.9\.\d+\.\d+\b/g, '{pod ip}')
-      .replaceAll(/-\d{8}(-[a-z0-9]{5}\b)?/g, (_all, random) => `-{minute}${random === undefined ? '' : '-*'}`)
-      .replaceAll(new RegExp(`@(\\S+-)?${hostname()}\\b`, 'g'), '@$1{host}');
+    return (
+      text
+        .replaceAll(/(\{hash\d+\}-)[a-z0-9]{5}\b/g, '$1*') // mask the name suffixes of pods that were deleted before any snapshot
+        .replaceAll(/((?:Created|Deleted) pod: \S+-)[a-z0-9]{5}(?= )/g, '$1*')
+        .replaceAll(/(pods \\?"\S+-)[a-z0-9]{5}(?=\\?" is forbidden)/g, '$1*')
+        // lowercase the verb in StatefulSet events, as Kubernetes 1.34 writes it
+        .replaceAll(/\b(Create|Update|Delete)(?= (Pod|Claim) .* in StatefulSet )/g, (verb) => verb.toLowerCase())
+        .replaceAll(/(kube-api-access-)[a-z0-9]{5}\b/g, '$1*')
+        .replaceAll(/[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g, '{uid}')
+        .replaceAll(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| \+0000 UTC)/g, '{time}')
+        .replaceAll(/(Successfully assigned \S+ to )\S+/g, '$1{node}')
+        .replaceAll(/(^Pod\/\S+ \.spec\.nodeName: ).*/g, '$1{node}')
+        .replaceAll(/(nodePort: )\d+/g, '$1{node port}')
+        .replaceAll(/\b10\.96\.\d+\.\d+\b/g, '{service ip}')
+        .replaceAll(/\b10\.9\.\d+\.\d+\b/g, '{pod ip}')
+        .replaceAll(/-\d{8}(-[a-z0-9]{5}\b)?/g, (_all, random) => `-{minute}${random === undefined ? '' : '-*'}`)
+        .replaceAll(new RegExp(`@(\\S+-)?${hostname()}\\b`, 'g'), '@$1{host}')
+    );
   };
 }
 

@@ -5,8 +5,8 @@ import type { ObservedCluster } from './observed-cluster.js';
 import { SimulatedPods } from './simulated-pods.js';
 
 /**
- * A scenario: requests in its own namespace, with a checkpoint (`look`) wherever the outcome is
- * compared.
+ * A comparison scenario. It sends requests in its own Kubernetes namespace, and calls `snapshot` wherever
+ * Flotilla's outcome is compared with Kubernetes'.
  */
 export type ScenarioScript = (scenario: Scenario) => Promise<void>;
 
@@ -100,7 +100,8 @@ export class Scenario {
   async snapshot(name: string, forMs = quietMs): Promise<void> {
     const began = performance.now();
     while (this.cluster.quietForMs(this.namespace) < forMs || performance.now() - began < forMs) {
-      if (performance.now() - began > waitTimeoutMs) break; // record a scenario that never settles too
+      // after the timeout, record the objects even if they are still changing
+      if (performance.now() - began > waitTimeoutMs) break;
       await sleep(pollMs);
     }
     this.seen[name] = this.cluster.objectsOf(this.namespace);

@@ -2,8 +2,8 @@ import { equalJson, type KubernetesObject, kinds, type Persisted, type Pod, type
 import type { ObservedCluster } from './observed-cluster.js';
 
 /**
- * The state to simulate for a pod: `running`, `ready`, `stuck` (never starts), `nothing`, or an
- * exit code.
+ * The state to simulate for a pod: `running`, `ready`, `stuck` (never starts), `nothing` (no status is
+ * written), or an exit code.
  */
 export type Life = 'ready' | 'running' | 'stuck' | 'nothing' | number;
 
@@ -11,7 +11,10 @@ let addresses = 0;
 
 /** A fake kubelet that writes the status of assigned pods. Deleted pods terminate immediately. */
 export class SimulatedPods {
-  /** May be replaced during a scenario; `again` then applies it to all pods. */
+  /**
+   * Chooses the state to simulate for a pod. A scenario may replace this function, then call `again` to apply
+   * it to all pods.
+   */
   lifeOf: (pod: Persisted<Pod>) => Life | PodStatus = () => 'ready';
   /** While true, deleted pods stay Terminating. */
   lingering = false;
@@ -36,7 +39,8 @@ export class SimulatedPods {
     const pod = object as Persisted<Pod>;
     const { uid } = pod.metadata;
     const before = this.#busy.get(uid) ?? Promise.resolve();
-    const done = before.then(() => this.#reportStatus(pod)).catch(() => {}); // deleted, or changed and so handled again
+    // Ignore errors: the pod was deleted, or it changed, which triggers another status update.
+    const done = before.then(() => this.#reportStatus(pod)).catch(() => {});
     this.#busy.set(uid, done);
   }
 
@@ -88,7 +92,7 @@ export class SimulatedPods {
         restartCount: 0,
         state,
       })),
-    } as PodStatus; // the patch merges these conditions with the existing ones
+    } as PodStatus; // A partial status is enough, because the patch merges these conditions with the existing ones.
   }
 }
 

@@ -10,7 +10,10 @@ import { substitutedRegistry } from './pack-images.js';
 import type { Plan } from './results.js';
 
 const checkout = fileURLToPath(new URL('../../../../..', import.meta.url));
-/** In the sandboxed machine's own `/var/lib`, which is on disk and is deleted with it. */
+/**
+ * The conformance run's home directory. It is in the sandbox's private `/var/lib`, which is on disk and is
+ * deleted with the sandbox.
+ */
 const home = '/var/lib/conformance';
 const state = join(home, 'state');
 
@@ -32,7 +35,8 @@ export async function startCluster(plan: Plan, results: string): Promise<Cluster
   mkdirSync(join(results, 'cluster'), { recursive: true });
   symlinkSync(join(results, 'cluster'), join(state, 'logs'));
 
-  // The caller's proxies and kubeconfig must not reach the cluster or the suite.
+  // Use a minimal environment, so that the caller's proxy variables and KUBECONFIG affect neither the cluster
+  // nor the e2e suite.
   const env = { PATH: `${join(plan.suite, 'bin')}:${process.env['PATH']}`, HOME: home };
   const log = join(results, 'up.log');
   const flotilla = async (...args: string[]) => {
@@ -62,7 +66,10 @@ export async function startCluster(plan: Plan, results: string): Promise<Cluster
   return access;
 }
 
-/** Specs write to `/tmp` through hostPath volumes. The paths in `kept` stay visible. */
+/**
+ * Mounts a private directory over `/tmp`, because e2e specs write there through hostPath volumes. The paths
+ * in `kept` stay visible.
+ */
 function usePrivateTmp(kept: readonly string[]): void {
   const tmp = join(home, 'tmp');
   execFileSync('install', ['-d', '-m', '1777', tmp]);

@@ -10,7 +10,7 @@ const nodeMarker = /^TOP-LEVEL \[[^\]]+\] |\[(?:It|(?:Just)?(?:Before|After)(?:E
  * more exact, but is only written at the end.
  */
 export class GinkgoOutput {
-  /** The longest first, because Ginkgo appends labels and one name may be a prefix of another. */
+  /** The spec names, longest first, because Ginkgo appends labels and one name may be a prefix of another. */
   readonly #specs: readonly string[];
   #block: string[] = [];
 
@@ -29,7 +29,8 @@ export class GinkgoOutput {
     const index = block.findIndex((text) => header.test(text));
     const [, state = 'PASSED', seconds] = header.exec(block[index] ?? '') ?? [];
     if (seconds === undefined) return undefined;
-    // In parallel, the name follows the header. With one worker, it starts the block.
+    // With parallel Ginkgo workers, the spec's name follows the result header. With one worker, it is the
+    // first line of the spec's output.
     const title = (block[index === 0 ? 1 : 0] ?? '').replace(nodeMarker, '');
     const name = this.#specs.find((spec) => title.startsWith(spec));
     if (name === undefined) return undefined;
@@ -38,7 +39,10 @@ export class GinkgoOutput {
   }
 }
 
-/** The message is the last paragraph that starts with the state, up to its source location. */
+/**
+ * Extracts a spec's message from Ginkgo's output: the last paragraph that starts with the state, such as
+ * `[FAILED]`, up to its source location.
+ */
 function messageOf(block: readonly string[], state: string): string {
   const prefix = `  [${state}] `;
   const start = block.findLastIndex((line) => line.startsWith(prefix));

@@ -30,7 +30,7 @@ interface ReportedSpec {
 
 export interface Report {
   readonly description: string;
-  /** Omits the specs that were not selected or not started. */
+  /** The results of the specs, except those that were not selected or not started. */
   readonly results: readonly SpecResult[];
   /** Failures outside any spec, such as in the suite's setup. */
   readonly errors: readonly string[];
@@ -59,7 +59,7 @@ export function parseReport(json: string): Report {
   return { description: suite?.SuiteDescription ?? '', results, errors };
 }
 
-/** Linux limits one argument to 128 KiB. */
+/** The maximum size of one `--focus` flag, below Linux's limit of 128 KiB per argument. */
 const argumentBytesMax = 100_000;
 
 /** Returns the `--focus` flags that select exactly these specs. */

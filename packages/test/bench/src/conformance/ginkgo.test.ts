@@ -43,7 +43,7 @@ test('reads the results of a single worker, which prints the name first', () => 
   ]);
 });
 
-test('a report omits unselected specs, and separates failures of the setup', () => {
+test('parseReport omits unselected specs, and lists suite setup failures separately', () => {
   const spec = { ContainerHierarchyTexts: ['', 'Pods'], LeafNodeType: 'It', RunTime: 2e9 };
   const SpecReports = [
     { ...spec, LeafNodeType: 'SynchronizedBeforeSuite', State: 'failed', Failure: { Message: 'no nodes' } },

@@ -34,7 +34,7 @@ test('packs images again only when one of their files has changed', async (t) =>
   assert.notEqual(await pack(), layout);
 });
 
-test('the mirror serves each tag as a distinct image, and nothing that has no substitute', async (t) => {
+test('the registry mirror serves each tag as a distinct image, and serves only locally built images', async (t) => {
   const server = await serveMirror(await createSuite(t).pack());
   t.after(() => server.close().closeAllConnections());
   const get = (path: string) => fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/v2/${path}?ns=registry.k8s.io`);

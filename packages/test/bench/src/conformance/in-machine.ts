@@ -8,5 +8,5 @@ const results = new Results(process.argv[3] ?? '');
 const errors = await startCluster(results.plan(), results.directory)
   .then((cluster) => runSpecs(results, cluster))
   .catch((error: unknown) => [errorMessage(error)]);
-// Exiting ends the machine, and with it the cluster.
+// When this process exits, its sandbox is torn down, which stops the cluster.
 process.stderr.write(errors.map((error) => `error: ${error}\n`).join(''), () => process.exit(errors.length === 0 ? 0 : 1));

@@ -3,8 +3,9 @@ export interface KnownFailure {
   /** A part of the full name, or a pattern. Every spec that matches must fail. */
   readonly spec: string | RegExp;
   /**
-   * `difference`: Flotilla differs as its docs describe. `machine`: the kernel or the privileges
-   * of the test machine lack something. `substitute`: a substitute image lacks something.
+   * Why the spec fails. `difference`: a documented difference from Kubernetes. `machine`: the test machine
+   * lacks a kernel feature or privilege. `substitute`: a locally built replacement for a test image lacks
+   * something.
    */
   readonly class: 'difference' | 'machine' | 'substitute';
   readonly reason: string;

@@ -23,7 +23,8 @@ export async function serveMirror(layout: string): Promise<Server> {
       'docker-content-digest': digest,
     });
     if (request.method === 'HEAD') return void response.end();
-    pipeline(createReadStream(blobPath(layout, digest)), response, () => {}); // the client sees a broken download
+    // errors need no handling, because the client sees the aborted download
+    pipeline(createReadStream(blobPath(layout, digest)), response, () => {});
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return server;

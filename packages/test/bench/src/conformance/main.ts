@@ -66,7 +66,7 @@ async function run(flags: Flags): Promise<number> {
     if (/^\/(run|var\/lib|var\/log)(\/|$)/.test(path))
       throw new ConfigError(`the isolated cluster cannot see ${path}; use a directory outside /run, /var/lib and /var/log`);
 
-  // A normal exit lets the cache discard partly written entries.
+  // On Ctrl-C, call process.exit, so that exit handlers delete partly written cache entries.
   const exit = () => process.exit(130);
   process.once('SIGINT', exit);
   const suite = new Suite(flags.suite, results.directory);

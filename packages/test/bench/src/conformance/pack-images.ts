@@ -10,7 +10,10 @@ export const substitutedRegistry = 'registry.k8s.io';
 export const nameAnnotation = 'io.containerd.image.name';
 export const manifestType = 'application/vnd.oci.image.manifest.v1+json';
 
-/** Specs also run the node's programs with this PATH, through nsenter. */
+/**
+ * The images' environment. PATH has all standard directories, because specs also use it to run the node's
+ * programs through nsenter.
+ */
 const Env = ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'];
 
 export interface Descriptor {
@@ -23,7 +26,7 @@ export interface Descriptor {
 export const blobPath = (layout: string, digest: string): string => join(layout, 'blobs', digest.replace(':', '/'));
 
 /**
- * Packs an image for each reference that has a substitute, unless the cache has them.
+ * Builds a local replacement image for each e2e image reference that has one defined, unless they are cached.
  * @returns the directory of an OCI layout
  */
 export function packImages(
@@ -43,7 +46,7 @@ export function packImages(
     for (const image of images) {
       const layers: Descriptor[] = [];
       for (const layer of image.layers) {
-        // Uncompressed, because the layers never leave this machine.
+        // Layers are stored uncompressed, because they never leave this machine.
         const descriptor =
           packed.get(layer) ?? (await writeBlob(layout, 'application/vnd.oci.image.layer.v1.tar', await tarOf(layer)));
         packed.set(layer, descriptor);

@@ -7,7 +7,7 @@ import type { Verdict } from './verdict.js';
 /** The settings of one run. Paths are absolute. */
 export interface Plan extends SpecList {
   readonly suite: string;
-  /** The OCI layout with the substitute images. */
+  /** The OCI layout directory with the locally built replacements for the e2e suite's images. */
   readonly images: string;
   /** The volume snapshot controller and the directory of its CRDs, for specs with a CSI driver. */
   readonly snapshots?: { readonly controller: string; readonly crds: string } | undefined;
@@ -59,7 +59,7 @@ export class Results {
   /** One verdict for each planned spec. */
   verdicts(): Verdict[] {
     const { specs } = this.plan();
-    // The last element is empty, or a line that an interruption cut short.
+    // Drop the last line, which is empty or was cut short by an interruption.
     const lines = readFileSync(this.#verdicts, 'utf8').split('\n').slice(0, -1);
     const recorded = new Map(lines.map((line): Verdict => JSON.parse(line)).map((verdict) => [verdict.name, verdict]));
     return specs.map((name) => recorded.get(name) ?? { name, outcome: 'not run', seconds: 0 });

@@ -22,11 +22,11 @@ const specs = [
   '[sig-windows] starts',
 ];
 
-test('conformance includes its disruptive specs', () => {
+test('the conformance group includes conformance specs tagged [Disruptive]', () => {
   assert.deepEqual(selectSpecs(specs, { groups: ['conformance'] }), conformance);
 });
 
-test('a SIG selects its specs outside conformance that a local cluster can run', () => {
+test("a SIG's name selects those of its non-conformance specs that a local cluster can run", () => {
   assert.deepEqual(selectSpecs(specs, { groups: ['network', 'apps'] }), network);
   assert.deepEqual(selectSpecs(specs, { groups: ['other'] }), [...network, ...storage]);
 });

@@ -1,4 +1,4 @@
-/** The SIGs whose other specs can run without a cloud. */
+/** The SIGs whose non-conformance specs can run without a cloud provider. */
 const sigs = [
   'api-machinery',
   'apps',
@@ -53,16 +53,16 @@ const providedFeatures = new Set([
 ]);
 
 const excluded = [
-  // Unreliable by the suite's own account, or not part of a default cluster.
+  // Exclude specs that the suite marks as flaky, or that need alpha features or a specific provider.
   /\[(Flaky|Alpha|Provider:[^\]]*)\]/,
   // Dynamic resource allocation is unsupported.
   /\[DRA\]/,
-  // Restarts or cuts off nodes over SSH.
+  // Exclude specs that restart or partition nodes over SSH.
   /\[Disruptive\]/,
-  // Needs the image of a storage server.
+  // Exclude specs that need the image of a storage server.
   /NFS|Flexvolumes|gce-localssd/,
   /\[Driver: (?!(csi-hostpath|local|hostPath|hostPathSymlink|emptydir)\])/,
-  // Patterns that these drivers do not support; such specs would only skip themselves.
+  // Exclude storage test patterns that the volume driver does not support, because such specs would only skip themselves.
   /\[Driver: (?!csi-).*\[Testpattern: (Dynamic|Generic Ephemeral|CSI Ephemeral|Ephemeral Snapshot|Pre-provisioned (Ephemeral )?Snapshot)/,
   /\[Testpattern: [^\]]*\((ext3|xfs)\)/,
   /\[Driver: local\].*\[Testpattern: Inline-volume/,

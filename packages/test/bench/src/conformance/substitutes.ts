@@ -8,12 +8,15 @@ type LayerEntry = TarEntry & { readonly source?: string };
 export type Layer = readonly LayerEntry[];
 
 export interface Substitute {
-  /** The lowest first. The shared libraries of their programs are added when they are packed. */
+  /** The image's layers, base layer first. The shared libraries that their programs need are added during packing. */
   readonly layers: readonly Layer[];
   readonly config: ImageConfig;
 }
 
-/** Specs rely on options or output that the busybox applets of these names lack. */
+/**
+ * Programs that the test images include in their full version, because specs rely on options or output that
+ * busybox lacks.
+ */
 const fullTools = [
   'bash',
   'conntrack',
@@ -31,7 +34,7 @@ const fullTools = [
   'ss',
   'wget',
 ];
-/** Each has an image of the same name. */
+/** The CSI sidecar programs, each of which gets an image of the same name. */
 const csiSidecars = [
   'csi-attacher',
   'csi-node-driver-registrar',
@@ -46,7 +49,10 @@ const text = (name: string, ...lines: string[]): LayerEntry => ({ name, type: '0
 const link = (name: string, linkName: string): LayerEntry => ({ name, type: '2', linkName });
 const directory = (name: string, mode = 0o755): LayerEntry => ({ name: `${name}/`, type: '5', mode });
 
-/** Returns the substitutes by the last part of the repository name that they stand in for. */
+/**
+ * Defines the locally built replacements for the e2e suite's images, keyed by the last path segment of the
+ * image repository.
+ */
 export function substitutes(
   suite: Pick<Suite, 'program' | 'data'>,
   { csi }: { readonly csi: boolean },
@@ -118,7 +124,7 @@ export function substitutes(
     Object.entries({
       agnhost: { layers: [tools, agnhost], config: { Entrypoint: ['/agnhost'], Cmd: ['pause'] } },
       ...(csi && csiImages()),
-      // Specs compare the messages of this image's shell.
+      // Use ash as /bin/sh, because specs check the exact messages of the busybox image's shell.
       busybox: { ...shell, layers: [tools, [program('bin/sh', 'ash')]] },
       'distroless-iptables': shell,
       etcd: { layers: [tools, [program('usr/local/bin/etcd', 'etcd')]], config: { Cmd: ['etcd'] } },
@@ -129,7 +135,7 @@ export function substitutes(
       nautilus: website('nautilus'),
       nginx: {
         layers: [tools, [text(`${webRoot}/index.html`, '<h1>Welcome to nginx!</h1>')]],
-        // As PID 1, httpd would ignore SIGTERM.
+        // Run httpd under a shell that traps SIGTERM, because as PID 1 httpd would ignore that signal.
         config: { Cmd: ['sh', '-c', `trap 'exit 0' TERM; httpd -f -p 80 -h /${webRoot} & wait $!`] },
       },
       nonewprivs: { layers: [tools, [program('usr/local/bin/nnp', 'nonewprivs', 0o6755)]], config: { Cmd: ['nnp'] } },
@@ -147,7 +153,7 @@ export function substitutes(
         ],
         config: { Entrypoint: ['/consumer'] },
       },
-      // The published image is of an older release, which does not have this plugin.
+      // Disable MutatingAdmissionPolicy to match the published sample-apiserver image, whose older release lacks that plugin.
       'sample-apiserver': server('sample-apiserver', '--disable-admission-plugins=MutatingAdmissionPolicy'),
     }),
   );

@@ -60,7 +60,7 @@ export class Suite {
     const discard = () => rmSync(partial, { recursive: true, force: true });
     process.once('exit', discard);
     await fill(partial);
-    if (!existsSync(path)) renameSync(partial, path); // a concurrent run may have been faster
+    if (!existsSync(path)) renameSync(partial, path); // a concurrent run may already have created this cache entry
     return path;
   }
 
@@ -68,7 +68,7 @@ export class Suite {
   async contents(): Promise<SpecList & { readonly images: readonly string[] }> {
     const program = this.program('e2e.test');
     const directory = await this.cached('contents', fileVersion(program), async (cwd) => {
-      // Without a network, so that listing cannot reach any cluster.
+      // Run the suite without network access, so that listing its specs and images cannot contact any cluster.
       const run = (...args: string[]) =>
         promisify(execFile)('unshare', ['--net', program, ...args], {
           cwd,
@@ -86,7 +86,7 @@ export class Suite {
   }
 }
 
-/** Changes whenever the file does, without reading it. */
+/** A cache key that changes whenever the file does, computed without reading its contents. */
 export function fileVersion(path: string): string {
   const { size, mtimeMs } = statSync(path);
   return `${path} ${size} ${mtimeMs}`;

@@ -22,12 +22,12 @@ for (const [name, state, outcome, fails] of [
   ['listed [Conformance]', 'failed', 'failed', true],
   ['plain [Conformance]', 'skipped', 'failed', true],
 ] as const)
-  test(`the spec "${name}" in state ${state} ${fails ? 'fails' : 'does not fail'} the run`, () => {
+  test(`with "listed" as a known failure, the ${state} spec "${name}" ${fails ? 'fails' : 'does not fail'} the run`, () => {
     const verdict = verdictOf(name, state);
     assert.deepEqual([verdict.outcome, failsRun(verdict)], [outcome, fails]);
   });
 
-test('classifies unlisted failures by their symptoms', () => {
+test('a failure that is not in the known failures list is classified by its message and output', () => {
   assert.equal(verdictOf('a', 'failed', 'Timed out after 300s', 'Error: ErrImagePull').class, 'image');
   assert.equal(verdictOf('a', 'failed', 'the server could not find the requested resource').class, 'missing API');
   assert.equal(verdictOf('a', 'failed', 'Timed out after 300s').class, 'timeout');
@@ -52,7 +52,7 @@ test('the summary lists failures with their classes, and counts conformance sepa
   ]);
 });
 
-test("results keep each spec's last verdict, and report the others as not run", (t) => {
+test("Results keeps each spec's last recorded outcome, and reports specs without one as not run", (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'results-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const results = new Results(directory);

@@ -2,7 +2,7 @@ import type { SpecResult } from './ginkgo-report.js';
 import type { KnownFailure } from './known-failures.js';
 import { isConformance } from './selection.js';
 
-/** The judged result of one spec. */
+/** The outcome of one e2e spec, after comparison with the list of known failures. */
 export interface Verdict {
   readonly name: string;
   readonly outcome: 'passed' | 'skipped' | 'known failure' | 'failed' | 'unexpected pass' | 'not run';
@@ -14,7 +14,7 @@ export interface Verdict {
 
 const reasonLengthMax = 400;
 
-/** The first match classifies an unlisted failure. */
+/** Output patterns that classify a failure that is not in the known failures list. The first match wins. */
 const symptoms: readonly (readonly [string, RegExp])[] = [
   ['image', /ErrImagePull|ImagePullBackOff|executable file not found|: command not found/],
   ['missing API', /the server could not find the requested resource|no matches for kind/],
@@ -50,7 +50,7 @@ export function failsRun({ outcome }: Verdict): boolean {
   return outcome === 'failed' || outcome === 'unexpected pass' || outcome === 'not run';
 }
 
-/** One line, and for anything but a pass a second with the reason. */
+/** Formats a spec's outcome as one line, plus a line with the reason unless it passed. */
 export function formatVerdict(verdict: Verdict): string {
   const outcome = failsRun(verdict) ? verdict.outcome.toUpperCase() : verdict.outcome;
   const title = `${outcome}${verdict.class === undefined ? '' : ` (${verdict.class})`} ${verdict.name}`;
@@ -58,7 +58,7 @@ export function formatVerdict(verdict: Verdict): string {
   return reason ? `${title}\n    ${reason}` : title;
 }
 
-/** Lists the failures by class, and counts the outcomes of conformance and of each SIG's others. */
+/** Lists the failures by class, and counts the outcomes of the conformance specs and of each SIG's non-conformance specs. */
 export function summarize(verdicts: readonly Verdict[]): string {
   const sortKey = (verdict: Verdict) => `${failsRun(verdict)} ${verdict.class} ${verdict.name}`;
   const failures = verdicts.filter((verdict) => verdict.class !== undefined).sort((a, b) => sortKey(a).localeCompare(sortKey(b)));

@@ -88,7 +88,7 @@ async function prepare(client: ApiClient, count: number): Promise<void> {
     await nodes.create({ apiVersion: 'v1', kind: 'Node', metadata: { name: `n${i}`, labels }, spec: {} });
     const status = { allocatable, capacity: allocatable, conditions: [{ type: 'Ready', status: 'True' }] };
     await nodes.patchStatus(`n${i}`, { status }, { type: 'merge' });
-    await nodes.patch(`n${i}`, { spec: { taints: null } }, { type: 'merge' }); // new nodes are marked as not ready
+    await nodes.patch(`n${i}`, { spec: { taints: null } }, { type: 'merge' }); // remove the not-ready taint that new nodes get
   });
 }
 
@@ -106,7 +106,7 @@ async function schedule(
     return client.resource(kinds.pods).create({ apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, ...spec } });
   };
   await create(0, 'first');
-  await bound.reach(1); // the scheduler is running and its caches are synced
+  await bound.reach(1); // the first binding shows that the scheduler is running and its caches are synced
   const used = () => pids.map((pid) => processUsage(pid).cpuMs);
   const before = used();
   const beganMs = performance.now();

@@ -16,7 +16,7 @@ export class SchedulerProcess {
   /** @param peer the path of a kube-scheduler; undefined for Flotilla's scheduler */
   constructor(kubeconfig: string, peer: string | undefined) {
     const common = [`--kubeconfig=${kubeconfig}`, '--leader-elect=false'];
-    // kube-scheduler limits itself to 50 requests per second by default.
+    // Raise kube-scheduler's client rate limit, which is 50 requests per second by default.
     const limits = ['--kube-api-qps=5000', '--kube-api-burst=5000', ...(peer === undefined ? [] : flagsOfOld(peer))];
     const ours = [join(checkout, 'packages/cli/bundle/main.js'), 'scheduler', ...common, '--secure-port=0', '--log-level=warn'];
     const args = peer === undefined ? ours : [...common, ...limits, '--secure-port=0'];
@@ -42,8 +42,8 @@ export class SchedulerProcess {
 }
 
 /**
- * Flags for kube-scheduler before 1.23, which also serves without TLS. The oldest versions list
- * disruption budgets in a removed API version.
+ * Extra flags for a kube-scheduler before 1.23. They disable its insecure port, and PodDisruptionBudgets,
+ * which the oldest versions list in a removed API version.
  */
 function flagsOfOld(peer: string): readonly string[] {
   const minor = Number(/v1\.(\d+)/.exec(execFileSync(peer, ['--version'], { encoding: 'utf8' }))?.[1]);

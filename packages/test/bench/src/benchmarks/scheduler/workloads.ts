@@ -1,6 +1,6 @@
 import type { PodSpec } from '@flotilla/api';
 
-/** The size of a group of pods that spread or repel each other, like a Deployment's replicas. */
+/** The number of pods that share a topology spread or anti-affinity constraint, like a Deployment's replicas. */
 const podsPerGroup = 50;
 export const zones = 3;
 export const zoneLabel = 'topology.kubernetes.io/zone';

@@ -19,7 +19,7 @@ export async function benchCheckPerf({ programs, loads, tls }: BenchOptions, rep
     }
 }
 
-/** Runs etcd's own client and load against three members. */
+/** Runs `etcdctl check perf` against a store with three members. */
 export async function measureCheckPerf(program: StoreProgram, load: string, tls: boolean): Promise<Figures> {
   const etcdctl = requiredProgram('etcdctl');
   const cluster = await StoreCluster.start({ program, tls, flags: largeQuotaFlags });
@@ -27,7 +27,7 @@ export async function measureCheckPerf(program: StoreProgram, load: string, tls:
     const tlsFlags = [`--cacert=${cluster.caFile}`, `--cert=${cluster.tls?.certFile}`, `--key=${cluster.tls?.keyFile}`];
     const args = [`--endpoints=${cluster.endpoints.join(',')}`, ...(tls ? tlsFlags : []), 'check', 'perf', `--load=${load}`];
     const beforeMs = totalCpuMs(cluster.pids);
-    // etcdctl exits with 1 if the store does not reach the target rate.
+    // A non-zero exit code is recorded, not thrown, because etcdctl exits with 1 if the store misses the target rate.
     const { code, stdout, stderr } = await run(etcdctl, args, { timeoutMs: 240_000, env: { ETCDCTL_API: '3' } });
     const figure = (pattern: RegExp) => Number(pattern.exec(stdout + stderr)?.[1]);
     const perSecond = figure(/Throughput(?: is|.*:) (\d+) writes\/s/);

@@ -50,13 +50,14 @@ async function killLeader(cluster: StoreCluster, face: FaceName): Promise<Found>
   const result = await running;
   const survivor = cluster.members.find((member) => member !== leader)!;
   const prefix = Buffer.from(failoverPrefix);
-  const end = Buffer.from(failoverPrefix.replace(/\/$/, '0')); // the byte after the slash
+  // `0` follows `/` in ASCII, so the range covers exactly the keys with the prefix
+  const end = Buffer.from(failoverPrefix.replace(/\/$/, '0'));
   const answer = await survivor.call('/v3/kv/range', {
     key: prefix.toString('base64'),
     range_end: end.toString('base64'),
     keys_only: true,
   });
-  const kvs = (answer['kvs'] ?? []) as { readonly key: string }[]; // etcd's RangeResponse
+  const kvs = (answer['kvs'] ?? []) as { readonly key: string }[]; // The cast follows etcd's RangeResponse.
   const present = new Set(kvs.map(({ key }) => Buffer.from(key, 'base64').toString()));
   return { ...result, lost: result.acknowledged.filter((key) => !present.has(key)).length };
 }

@@ -57,7 +57,7 @@ async function specsOf(cluster: StoreCluster, window: number, { watchers, faces 
   );
 }
 
-/** Medians over the rounds; an operation is one event at one watcher. */
+/** The median of each metric across the benchmark's repetitions. An event counts once for each watcher that receives it. */
 function figures(results: readonly FanOutResult[]): Readonly<Record<string, number>> {
   const over = (figure: (result: FanOutResult) => number) => median(results.map(figure));
   return {

@@ -17,7 +17,7 @@ export async function generateFailover(
   let longestGapMs = 0;
   let lastMs = performance.now();
   const loops = Array.from({ length: spec.clients }, async (_, client) => {
-    // A key is never tried twice: whether a failed put took effect is not known.
+    // Use a new key for every put, even after a failure, because it is unknown whether a failed put took effect.
     for (let i = 0; performance.now() < endMs; i++) {
       const key = `${failoverPrefix}${client}-${i}`;
       try {

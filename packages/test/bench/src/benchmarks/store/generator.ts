@@ -14,10 +14,11 @@ const faces = { native: openNativeFace, grpc: openGrpcFace, json: openJsonFace }
  * benchmark process and its CPU time can be measured. Takes a GeneratorSpec as its only argument
  * and prints its result as JSON.
  */
-const spec = JSON.parse(defined(process.argv[2], 'a specification is given')) as GeneratorSpec; // written by the benchmark
+// The cast is safe, because the store benchmark builds this argument.
+const spec = JSON.parse(defined(process.argv[2], 'a specification is given')) as GeneratorSpec;
 const options: FaceOptions = {
   endpoints: spec.endpoints,
-  // HTTP/1.1 carries one request at a time.
+  // The JSON gateway needs one connection per client, because HTTP/1.1 carries one request at a time.
   connections: spec.face === 'json' && 'clients' in spec ? spec.clients : spec.connections,
   credentials: spec.credentials,
   failOver: spec.kind === 'failover',

@@ -14,8 +14,8 @@ interface Subject {
 }
 
 /**
- * Measures one operation under closed-loop load. Each round covers every protocol and cluster in
- * turn, so that background load affects all alike. Each value size gets new clusters.
+ * Measures one store operation under closed-loop load. Each repetition runs every protocol and cluster in
+ * turn, so that background load affects them equally. Each value size gets new clusters.
  */
 export async function benchLoad(operation: LoadOperation, options: BenchOptions, report: Report): Promise<void> {
   for (const valueBytes of options.valueBytes) {
@@ -82,7 +82,7 @@ async function specOf(
   };
 }
 
-/** Medians over the rounds. CPU is for one operation, all members together. */
+/** The median of each metric across the benchmark's repetitions. CPU time is per operation, summed over all store members. */
 function figures(results: readonly LoadResult[]): Readonly<Record<string, number>> {
   const over = (figure: (result: LoadResult) => number) => median(results.map(figure));
   return {

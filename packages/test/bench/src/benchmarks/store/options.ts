@@ -14,7 +14,7 @@ export interface BenchOptions {
   readonly rounds: number;
   readonly seconds: number;
   readonly warmUpSeconds: number;
-  /** The number of watchers, and also of events. */
+  /** The number of watchers in the watch fan-out benchmark, which also writes this many events. */
   readonly watchers: number;
   readonly memoryKeys: number;
   /** Wait for memory to settle before it is measured. */

@@ -26,7 +26,7 @@ export async function targetOf(cluster: StoreCluster, face: FaceName, connection
   return { face, endpoints, pids, connections, ...secured };
 }
 
-/** Puts every key once, using the same protocol for both stores. */
+/** Preloads the store by putting every key once, over the same protocol for Flotilla's store and etcd. */
 export async function fill(cluster: StoreCluster, keys: number, valueBytes: number): Promise<void> {
   const times = { warmUpMs: 0, measureMs: 0 };
   const shape = { clients: 128, keys, valueBytes };

@@ -1,7 +1,7 @@
 import type { LoadResult } from '../measuring/load-result.js';
 import type { Credentials, FaceName } from './faces/face.js';
 
-/** The argument of a generator process. */
+/** The workload of a load generator process, passed as its JSON argument. */
 export type GeneratorSpec = LoadSpec | FanOutSpec | FailoverSpec;
 
 interface Target {
@@ -43,7 +43,10 @@ export interface FanOutSpec extends Target {
   readonly window: number;
 }
 
-/** An operation is an event that reached a watcher; its latency counts from before the put. */
+/**
+ * The result of a watch fan-out run. Each delivery of an event to a watcher counts as one operation, timed
+ * from just before the put.
+ */
 export type FanOutResult = Omit<LoadResult, 'failures'>;
 
 /** Puts of unique keys while the benchmark kills members. */
@@ -54,14 +57,14 @@ export interface FailoverSpec extends Target {
 }
 
 export interface FailoverResult {
-  /** The keys, as text. */
+  /** The keys whose puts the store acknowledged. */
   readonly acknowledged: readonly string[];
   readonly failures: number;
   /** The longest time without an acknowledgement to any client, including the end of the run. */
   readonly longestGapMs: number;
 }
 
-/** Keys have equal length and a common prefix. */
+/** Returns the benchmark's key number `i`. All keys have the same length and prefix. */
 export function benchKey(i: number): Buffer {
   return Buffer.from(`/bench/${String(i).padStart(9, '0')}`);
 }

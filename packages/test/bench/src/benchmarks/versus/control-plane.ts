@@ -21,11 +21,14 @@ const idleMs = 20_000;
 
 interface ControlPlane {
   readonly server: ServerUnderTest;
-  /** By component. */
+  /** The PID of each control plane component, by name. */
   readonly pids: ReadonlyMap<string, number>;
 }
 
-/** From the creation of a Deployment until its status reports all replicas ready. Both subjects get Flotilla's hollow nodes. */
+/**
+ * Measures the time from creating a Deployment until all its replicas are ready. Flotilla's and Kubernetes'
+ * control planes both use Flotilla's hollow nodes.
+ */
 export function measureDeployment(subject: Subject): Promise<Figures> {
   return withControlPlane(subject, async ({ server, pids }) => {
     const client = server.client();
@@ -54,7 +57,7 @@ export function measureDeployment(subject: Subject): Promise<Figures> {
   });
 }
 
-/** A control plane without nodes or clients. */
+/** Measures the resource usage of an idle control plane, without nodes or clients. */
 export function measureIdle(subject: Subject): Promise<Figures> {
   return withControlPlane(subject, async ({ pids }) => {
     await sleep(settleMs);
@@ -74,7 +77,10 @@ function cpuMs(pids: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
   return new Map([...pids].map(([name, pid]) => [name, processUsage(pid).cpuMs]));
 }
 
-/** One process of each component, with leader election and without client rate limits. */
+/**
+ * Runs `measure` against a control plane with one process per component, with leader election and without
+ * client rate limits.
+ */
 async function withControlPlane(subject: Subject, measure: (controlPlane: ControlPlane) => Promise<Figures>): Promise<Figures> {
   const programs =
     subject === 'stock'

@@ -32,7 +32,7 @@ export function measureRequests(subject: Subject): Promise<Figures> {
   });
 }
 
-/** The cost of 3,000 creates and patches, and the memory in use, at several sizes. */
+/** Measures the cost of 3,000 pod creates and patches, and the memory in use, as the number of stored pods grows. */
 export function measureScale(subject: Subject): Promise<Figures> {
   return withServer(subject, async (load, server) => {
     for (let warmUp = 0; warmUp < 2; warmUp++) {

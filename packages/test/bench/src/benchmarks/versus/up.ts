@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { output } from '@flotilla/e2e/harness/command.js';
 import type { Figures } from '../measuring/rounds.js';
 
-/** `up` without flags, from a built checkout. The example's time is the one that `up` prints. */
+/**
+ * Times `flotilla up` with default settings in a built checkout. The time until the example app responds is
+ * taken from the command's output.
+ */
 export async function measureUp(checkout: string): Promise<Figures> {
   const stateDir = mkdtempSync(join(tmpdir(), 'flotilla-bench-'));
   const flotilla = (...args: readonly string[]) =>

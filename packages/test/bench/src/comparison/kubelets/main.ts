@@ -62,5 +62,6 @@ async function runWith(whose: string, kubelet: string, names: readonly string[])
 }
 
 function read(file: string): Record<string, Recording[string]> {
-  return JSON.parse(readFileSync(file, 'utf8')) as Record<string, Recording[string]>; // this benchmark wrote the file
+  // The cast is safe, because this comparison tool wrote the file.
+  return JSON.parse(readFileSync(file, 'utf8')) as Record<string, Recording[string]>;
 }

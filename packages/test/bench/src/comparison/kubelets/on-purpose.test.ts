@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Meant } from './on-purpose.js';
 
-test('an intended difference applies only to its scenarios, and is counted with its reason', () => {
+test('an intended difference from the stock kubelet matches only its own scenarios, and is counted by reason', () => {
   const meant = new Meant();
   const line = 'Log/asked/c .text: "ready"';
   assert.equal(meant.has(`runs ${line}`), false);

@@ -47,14 +47,17 @@ const onPurpose: readonly (readonly [what: RegExp, why: string])[] = [
 export class Meant {
   readonly #counts = new Map<string, number>();
 
-  /** @param line `SCENARIO Pod/web .status.phase: "Running"` */
+  /**
+   * Whether a line is an intended difference from the stock kubelet; if so, counts it.
+   * @param line such as `SCENARIO Pod/web .status.phase: "Running"`
+   */
   readonly has = (line: string): boolean => {
     const why = onPurpose.find(([what]) => what.test(line))?.[1];
     if (why !== undefined) this.#counts.set(why, (this.#counts.get(why) ?? 0) + 1);
     return why !== undefined;
   };
 
-  /** `2: logs of a deleted pod can be read until it is gone` */
+  /** One `count: reason` line for each kind of intended difference that occurred. */
   get reasons(): readonly string[] {
     return [...this.#counts].map(([why, count]) => `${count}: ${why}`);
   }

@@ -21,16 +21,19 @@ const kernelSettings = {
 };
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const exitMsMax = 60_000;
-/** The CPU weight of eight processes; by default, a whole cgroup weighs as much as one. */
+/**
+ * The sandbox cgroup gets the CPU weight of eight processes, because by default a whole cgroup weighs only as
+ * much as one.
+ */
 const cpuShares = 8 * 1024;
 const hostInterface = 'host0';
 
-/** A sandboxed machine, as seen from inside. */
+/** The temporary directory and cgroup of a sandbox made of Linux namespaces, as passed to the program that runs in it. */
 export interface OwnMachine {
   readonly address: string;
   /** A directory for temporary files. */
   readonly folder: string;
-  /** The cgroup of all its processes, as a path below its parent in each hierarchy. */
+  /** The cgroup of all sandbox processes, as a path relative to its parent cgroup in each hierarchy. */
   readonly cgroup: string;
 }
 
@@ -68,7 +71,7 @@ export async function runInOwnMachine(
   return typeof code === 'number' ? code : 1;
 }
 
-/** Retries until the processes in them have exited, which takes a moment after SIGKILL. */
+/** Removes cgroups, retrying until their processes have exited, which takes a moment after SIGKILL. */
 async function removeCgroups(paths: readonly string[]): Promise<void> {
   const deadlineMs = performance.now() + exitMsMax;
   for (;;) {
@@ -79,7 +82,10 @@ async function removeCgroups(paths: readonly string[]): Promise<void> {
   }
 }
 
-/** Loop devices belong to no namespace, so those of the machine's files outlive it. */
+/**
+ * Detaches the loop devices backed by the sandbox's files. They belong to no Linux namespace, so they would
+ * outlive the sandbox.
+ */
 function detachLoopDevices(folder: string): void {
   const lines = (program: string, ...args: string[]) => spawnSync(program, args, { encoding: 'utf8' }).stdout?.match(/.+/g) ?? [];
   const losetup = (column: string, ...args: string[]) =>

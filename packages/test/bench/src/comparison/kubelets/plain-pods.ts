@@ -3,7 +3,7 @@ import type { Recording } from '../run-scenarios.js';
 
 type Snapshots = Recording[string];
 type Seen = Persisted<KubernetesObject>;
-/** The fields read here; which are present depends on the kind. */
+/** The fields that normalization reads: an Event's `source` and a Pod's `status`. */
 interface Fields {
   readonly source?: { readonly component?: string };
   readonly status?: PodStatus;
@@ -26,7 +26,7 @@ function plain(object: Seen): Seen {
   const { name, uid, deletionGracePeriodSeconds, annotations } = metadata;
   const about = { name, uid, deletionGracePeriodSeconds, annotations };
   const said = kind === 'Pod' ? { kind, metadata: about, status: settled(status) } : object;
-  return JSON.parse(plainText(JSON.stringify(said))) as Seen; // only strings have changed
+  return JSON.parse(plainText(JSON.stringify(said))) as Seen; // The cast is safe, because masking changes only string values.
 }
 
 /**

@@ -38,15 +38,15 @@ export class PodScenario extends Scenario {
   readonly #place: PodPlace;
   #answers: object[] = [];
   #lastPods = 0;
-  /** Every pod state observed since the last checkpoint (`look`). */
+  /** Every pod state observed since the last `snapshot` call. */
   #states: Persisted<Pod>[] = [];
-  /** Pods captured in a transient state, for the next checkpoint. */
+  /** Pods captured in a transient state, which the next `snapshot` records instead of their current state. */
   readonly #kept = new Map<string, Seen>();
 
   constructor(cluster: ObservedCluster, namespace: string, place: PodPlace) {
     super(cluster, namespace);
     this.#place = place;
-    this.pods.lifeOf = () => 'nothing'; // the real kubelet reports the status
+    this.pods.lifeOf = () => 'nothing'; // disable simulated pod statuses, because a real kubelet reports them
     this.pods.lingering = true;
     cluster.follow(namespace, (object) => {
       if (object.kind === 'Pod') this.#states.push(object as Persisted<Pod>);
@@ -83,17 +83,14 @@ export class PodScenario extends Scenario {
     renameSync(hidden, file);
   }
 
-  /** Runs kubectl and adds its result to the next checkpoint. */
+  /** Runs kubectl, and adds its result to what the next `snapshot` records for comparison. */
   async kubectl(args: readonly string[], stdin = ''): Promise<void> {
     const { kubeconfig } = this.#place;
     const answer = await run('kubectl', [`--kubeconfig=${kubeconfig}`, `--namespace=${this.namespace}`, ...args], { stdin });
     this.#answers.push({ kind: 'Answer', metadata: { name: `kubectl:${args.join('_').replaceAll(' ', '_')}` }, ...answer });
   }
 
-  /**
-   * Adds each line of a text to the next checkpoint as a separate object, so that a difference
-   * shows just that line.
-   */
+  /** Adds each line of a text to the next `snapshot` as a separate object, so that a difference shows just that line. */
   lines(subject: string, text: string): void {
     for (const line of new Set(text.trim().split('\n')))
       this.#answers.push({ kind: 'Answer', metadata: { name: `${subject}:${line.trim().replaceAll(/\s+/g, '_')}` } });
@@ -159,14 +156,14 @@ export class PodScenario extends Scenario {
     if (pod !== undefined) this.#kept.set(name, pod);
   }
 
-  /** Also removes the pods' finalizers. */
+  /** Cleans up the scenario, first removing the pods' finalizers so that they can be deleted. */
   override async leave(): Promise<void> {
     for (const { metadata } of this.podsNow())
       if (metadata.finalizers !== undefined) await this.patch(kinds.pods, metadata.name, { metadata: { finalizers: null } });
     await super.leave();
   }
 
-  /** Also records the containers' logs. */
+  /** Records the scenario's objects for comparison, together with the containers' logs. */
   override async snapshot(name: string, forMs = 3_000): Promise<void> {
     await super.snapshot(name, forMs);
     await this.#allEvents();
@@ -174,7 +171,8 @@ export class PodScenario extends Scenario {
     const others = (this.seen[name] ?? []).filter(({ kind }) => kind !== 'Event');
     const asKept = others.map((object) => (object.kind === 'Pod' && this.#kept.get(object.metadata.name)) || object);
     const logs = await Promise.all(this.podsNow().flatMap((pod) => namesOf(pod).map((container) => this.#log(pod, container))));
-    const said = [...logs, ...this.#answers] as unknown as Seen[]; // compared in the same way as API objects
+    // The cast lets logs and command results be compared in the same way as API objects.
+    const said = [...logs, ...this.#answers] as unknown as Seen[];
     this.seen[name] = [...asKept, ...events, ...said];
     this.#answers = [];
     this.#states = [];

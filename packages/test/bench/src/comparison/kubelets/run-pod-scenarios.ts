@@ -38,7 +38,8 @@ export function runPodScenarios(
       for (let next = left.shift(); next !== undefined; next = left.shift()) await tell(next);
     };
     await Promise.all(Array.from({ length: atOnce }, tellNext));
-    return JSON.parse(JSON.stringify(recording).replaceAll(place.registry, 'registry')) as Recording; // only names have changed
+    // The cast is safe, because only the registry's address inside strings is replaced.
+    return JSON.parse(JSON.stringify(recording).replaceAll(place.registry, 'registry')) as Recording;
   });
 }
 

@@ -46,7 +46,8 @@ export const autoscaling = {
       for (const { metadata } of scenario.podsNow()) {
         const timestamp = new Date(Date.now() + 600_000).toISOString().replace(/\.\d+Z/, 'Z');
         const metrics = { timestamp, window: '10s', containers: [{ name: 'c', usage: { cpu: usage, memory: '10Mi' } }] };
-        await scenario.delete(podMetrics, metadata.name).catch(() => {}); // the metrics do not exist on the first call
+        // ignore the error, because there is no PodMetrics object to delete on the first call
+        await scenario.delete(podMetrics, metadata.name).catch(() => {});
         await scenario.create(podMetrics, metadata.name, { metadata: { labels: app }, ...metrics });
       }
     };

@@ -7,7 +7,7 @@ const web = (more: object = {}) => ({
 });
 
 export const deployments = {
-  /** Covers the first rollout through a rollback, with kubectl's requests. */
+  /** Takes a Deployment from its first rollout to a rollback, with the requests that kubectl would send. */
   'deployment-rollout': async (scenario: Scenario) => {
     await scenario.create(kinds.deployments, 'web', web());
     await scenario.snapshot('created');

@@ -17,7 +17,10 @@ function podOn(scenario: Scenario, node: string, tolerationSeconds: number): obj
 const evictingNodes = (scenario: Scenario): number =>
   scenario.objects<Node>('Node').filter(({ spec }) => spec.taints?.some(({ effect }) => effect === 'NoExecute')).length;
 
-/** Each scenario needs a cluster without other nodes, since the eviction rate depends on the health of all. */
+/**
+ * Node failure scenarios. Each needs a cluster without other nodes, because the eviction rate depends on the
+ * health of all nodes.
+ */
 export const nodeFailures = {
   'all-nodes-not-ready': async (scenario: Scenario) => {
     const names = ['n1', 'n2'];

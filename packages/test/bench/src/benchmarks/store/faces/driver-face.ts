@@ -4,7 +4,10 @@ import { type KeyValueStore, openNative, prefixEnd } from '@flotilla/store-clien
 import { openEtcd } from '@flotilla/store-client/etcd';
 import type { Face, FaceOptions } from './face.js';
 
-/** The native protocol and etcd's gRPC API, each through the driver that the API server uses for it. */
+/**
+ * Opens a benchmark client for the store's native protocol or, below, etcd's gRPC API. Each uses the API
+ * server's storage driver for that protocol.
+ */
 export const openNativeFace = (options: FaceOptions): Promise<Face> => openFace(openNative, options);
 export const openGrpcFace = (options: FaceOptions): Promise<Face> => openFace(openEtcd, options);
 

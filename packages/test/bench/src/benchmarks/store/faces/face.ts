@@ -19,7 +19,10 @@ export interface FaceOptions {
  * acknowledged.
  */
 export interface Face {
-  /** @param client picks the connection */
+  /**
+   * Writes one key.
+   * @param client the simulated client's index, which selects the connection
+   */
   put(client: number, key: Uint8Array, value: Uint8Array): Promise<void>;
   /** A linearizable read of one key. */
   range(client: number, key: Uint8Array): Promise<void>;

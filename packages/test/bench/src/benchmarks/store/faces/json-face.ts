@@ -1,7 +1,7 @@
 import { Pool } from 'undici';
 import type { Face, FaceOptions } from './face.js';
 
-/** etcd's JSON gateway. A connection carries one call at a time. */
+/** Opens a benchmark client for etcd's JSON gateway. Each connection carries one request at a time. */
 export async function openJsonFace({ endpoints, connections, credentials }: FaceOptions): Promise<Face> {
   const pools = endpoints.map(
     (endpoint) =>

@@ -7,7 +7,10 @@ const cgroupFiles = [
   ...['pids/pids.max', 'devices/devices.list'],
 ];
 
-/** Each prints one fact per line. `1` is the main process, `self` one that was started by exec. */
+/**
+ * Shell commands that print a container's settings, one per line. In /proc, `1` is the container's main
+ * process and `self` is the one started by exec.
+ */
 const views = {
   mounts: String.raw`sed -E 's/^([^ ]+ ){4}//; s/:[0-9]+//g; s/ - ([^ ]+) .*/ \1/' /proc/1/mountinfo; df -k /dev /dev/shm | awk '{ print $6, $2 }'`,
   devices: "find /dev /dev/pts -xdev | xargs stat -c '%N %A %u:%g %t:%T'",
