@@ -131,7 +131,7 @@ describe('rollout steps', () => {
     assert.equal(planStep(d, familyOf(d, [set('old', 'old', 0, 0)]), [ending]).do, 'nothing');
   });
 
-  test('a Deployment that is being deleted takes no step', () => {
+  test('does not create or scale ReplicaSets for a Deployment that is being deleted', () => {
     const d = deployment(4);
     assert.equal(steps({ ...d, metadata: { ...d.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } }, []), 'nothing');
   });
@@ -179,7 +179,7 @@ test('the template hash depends on the collision count, but not on key order', (
   assert.match(templateHash(a, 0), /^[bcdfghjklmnpqrstvwxz2456789]{5,10}$/);
 });
 
-describe('status', () => {
+describe('Deployment status', () => {
   const progressing = (d: Persisted<Deployment>, sets: readonly Persisted<ReplicaSet>[], outcome = {}, atMs = nowMs) =>
     statusOf(d, familyOf(d, sets), outcome, atMs).conditions?.find(({ type }) => type === 'Progressing');
 

@@ -5,7 +5,7 @@ import { desiredReplicas, isRolling, rolloutLimits } from './rollout-limits.js';
 import { allOf, type Family, isScaling, newestSize, noSizes, replicasOf, rescale, type Sizes, shrinkOld } from './sizes.js';
 import { sameTemplate } from './template.js';
 
-/** One step of a rollout. The resulting watch event triggers the next. */
+/** One step of a rollout: creating or updating ReplicaSets. The watch event for that write triggers the next step. */
 export type Step =
   | { readonly do: 'create'; readonly replicas: number; readonly annotations: Readonly<Record<string, string>> }
   | { readonly do: 'update'; readonly changes: readonly ReplicaSetChange[] }
@@ -30,7 +30,7 @@ export function familyOf(deployment: Deployment, replicaSets: readonly Persisted
   return { newest, old: ordered.filter((replicaSet) => replicaSet !== newest) };
 }
 
-/** The revision of the current template: the highest so far, or one more. */
+/** Returns the revision for the current template: one above all old ReplicaSets, or the new ReplicaSet's own if higher. */
 export function nextRevision({ newest, old }: Family): bigint {
   const afterOld = old.map(revisionOf).reduce(higher, 0n) + 1n;
   return newest === undefined ? afterOld : higher(afterOld, revisionOf(newest));
@@ -40,7 +40,10 @@ function higher(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
 }
 
-/** @param oldPods pods of the ReplicaSets with other templates, including terminating ones */
+/**
+ * Plans which ReplicaSets to create or scale next.
+ * @param oldPods the pods of the old ReplicaSets, including terminating ones
+ */
 export function planStep(deployment: Deployment, family: Family, oldPods: readonly Pod[]): Step {
   if (deployment.metadata.deletionTimestamp !== undefined) return nothing;
   if (deployment.spec.paused === true || isScaling(deployment, family)) {
@@ -57,11 +60,11 @@ function planRolling(deployment: Deployment, family: Family): Step {
   return changeSizes(deployment, family, shrinkOld(deployment, family));
 }
 
-/** All old pods terminate before the first new one is created. */
+/** Plans a step of the Recreate strategy, in which all old pods terminate before the first new one is created. */
 function planRecreate(deployment: Deployment, family: Family, oldPods: readonly Pod[]): Step {
   const active = family.old.filter((replicaSet) => replicasOf(replicaSet) > 0);
   if (active.length > 0) return changeSizes(deployment, family, new Map(active.map((replicaSet) => [replicaSet, 0])));
-  // The pod cache may not show all old pods yet, so the ReplicaSets' own counts must agree.
+  // Also wait until every old ReplicaSet reports 0 replicas, because the pod cache may not show all old pods yet.
   const isCounted = family.old.some(({ status }) => (status?.replicas ?? 0) > 0);
   if (isCounted || oldPods.some((pod) => !podIsTerminal(pod))) return changeSizes(deployment, family, noSizes);
   if (family.newest === undefined) return createNewest(deployment, family);
@@ -76,7 +79,7 @@ function createNewest(deployment: Deployment, family: Family): Step {
   return { do: 'create', replicas: newestSize(deployment, family), annotations };
 }
 
-/** Adds the annotations to the new sizes, and omits ReplicaSets that need no change. */
+/** Builds the step that applies new replica counts and annotations to ReplicaSets, omitting those that need no change. */
 function changeSizes(deployment: Deployment, family: Family, sizes: Sizes): Step {
   const size = sizeAnnotations(desiredReplicas(deployment), rolloutLimits(deployment).maxSurge);
   const changes: ReplicaSetChange[] = [];

@@ -157,7 +157,7 @@ async function resize(
 ): Promise<void> {
   const { name } = replicaSet.metadata;
   const before = replicasOf(replicaSet);
-  // An update with the planned resourceVersion, so that a stale state never causes a second step.
+  // Send the resourceVersion that the plan was based on, so that a plan from a stale cache fails with a conflict.
   await deps.replicaSetClient.update(
     {
       ...replicaSet,
@@ -191,7 +191,10 @@ function newRevision(deployment: Persisted<Deployment>, family: Family, outcome:
   return deployment.metadata.annotations?.[revisionAnnotation] === revision ? undefined : revision;
 }
 
-/** The name contains the template hash, which makes the create idempotent. */
+/**
+ * Builds the ReplicaSet for the current template. Its name contains the template hash, so a retry cannot
+ * create a duplicate.
+ */
 function newReplicaSet(
   deployment: Persisted<Deployment>,
   replicas: number,

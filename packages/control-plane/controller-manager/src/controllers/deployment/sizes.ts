@@ -108,7 +108,7 @@ function scaleProportionally(deployment: Deployment, active: readonly Persisted<
   const desired = desiredReplicas(deployment);
   const allowed = desired > 0 ? desired + rolloutLimits(deployment).maxSurge : 0;
   const change = allowed - totalReplicas(active);
-  // Largest first. Among equals, the newest scales up first and the oldest scales down first.
+  // Scale the largest ReplicaSet first. Among equal sizes, the newest scales up first and the oldest scales down first.
   const ages = (a: Persisted, b: Persisted) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp);
   const ordered = [...active].sort((a, b) => replicasOf(b) - replicasOf(a) || (change > 0 ? ages(b, a) : ages(a, b)));
   const sizes = new Map<Persisted<ReplicaSet>, number>();

@@ -3,7 +3,7 @@ import { timestamp } from '@flotilla/controller-kit';
 import { desiredReplicas, rolloutLimits } from './rollout-limits.js';
 import { allOf, availableOf, type Family, totalReplicas } from './sizes.js';
 
-/** The results of a reconcile that conditions report. */
+/** The result of creating the new ReplicaSet in this reconcile, which the Deployment's conditions report. */
 export interface Outcome {
   readonly created?: string;
   readonly createError?: string;
@@ -36,7 +36,10 @@ export function statusOf(deployment: Persisted<Deployment>, family: Family, outc
   return { ...counts, conditions };
 }
 
-/** The sum is unknown if a ReplicaSet has a status without the count, as older controllers write. */
+/**
+ * Sums the ReplicaSets' `terminatingReplicas`. Omits the sum if a status lacks the field, as one from an
+ * older controller does.
+ */
 function terminatingOf(replicaSets: readonly ReplicaSet[]): Pick<DeploymentStatus, 'terminatingReplicas'> {
   let terminatingReplicas = 0;
   for (const { status } of replicaSets) {
@@ -46,7 +49,7 @@ function terminatingOf(replicaSets: readonly ReplicaSet[]): Pick<DeploymentStatu
   return { terminatingReplicas };
 }
 
-/** Every pod has the current template and is available. */
+/** Whether the rollout is complete: every pod has the current template and is available. */
 export function isComplete(deployment: Deployment, status: DeploymentStatus): boolean {
   const desired = desiredReplicas(deployment);
   const { updatedReplicas = 0, replicas = 0, availableReplicas = 0, observedGeneration = 0 } = status;
@@ -189,7 +192,10 @@ const countNames = [
   'collisionCount',
 ] as const;
 
-/** Compares statuses. The server omits zero counts, except for `terminatingReplicas`. */
+/**
+ * Whether two statuses are equal. Except for `terminatingReplicas`, a missing count equals 0, because the
+ * server omits zeros.
+ */
 export function sameStatus(a: DeploymentStatus | undefined, b: DeploymentStatus): boolean {
   if (a === undefined || a.terminatingReplicas !== b.terminatingReplicas) return false;
   const sameCounts = countNames.every((name) => (a[name] ?? 0) === (b[name] ?? 0));

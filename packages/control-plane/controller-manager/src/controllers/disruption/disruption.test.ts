@@ -19,7 +19,9 @@ describe('the disruption controller', () => {
   beforeEach(async () => {
     running = await startControllers([disruptionController]);
     ({ cluster, client } = running);
-    await cluster.sleep(100); // some events are recorded only for changes that the running controller sees
+    // Let the controller start first, because it records some events only for changes that occur while it
+    // runs.
+    await cluster.sleep(100);
   });
   afterEach(() => running.stop());
 

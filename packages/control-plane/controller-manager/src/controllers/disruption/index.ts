@@ -21,15 +21,15 @@ export const disruptionController: Controller = {
       const { namespace = '', name: podName } = pod.metadata;
       const selecting = budgets.byIndex(namespaceIndex, namespace).filter((budget) => selects(budget, pod));
       if (selecting.length > 1) {
-        // The message matches Kubernetes', although every matching budget is reconciled. Evictions
-        // of such a pod are rejected.
+        // The message says that one budget was chosen only to match Kubernetes' wording. Every matching
+        // budget is reconciled, and evictions of such a pod are rejected.
         const which = `Chose "${selecting[0]?.metadata.name}" arbitrarily.`;
         const what = `Pod "${namespace}"/"${podName}" matches multiple PodDisruptionBudgets.  ${which}`;
         events.warning(pod, 'MultiplePodDisruptionBudgets', what);
       }
       return selecting.map(keyOf);
     };
-    // A plain map function would run for the old and the new pod, and record the
+    // Look up the old pod's budgets only if its labels changed. Otherwise every update would record the
     // MultiplePodDisruptionBudgets event twice.
     const update = (before: Persisted<Pod>, pod: Persisted<Pod>) =>
       (equalJson(before.metadata.labels, pod.metadata.labels) ? [pod] : [before, pod]).flatMap(budgetsOf);

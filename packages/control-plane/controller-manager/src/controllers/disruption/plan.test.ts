@@ -111,7 +111,7 @@ describe('the status of a PodDisruptionBudget', () => {
     assert.equal(planBudget(budget({}), [pod('a')], none, nowMs, now).status.disruptionsAllowed, 0);
   });
 
-  test('compares equal to the stored status until the pods change', () => {
+  test('a recomputed status equals the stored one unless the pods have changed', () => {
     const { status } = planBudget(budget({}), [pod('a'), pod('b')], wanted, nowMs, now);
     const { disruptedPods: _none, ...stored } = JSON.parse(JSON.stringify({ ...status, disruptedPods: {} }));
     const later = planBudget(budget({}, stored), [pod('a'), pod('b')], wanted, nowMs + 5_000, '2026-01-01T00:10:05Z');

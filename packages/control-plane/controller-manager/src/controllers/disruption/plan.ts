@@ -4,7 +4,7 @@ import { podIsReady, withCondition } from '@flotilla/controller-kit';
 type Budget = Persisted<PodDisruptionBudget>;
 type Status = NonNullable<PodDisruptionBudget['status']>;
 
-/** How long after a granted eviction the pod must be terminating; Kubernetes' DeletionTimeout. */
+/** How long an evicted pod stays in `disruptedPods` if it does not start terminating; Kubernetes' DeletionTimeout. */
 const deletionLimitMs = 2 * 60_000;
 
 /** The pod counts that a PodDisruptionBudget expects and requires. */

@@ -24,12 +24,16 @@ export interface DisruptionDeps {
   expectedScale(pods: readonly Persisted<Pod>[], signal: AbortSignal): Promise<ExpectedScale>;
 }
 
-/** An absent selector matches no pods; an empty one matches all pods in the namespace. */
+/** Whether the budget selects the pod. An absent selector matches no pods; an empty one matches all in the namespace. */
 export function selects({ spec }: PodDisruptionBudget, pod: Pod): boolean {
   return spec.selector !== undefined && matchesLabelSelector(spec.selector, pod.metadata.labels ?? {});
 }
 
-/** @throws any error that prevents computing the status, which then allows no disruptions */
+/**
+ * Updates the status of a PodDisruptionBudget.
+ * @throws any error that prevents computing the status, after writing a fail-safe status that allows no
+ * disruptions
+ */
 export async function reconcile(key: string, deps: DisruptionDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const budget = deps.budgets.get(key);
   if (budget === undefined) return done;

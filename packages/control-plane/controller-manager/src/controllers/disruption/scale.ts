@@ -22,7 +22,7 @@ export interface ExpectedScale {
 
 type Scaled = Persisted & { readonly spec?: { readonly replicas?: number } };
 interface OwnScale {
-  /** The UID of the object that sets the replicas: the Deployment for all of its ReplicaSets. */
+  /** The UID of the workload that defines the replica count. For a Deployment's ReplicaSet, this is the Deployment's UID. */
   readonly uid: string;
   readonly replicas: number;
 }

@@ -5,7 +5,7 @@ import type { ControllerContext } from '../../controller.js';
 import { unlessGone } from '../../shared/not-found.js';
 
 const type = 'DisruptionTarget';
-/** A pod that is not terminating this long after it was marked has survived the disruption, as in Kubernetes. */
+/** A DisruptionTarget condition is reset if its pod is not terminating this long after it was set, as in Kubernetes. */
 const staleAfterMs = 2 * 60_000;
 
 /**

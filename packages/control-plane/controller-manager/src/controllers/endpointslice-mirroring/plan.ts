@@ -75,14 +75,17 @@ function contentOf({ metadata, ports, endpoints }: EndpointSlice): unknown {
   return [metadata.labels ?? {}, metadata.annotations ?? {}, ports ?? [], endpoints ?? []];
 }
 
-/** Ready endpoints come first. An address that is listed as both ready and not ready is not ready. */
+/**
+ * Converts a subset's addresses to slice endpoints, ready ones first. An address listed as both ready and not
+ * ready is not ready.
+ */
 function endpointsOf(
   { addresses = [], notReadyAddresses = [] }: EndpointSubset,
   addressType: 'IPv4' | 'IPv6',
 ): readonly Endpoint[] {
   const byAddress = new Map<string, Endpoint>();
   for (const [i, listed] of [...addresses, ...notReadyAddresses].entries()) {
-    // Endpoints allow any spelling of an address; Kubernetes requires the canonical one in an IPv6 slice.
+    // Canonicalize the IP: an Endpoints object allows any notation, but an IPv6 EndpointSlice requires the canonical one.
     const address: EndpointAddress = { ...listed, ip: parseIp(listed.ip) ?? listed.ip };
     if (address.ip.includes(':') !== (addressType === 'IPv6')) continue;
     byAddress.set(`${address.ip} ${address.targetRef?.uid} ${address.hostname}`, endpointOf(address, i < addresses.length));

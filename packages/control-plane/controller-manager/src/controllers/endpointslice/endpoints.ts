@@ -56,7 +56,7 @@ export function isControllerManaged({ metadata }: Endpoints): boolean {
   return metadata.labels?.[managedByLabel] === manager;
 }
 
-/** Ignores the trigger time, which alone is no reason for a write. */
+/** Whether the Endpoints object needs no update. The last-change-trigger-time annotation is not compared. */
 export function isUpToDate(existing: Endpoints, wanted: Endpoints): boolean {
   const contentOf = ({ metadata, subsets = [] }: Endpoints) => [
     metadata.labels ?? {},
@@ -72,7 +72,10 @@ function count(subsets: readonly EndpointSubset[], list: AddressList): number {
   return subsets.reduce((sum, subset) => sum + (subset[list]?.length ?? 0), 0);
 }
 
-/** Keeps ready addresses in preference to others. Each subset keeps its proportion. */
+/**
+ * Truncates the subsets to `addressesMax` addresses in total, in proportion to their sizes. Ready addresses
+ * are kept first.
+ */
 function truncated(subsets: readonly EndpointSubset[]): readonly EndpointSubset[] {
   const shares = (list: AddressList, room: number) => {
     const total = Math.max(1, count(subsets, list));

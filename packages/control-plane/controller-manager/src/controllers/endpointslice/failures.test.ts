@@ -64,14 +64,14 @@ test('a rejected slice blocks neither the other slices nor the Endpoints, and is
   await eventually('an event', () => storage.list(kinds.events).some(({ reason }) => reason === 'FailedToUpdateEndpointSlices'));
 });
 
-test('creates another slice when a user takes one over', async (t) => {
+test("creates a new EndpointSlice when a user removes the controller's labels from the existing one", async (t) => {
   const { storage, slices, sliced } = await start(t);
   const slice = slices()[0]!;
   storage.put(kinds.endpointSlices, { ...slice, metadata: { ...slice.metadata, labels: {} }, endpoints: [] });
   await sliced('p1,p2');
 });
 
-test('deletes manually managed Endpoints with their Service, but not before it exists', async (t) => {
+test('deletes manually managed Endpoints when their Service is deleted, but keeps those whose Service does not exist yet', async (t) => {
   const { storage, sliced } = await start(t);
   for (const name of ['db', 'early'])
     storage.create(kinds.endpoints, namespace, { apiVersion: 'v1', kind: 'Endpoints', metadata: { name } });

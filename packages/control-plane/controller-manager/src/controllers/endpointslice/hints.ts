@@ -22,7 +22,7 @@ export class ZoneHints {
     this.#recorder = recorder;
   }
 
-  /** @returns the groups, with hints if the Service enables them and they can be allocated */
+  /** Returns the endpoint groups with topology hints added, if the Service enables hints and they can be allocated. */
   apply(
     service: Persisted<Service>,
     groups: readonly EndpointGroup[],

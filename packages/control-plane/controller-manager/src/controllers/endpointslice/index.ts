@@ -56,8 +56,8 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
     update: (before, node) => (zoneOf(before) === zoneOf(node) ? hinted() : affected(node)),
     delete: affected,
   };
-  // Record the Endpoints of deleted Services for deletion. A missing Service is not enough, because
-  // users may create the Endpoints first.
+  // When a Service is deleted, mark its Endpoints for deletion. Endpoints that merely lack a Service must be
+  // kept, because users may create them before the Service.
   const abandoned = new Map<string, string>();
   services.addHandler({
     deleted(service) {

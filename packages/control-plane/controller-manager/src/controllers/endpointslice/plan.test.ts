@@ -179,12 +179,12 @@ test('a terminating Service gets no new slice', () => {
   assert.deepEqual(counts(planSlices({ ...s, metadata: { ...s.metadata, deletionTimestamp } }, [], [])), [0, 0, 0]);
 });
 
-test('the pods of a deleted Node are kept only with publishNotReadyAddresses', () => {
+test('pods on a deleted Node remain endpoints only with publishNotReadyAddresses', () => {
   const kept = (s: Persisted<Service>) => onExistingNodes(s, plan(s, [pod('a')]), () => false).length;
   assert.deepEqual([kept(service()), kept(service({ publishNotReadyAddresses: true }))], [0, 1]);
 });
 
-test('Endpoints omit pods without the named port, other address families and the headless label', () => {
+test('an Endpoints object omits pods that lack the named port or the primary IP family, and does not inherit the headless label', () => {
   const s = service({ ports: [{ port: 80, targetPort: 'missing' }] });
   assert.deepEqual(endpointsObject(s, plan(s, [pod('a')])).subsets, []);
   const dual = service({ ipFamilies: ['IPv6', 'IPv4'] });
@@ -193,7 +193,7 @@ test('Endpoints omit pods without the named port, other address families and the
   assert.deepEqual(Object.keys(endpointsObject(labelled, []).metadata.labels ?? {}), ['endpoints.kubernetes.io/managed-by']);
 });
 
-test('Endpoints keep 1,000 addresses over all subsets, ready ones first, and are annotated meanwhile', () => {
+test('an Endpoints object is truncated to 1,000 addresses, ready ones first, and has the over-capacity annotation while truncated', () => {
   const s = service();
   const pods = (prefix: string, count: number, traits: Traits) =>
     Array.from({ length: count }, (_, i) => pod(`${prefix}${i}`, traits));

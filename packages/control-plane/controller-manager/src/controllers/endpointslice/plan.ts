@@ -22,6 +22,7 @@ export function selects(service: Service, pod: Pod): boolean {
 }
 
 /**
+ * Computes a Service's endpoints, grouped by address type and ports.
  * @param pods all pods in the Service's namespace, selected or not
  * @param zoneOfNode looks up a zone by node name
  */

@@ -33,7 +33,7 @@ export interface EndpointDeps {
   readonly hints: ZoneHints;
   readonly sliceEvents: EventRecorder;
   readonly endpointsEvents: EventRecorder;
-  /** By key, the UID of the Endpoints that a Service had when it was deleted. */
+  /** The UIDs of the Endpoints objects to delete because their Service was deleted, by Service key. */
   readonly abandoned: Map<string, string>;
 }
 
@@ -108,7 +108,7 @@ async function syncEndpoints(
   }
 }
 
-/** Whether the API server rejected a write for a reason other than a routine race. */
+/** Whether the API server rejected a write for a reason other than Conflict, NotFound or a terminating namespace. */
 function isRejection(error: unknown): boolean {
   return error instanceof StatusError && !hasReason(error, 'Conflict', 'NotFound') && !isNamespaceTerminating(error);
 }

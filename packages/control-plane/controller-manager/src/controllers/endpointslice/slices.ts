@@ -70,7 +70,7 @@ export function planSlices(
   }
   const names = new Set(existing.map(({ metadata }) => metadata.name));
   for (const group of unplaced) {
-    // One update replaces a create and a delete. It is atomic for proxies, and needs no quota.
+    // Reuse a slice that would be deleted instead of creating one. Proxies see a single atomic update, and it needs no quota.
     const spare = [...unused].find(({ addressType }) => addressType === group.addressType);
     if (spare !== undefined) {
       unused.delete(spare);
@@ -90,7 +90,10 @@ function fits(slice: EndpointSlice, group: EndpointGroup): boolean {
   return slice.addressType === group.addressType && equalJson(slice.ports ?? [], group.ports);
 }
 
-/** @returns the endpoints of each existing slice, followed by those of new slices */
+/**
+ * Distributes endpoints over slices.
+ * @returns one list of endpoints per existing slice, followed by one per slice to create
+ */
 function fill(endpoints: readonly Endpoint[], slices: readonly EndpointSlice[]): Endpoint[][] {
   const byUid = new Map(endpoints.map((endpoint) => [endpoint.targetRef?.uid, endpoint]));
   const fills = slices.map((slice) => {
@@ -103,7 +106,7 @@ function fill(endpoints: readonly Endpoint[], slices: readonly EndpointSlice[]):
     }
     return kept;
   });
-  // Fill the fullest first, so that nearly empty slices drain and are deleted.
+  // Add endpoints to the fullest slices first, so that nearly empty slices drain and are deleted.
   const bySize = [...fills].sort((a, b) => b.length - a.length);
   for (const endpoint of byUid.values()) {
     let room = bySize.find((one) => one.length < endpointsPerSliceMax);
@@ -118,7 +121,7 @@ function fill(endpoints: readonly Endpoint[], slices: readonly EndpointSlice[]):
   return fills;
 }
 
-/** The first free name of a deterministic sequence, which makes the create idempotent. */
+/** Returns an unused name for a new slice. Names are deterministic, so a retried create cannot add a duplicate slice. */
 export function sliceName(prefix: string, identity: readonly unknown[], isTaken: (name: string) => boolean, first = 0): string {
   for (let ordinal = first; ; ordinal++) {
     const name = `${prefix}-${nameHash([...identity, ordinal])}`;

@@ -11,7 +11,10 @@ export class TriggerTimes {
   /** The pods' Ready transition times, by Service key and then by pod name. */
   readonly #seen = new Map<string, ReadonlyMap<string, string>>();
 
-  /** @returns undefined if no change with a timestamp has occurred */
+  /**
+   * Records a sync of the Service, and returns the value for the last-change-trigger-time annotation.
+   * @returns undefined if no pod's Ready condition has changed since the previous sync
+   */
   next(key: string, { metadata }: Persisted<Service>, pods: readonly Persisted<Pod>[]): string | undefined {
     const before = this.#seen.get(key);
     const times = new Map(pods.map((pod) => [pod.metadata.name, podCondition(pod, 'Ready')?.lastTransitionTime ?? '']));

@@ -4,8 +4,9 @@ import { tryEach } from '@flotilla/controller-kit';
 import type { SlicePlan } from './slices.js';
 
 /**
- * A rejected create does not block the updates, which remove dead endpoints. Slices are deleted
- * only after all other writes have succeeded, because their endpoints may have moved.
+ * Creates, updates and deletes slices as planned. A rejected create does not block the updates, which remove
+ * dead endpoints. Deletes run only after all other writes have succeeded, because endpoints may have moved
+ * between slices.
  */
 export async function writeSlices(resource: ResourceClient<EndpointSlice>, plan: SlicePlan, signal: AbortSignal): Promise<void> {
   const writes = [
@@ -16,7 +17,7 @@ export async function writeSlices(resource: ResourceClient<EndpointSlice>, plan:
   await tryEach(plan.delete, signal, (slice) => remove(resource, slice, signal));
 }
 
-/** Ignores AlreadyExists: the existing object's watch event requeues the key. */
+/** Creates the object. AlreadyExists is ignored, because the existing object's watch event triggers another reconcile. */
 export async function createIfAbsent<T extends KubernetesObject>(
   resource: ResourceClient<T>,
   object: T,

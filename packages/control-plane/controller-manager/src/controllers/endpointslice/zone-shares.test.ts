@@ -25,7 +25,10 @@ test('zone shares follow the allocatable CPU of ready worker nodes', () => {
   assert.equal(zoneShares([node('a', '2'), node('b', '1'), node('', '1')]), undefined);
 });
 
-/** `aab!` → endpoints in zones a, a and b, the last one not ready. */
+/**
+ * Builds one endpoint per zone letter; `!` marks it as not ready. `aab!` is two endpoints in zone a and an
+ * unready one in b.
+ */
 const endpointsIn = (text: string): readonly Endpoint[] =>
   [...text.matchAll(/(\w)(!?)/g)].map(([, zone = '', not], i) => ({
     addresses: [`10.0.0.${i}`],
@@ -39,7 +42,7 @@ const even = new Map([
 
 for (const [endpoints, expected] of [
   ['aaabbb', 'aaabbb'],
-  ['aaab', 'baab'], // one endpoint moves to the zone with a deficit
+  ['aaab', 'baab'], // one endpoint of zone a is hinted for zone b, which has too few
   ['ab!b', 'ab'],
   ['a', 'Insufficient number of endpoints (1 endpoints, 2 zones)'],
   [

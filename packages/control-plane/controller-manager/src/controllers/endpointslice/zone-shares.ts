@@ -23,6 +23,7 @@ export function capacityOf(node: Node): { readonly zone: string; readonly cpu: n
 }
 
 /**
+ * Computes each zone's share of the allocatable CPU.
  * @returns undefined if a node lacks a zone or allocatable CPU, or there are fewer than two zones
  */
 export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
@@ -72,7 +73,11 @@ export function allocateZones(endpoints: readonly Endpoint[], shares: ZoneShares
   return { zones };
 }
 
-/** @returns the giving and the receiving zones, each listed once per endpoint that moves */
+/**
+ * Plans how many endpoints to hint for a zone other than their own.
+ * @returns the zones with a surplus (`giving`) and with a deficit (`receiving`), each listed once per
+ * reassigned endpoint
+ */
 function planZoneMoves(
   desired: ReadonlyMap<string, number>,
   given: readonly string[],
@@ -83,8 +88,7 @@ function planZoneMoves(
     const byNeed = [...surplus].sort(([, a], [, b]) => a - b);
     const [[poorest, lack] = ['', 0]] = byNeed;
     const [richest, spare] = byNeed.at(-1) ?? ['', 0];
-    // Move only if surplus and deficit are both at least half an endpoint, and one is a full
-    // endpoint.
+    // Reassign an endpoint only if one zone's surplus and the other's deficit are both at least 0.5, and one is at least 1.
     if (spare < 0.5 || -lack < 0.5 || (spare < 1 && -lack < 1)) return plan;
     plan.giving.push(richest);
     plan.receiving.push(poorest);

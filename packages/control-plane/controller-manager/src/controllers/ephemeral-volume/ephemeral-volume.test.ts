@@ -7,8 +7,8 @@ import { ephemeralVolumeController } from './index.js';
 const namespace = 'default';
 const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
 
-test('reports each claim that cannot be created, creates the others, and replaces a deleted foreign claim', async (t) => {
-  // Without retries, only the deletion itself can requeue the pod.
+test('reports each claim that cannot be created, creates the others, and retries once a conflicting claim is deleted', async (t) => {
+  // Delay retries by an hour, so that only the deletion of the conflicting claim can requeue the pod.
   const retry = { baseMs: 3_600_000, maxMs: 3_600_000 };
   const running = await startControllers([
     {

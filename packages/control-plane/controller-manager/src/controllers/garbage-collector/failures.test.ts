@@ -24,7 +24,7 @@ async function start(t: TestContext) {
   return { cluster, storage, create, find, update };
 }
 
-test("a wrong reference to an owner does not get the owner's real dependents deleted", async (t) => {
+test("an owner reference with the right UID but a wrong name does not cause the owner's other dependents to be deleted", async (t) => {
   const { create, find } = await start(t);
   const owner = referenceTo(create('owner'));
   create('wrong', [{ ...owner, name: 'typo' }]);
@@ -115,7 +115,7 @@ test("an owner reference may spell the owner's kind in lowercase", async (t) => 
   await eventually('both are deleted', () => assert.deepEqual(storage.list(kinds.configMaps, namespace), []));
 });
 
-test('an owner whose resource is not watched is polled', async (t) => {
+test("a dependent is deleted by polling if its deleted owner's resource is not watched", async (t) => {
   const { cluster, storage, create, find } = await start(t);
   const event = { apiVersion: 'v1', kind: 'Event', metadata: { name: 'owner', namespace }, involvedObject: {} } as const;
   create('dependent', [{ ...referenceTo(storage.put(kinds.events, event)), apiVersion: 'events.k8s.io/v1', kind: 'Event' }]);
@@ -126,7 +126,7 @@ test('an owner whose resource is not watched is polled', async (t) => {
   assert.equal(find('dependent'), undefined);
 });
 
-test('a dependent that is updated before every patch is still orphaned, and keeps an owner that it gains', async (t) => {
+test('a dependent that is updated before every patch is still orphaned, and keeps a concurrently added owner reference', async (t) => {
   const { cluster, storage, create, find, update } = await start(t);
   const owner = referenceTo(create('owner'));
   const other = referenceTo(create('other'));

@@ -50,7 +50,8 @@ export const garbageCollector: Controller = {
         },
       });
       const remove = () => {
-        // The resource may return, as in another version. Deletions until then cause no event.
+        // Arrange to requeue the dependents and waiting owners of these objects if the kind is served again,
+        // as in another version. Deletions in the meantime produce no watch event.
         for (const object of stopped.aborted ? [] : informer.list()) {
           for (const key of [...dependentsOf(object), ...waitingOwnersOf(object)]) resources.awaitKind(resource, key);
         }

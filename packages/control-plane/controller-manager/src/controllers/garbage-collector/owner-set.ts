@@ -4,8 +4,9 @@ import type { ObjectId } from './resources.js';
 const sizeMax = 1_000;
 
 /**
- * The most recently added owners, by kind, namespace, name and UID. The UID alone is not enough: a reference with
- * the wrong name or from another namespace finds no owner, although the object with that UID exists.
+ * A bounded set of owner identities that evicts the oldest entry. It is keyed by kind, namespace, name and
+ * UID, because a reference with the right UID but the wrong name or namespace does not identify the same
+ * owner.
  */
 export class OwnerSet {
   readonly #keys = new Set<string>();
@@ -16,7 +17,7 @@ export class OwnerSet {
     if (this.#keys.size > sizeMax) this.#keys.delete(oldest);
   }
 
-  /** @param dependentNamespace the owner is in this namespace, or is cluster-scoped */
+  /** Whether the set contains the referenced owner, either in the dependent's namespace or cluster-scoped. */
   has({ apiVersion, kind, name, uid }: OwnerReference, dependentNamespace: string): boolean {
     const { group } = parseApiVersion(apiVersion);
     return [dependentNamespace, ''].some((namespace) => this.#keys.has(JSON.stringify([group, kind, namespace, name, uid])));

@@ -57,7 +57,8 @@ export function waitsForItself(uid: string, blocking: (uid: string) => readonly 
   for (const one of waiting) {
     for (const dependent of blocking(one)) {
       if (dependent.metadata.uid === uid) return true;
-      if (isDeletingInForeground(dependent)) waiting.add(dependent.metadata.uid); // the outer loop visits it
+      // The outer loop also visits UIDs that are added to the Set during iteration.
+      if (isDeletingInForeground(dependent)) waiting.add(dependent.metadata.uid);
     }
   }
   return false;

@@ -21,21 +21,21 @@ export interface GarbageDeps {
   readonly resources: GarbageResources;
   readonly queue: WorkQueue;
   readonly log: Logger;
-  /** Owners that a live read did not find. */
+  /** Owners that a read from the API server confirmed do not exist. */
   readonly absent: OwnerSet;
   /**
    * Owners whose deletion was observed. Used only if their kind is no longer served, as after a CRD
    * is deleted.
    */
   readonly deleted: OwnerSet;
-  /** The actual namespace, by UID, of owners that their dependents did not find. */
+  /** Caches, by UID, the actual namespace of owners that were not found in their dependent's namespace. */
   readonly places: Map<string, string | undefined>;
   /** The UIDs of dependents that already have an OwnerRefInvalidNamespace event. */
   readonly strays: Set<string>;
   readonly recorder: EventRecorder;
 }
 
-/** The maximum number of entries in `places` and `strays`. */
+/** The size limit of the two caches behind OwnerRefInvalidNamespace events (`places` and `strays`). */
 const rememberedMax = 1_000;
 
 /** How often to check an owner that exists but is not in the cache, which may never report its deletion. */
@@ -62,8 +62,9 @@ export async function reconcile(key: string, deps: GarbageDeps, signal: AbortSig
 }
 
 /**
- * Confirms with live reads that owners are gone, then deletes the object or removes those references.
- * @returns whether all owners exist after all
+ * Reads the object's owners from the API server. Deletes the object if none remains, or else removes the
+ * references to those that are gone.
+ * @returns true if all owners exist, so that the object was left unchanged
  */
 async function collect(id: ObjectId, deps: GarbageDeps, signal: AbortSignal): Promise<boolean> {
   const live = await getLive(id, deps, signal);
@@ -121,7 +122,7 @@ async function stateOf(owner: OwnerReference, dependent: ObjectId, deps: Garbage
   return 'absent';
 }
 
-/** An owner that cannot be read counts as present, unless its deletion was watched. */
+/** Returns the state of an owner whose resource cannot be read: present, unless a watch reported its deletion. */
 function stateWithoutResource(owner: OwnerReference, dependent: ObjectId, deps: GarbageDeps): OwnerState {
   return deps.deleted.has(owner, dependent.namespace) ? 'absent' : 'present';
 }

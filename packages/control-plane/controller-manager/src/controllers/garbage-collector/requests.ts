@@ -19,7 +19,10 @@ export function disown(
   return setOwners(resource, object, owners, deps, signal);
 }
 
-/** @throws StatusError Conflict if the object was replaced or its owners have changed */
+/**
+ * Replaces the object's owner references.
+ * @throws StatusError Conflict if the object was replaced or its owners have changed
+ */
 export async function setOwners(
   resource: ServedResource,
   { metadata }: Persisted,
@@ -60,7 +63,10 @@ export async function removeFinalizer(
   await ignoringAbsence(deps.client.resource(resource).patch(name, patch, { namespace, type: 'merge', signal }), name);
 }
 
-/** @returns undefined if no object has this name and UID */
+/**
+ * Reads the object from the API server, bypassing the cache.
+ * @returns undefined if no object has this name and UID
+ */
 export async function getLive(id: ObjectId, deps: Deps, signal: AbortSignal): Promise<Persisted | undefined> {
   try {
     const live = await deps.client.resource(id.resource).get(id.name, { namespace: id.namespace, signal });

@@ -43,7 +43,10 @@ export class GarbageResources {
     this.#clock = clock;
   }
 
-  /** @returns the keys of objects that were waiting for this kind to be served */
+  /**
+   * Adds a resource and its informer.
+   * @returns the work queue keys of objects that were waiting for this kind to be served
+   */
   add(resource: ServedResource, informer: Informer<KubernetesObject>): Iterable<string> {
     this.#cached.set(resource, { informer, awaitedUntilMs: this.#clock.monotonicMs() + awaitedMs });
     informer.addIndex(foregroundIndex, (object) => (isDeletingInForeground(object) ? [object.metadata.uid] : []));
@@ -52,7 +55,7 @@ export class GarbageResources {
 
   /**
    * Adds a resource without a cache. Its objects can be owners, which are then read from the server.
-   * @returns the same as `add`
+   * @returns the work queue keys of objects that were waiting for this kind to be served
    */
   addUnwatched(resource: ServedResource): Iterable<string> {
     this.#unwatched.add(resource);
@@ -92,12 +95,12 @@ export class GarbageResources {
     return inGroup.find((one) => one.kind === kind) ?? inGroup.find((one) => one.kind.toLowerCase() === kind);
   }
 
-  /** Registers a key that `add` returns once the owner's kind is served. */
+  /** Defers a work queue key until the owner's kind is served. `add` then returns the key for requeueing. */
   awaitOwner({ apiVersion, kind }: OwnerReference, key: string): void {
     this.awaitKind({ group: parseApiVersion(apiVersion).group, kind }, key);
   }
 
-  /** Registers a key that `add` returns once this kind is served. */
+  /** Defers a work queue key until this kind is served. `add` then returns the key for requeueing. */
   awaitKind({ group, kind }: Pick<ServedResource, 'group' | 'kind'>, key: string): void {
     const text = kindText(group, kind);
     const waiting = this.#waiting.get(text) ?? new Set();
@@ -156,7 +159,10 @@ export function idOf(resource: ServedResource, { metadata }: Persisted): ObjectI
   return { resource, namespace: metadata.namespace ?? '', name: metadata.name, uid: metadata.uid };
 }
 
-/** Built-in Events are excluded because they are numerous. A custom resource may have the same kind. */
+/**
+ * Whether the garbage collector watches this resource. Built-in Events are excluded because they are
+ * numerous, but a custom resource of kind Event is not.
+ */
 export function isCollectable({ group, kind, verbs }: ServedResource): boolean {
   const isEvent = kind === 'Event' && (group === '' || group === 'events.k8s.io');
   return !isEvent && ['list', 'watch', 'delete'].every((verb) => verbs.includes(verb));

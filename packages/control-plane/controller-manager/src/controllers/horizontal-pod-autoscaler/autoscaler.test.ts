@@ -49,7 +49,7 @@ const autoscaler: V2HorizontalPodAutoscaler = {
 };
 
 test('an autoscaler reports missing metrics, and scales once they are available', async () => {
-  // The default tolerance would prevent any scale-up, so the autoscaler's own must apply.
+  // Set the cluster-wide tolerance too high for any scale-up, so that scaling proves that the autoscaler's own is used.
   const settings = { autoscaling: { ...autoscalingDefaults, syncPeriodMs: 50, tolerance: 0.9 } };
   const controllers = [horizontalPodAutoscalerController, deploymentController, replicaSetController];
   const { cluster, client, stop } = await startControllers(controllers, { settings });
@@ -159,7 +159,7 @@ test("a Namespace metric is read from the autoscaler's own namespace", async (t)
   assert.match(request() ?? '', /\/namespaces\/default\/metrics\/load/);
 });
 
-test('an invalid selector in the scale is reported in the ScalingActive condition', async (t) => {
+test("an invalid selector in the target's scale subresource is reported in the ScalingActive condition", async (t) => {
   const scale = { metadata: { name: 'busy' }, spec: { replicas: 1 }, status: { replicas: 1, selector: 'app in (' } };
   const { cluster, stop } = await startControllers([horizontalPodAutoscalerController], {
     prepare(starting) {

@@ -2,7 +2,7 @@ import type { V2HorizontalPodAutoscalerSpec, V2HPAScalingRules } from '@flotilla
 
 interface HistoryEntry {
   readonly atMs: number;
-  /** The recommended replicas, or the change in replicas (negative for a scale-down). */
+  /** For a recommendation, the replica count. For a scale event, the change in replicas (negative for a scale-down). */
   readonly pods: number;
 }
 

@@ -21,7 +21,10 @@ const usage = (memory: string) => ({
   items: [{ metadata: { name: 'web-0' }, timestamp, window: '15s', containers: [{ name: 'app', usage: { memory } }] }],
 });
 
-/** @param responses the metrics APIs' responses or errors, by path */
+/**
+ * Runs an autoscaler with one metric against mock metrics APIs.
+ * @param responses the metrics APIs' responses or errors, by path
+ */
 async function autoscale(
   t: TestContext,
   metric: V2MetricSpec,
@@ -91,7 +94,7 @@ test("reports an adapter's own NotFound message", async (t) => {
   assert.match(message, /no such series$/);
 });
 
-test('does not scale down by a container that some pods lack', async (t) => {
+test('does not scale down on a ContainerResource metric if some pods lack the container', async (t) => {
   const metric = { type: 'ContainerResource', containerResource: { name: 'memory', container: 'app', target: half } };
   const old = { containers: [container('server')] };
   const { replicas, message } = await autoscale(t, metric, { [podMetrics]: usage('1') }, [plainPod, old, old, old]);
@@ -99,7 +102,7 @@ test('does not scale down by a container that some pods lack', async (t) => {
   assert.match(message, /container app not found in Pod web-1/);
 });
 
-test('with pod-level requests, a container may lack its request, and the overhead counts', async (t) => {
+test('with pod-level requests, utilization tolerates a container without a request and includes the pod overhead', async (t) => {
   const pod = {
     resources: { requests: { cpu: '1' } },
     overhead: { memory: '100' },

@@ -38,7 +38,7 @@ const customGroup = 'custom.metrics.k8s.io';
  */
 const customVersions = ['v1beta2', 'v1beta1'];
 const external = '/apis/external.metrics.k8s.io/v1beta1';
-/** The default for metrics that report no window. */
+/** The sampling window that is assumed for a metric that reports none. */
 const usualWindowMs = 60_000;
 
 /** A client for the resource, custom and external metrics APIs, with Kubernetes' error messages. */
@@ -50,7 +50,10 @@ export class MetricsReader {
     this.#client = client;
   }
 
-  /** @param container count only this container; undefined sums the whole pod */
+  /**
+   * Reads each selected pod's usage of a resource from the resource metrics API.
+   * @param container count only this container; undefined sums the whole pod
+   */
   async ofResource(
     resource: string,
     container: string | undefined,
@@ -92,6 +95,7 @@ export class MetricsReader {
   }
 
   /**
+   * Reads a custom metric that describes one object.
    * @param resource the object's resource, such as `ingresses.networking.k8s.io`
    * @returns the value in milli-units
    */
@@ -110,7 +114,11 @@ export class MetricsReader {
     return quantityMilliValue(item.value);
   }
 
-  /** @param objects the path of the described objects, below the group version */
+  /**
+   * Reads a metric from the custom metrics API.
+   * @param objects the URL path between the API version and the metric name, such as
+   * `namespaces/default/services/web`
+   */
   async #readCustom(
     objects: string,
     metric: string,
@@ -125,7 +133,7 @@ export class MetricsReader {
     try {
       return (await withFetchError(read(), 'custom metrics API', `${metric}.${customGroup}`)).items;
     } catch (error) {
-      this.#customVersion = undefined; // the adapter may have been replaced
+      this.#customVersion = undefined; // rediscover the API version, in case the metrics adapter was replaced
       throw error;
     }
   }
@@ -158,7 +166,7 @@ async function withFetchError<T>(answer: Promise<T>, from: string, resource: str
   try {
     return await answer;
   } catch (error) {
-    // Without a metrics server, the API server's 404 does not name the resource.
+    // Add the resource to the message, because the API server's 404 for a missing metrics server does not name it.
     const absent = `the server could not find the requested resource (get ${resource})`;
     const isUnserved = hasReason(error, 'NotFound') && /the requested resource|page not found/.test(errorMessage(error));
     const why = isUnserved ? absent : errorMessage(error);
