@@ -26,7 +26,10 @@ export interface Config {
   readonly upstreams: readonly ServerAddress[] | undefined;
 }
 
-/** Leaves room for the endpoint, Service, namespace and `svc` labels before the domain. */
+/**
+ * The maximum length of the cluster domain. It leaves room in a DNS name for the endpoint, Service, namespace
+ * and `svc` labels.
+ */
 const domainBytesMax = nameBytesMax - 3 * (1 + labelBytesMax) - '.svc'.length;
 
 /** @throws ConfigError naming the flag */

@@ -36,5 +36,8 @@ export const customConfigWaitMs = 10_000;
 
 assert(upstreamAnswerMs < upstreamTotalMs, 'the query timeout must leave time for a second upstream server');
 
-/** Addresses times ports of one EndpointSlice. A larger one gets no SRV records: building them would stall all queries. */
+/**
+ * The limit on an EndpointSlice's address count multiplied by its port count. A slice above it gets no SRV
+ * records, because building them would stall all queries.
+ */
 export const sliceTargetsMax = 100_000;

@@ -78,7 +78,8 @@ test('resolves a new Service, forwards other names and exports CoreDNS metrics',
   await eventually('the Service has an address', found);
   assert.deepEqual(await resolver.reverse('10.96.0.7'), ['web.default.svc.cluster.local']);
   const [service, ...others] = await resolver.resolveSrv('_http._tcp.web.default.svc.cluster.local');
-  const { name, port: target, priority, weight } = service!; // newer Node.js versions add fields
+  // Compare only these fields, because newer Node.js versions return more.
+  const { name, port: target, priority, weight } = service!;
   assert.deepEqual([name, target, priority, weight], ['web.default.svc.cluster.local', 80, 0, 100]);
   assert.deepEqual(others, []);
   assert.deepEqual(await lookUp('www.example.com'), ['192.0.2.1']);
@@ -111,7 +112,7 @@ test('with --pods=verified, a pod record resolves only while the pod exists', as
   await eventually('it is gone', async () => (await lookUp()) === 'ENOTFOUND');
 });
 
-test('coredns-custom applies without a restart, and a bad key gets an event', async (context) => {
+test('changes to the coredns-custom ConfigMap apply without a restart, and an invalid key is reported in an Event', async (context) => {
   const { address, storage } = await setUp(context);
   const startStub = async (data: string) => {
     const stub = await FakeUpstream.start(({ name }) => [{ answers: [{ name, type: 'A', ttl: 60, data }] }]);
@@ -120,7 +121,7 @@ test('coredns-custom applies without a restart, and a bad key gets an event', as
   };
   const servers = `${await startStub('192.0.2.2')} ${await startStub('192.0.2.3')}`;
   const lookUp = async (name: string) => {
-    const resolver = new Resolver(); // a new resolver has an empty cache
+    const resolver = new Resolver(); // Use a new resolver for each lookup, to avoid cached responses.
     resolver.setServers([`${address}:${port}`]);
     return String(await resolver.resolve4(name));
   };
@@ -185,13 +186,13 @@ test('dig gets well-formed CNAME and NXDOMAIN responses over UDP and TCP', requi
   }
 });
 
-test('a stopping server fails its readiness probe, and responds until it has left its Service', async (context) => {
+test('during shutdown, the server fails its readiness probe but responds to queries until it is no longer a kube-dns endpoint', async (context) => {
   const { address, page, storage, stop, running } = await setUp(context);
   storage.create(kinds.endpointSlices, 'kube-system', {
     metadata: { name: 'kube-dns', labels: { [addonSliceLabel.name]: addonSliceLabel.value } },
     addressType: 'IPv4',
-    // Only another server is listed, because the API rejects loopback addresses. This server stops
-    // once the other has had time to take over.
+    // The slice lists only a second DNS server, because the API rejects the loopback address of the server
+    // under test. The latter stops once the second has had time to take over.
     endpoints: [{ addresses: ['192.0.2.53'] }],
   });
   const resolver = new Resolver();

@@ -94,7 +94,8 @@ async function run(options: Options, context: DaemonContext): Promise<void> {
     const health = { ...healthOf(synced, stopping), metrics: context.metrics, log };
     servers.push(udp, tcp, await serveHealth({ address, port: options.healthzPort, ...health }));
   }
-  const stopUpstreams = keepUpstreams(forwarder, config.upstreams, options.resolvConf, log); // after listening, so that the loop probe can arrive
+  // Set the upstream servers only after listening, so that a probe for forwarding loops can arrive back here.
+  const stopUpstreams = keepUpstreams(forwarder, config.upstreams, options.resolvConf, log);
   log.info({ addresses: options.bindAddress, port: options.port }, 'answering');
   await Promise.all([factory.run(signal), custom.run(signal)]);
 

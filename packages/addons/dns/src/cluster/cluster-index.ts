@@ -27,9 +27,12 @@ interface Entry {
 export class ClusterIndex {
   readonly #naming: Naming;
   readonly #namespaces = new Set<string>();
-  /** By `<namespace>/<name>`. */
+  /** Each Service with its EndpointSlices and records, keyed by `<namespace>/<name>`. */
   readonly #services = new Map<string, Entry>();
-  /** Names by IP, then by source object, so that one slice can be replaced independently. */
+  /**
+   * DNS names for PTR queries, keyed by IP and then by the Service or EndpointSlice that defines them, so
+   * that one object can be replaced independently.
+   */
   readonly #serviceNames = new Map<Address, Map<string, Set<Name>>>();
   readonly #endpointNames = new Map<Address, Map<string, Set<Name>>>();
   readonly #clock: Clock;
@@ -51,6 +54,7 @@ export class ClusterIndex {
   }
 
   /**
+   * Looks up the records of a Service's DNS name, or of an endpoint or port name below it.
    * @param prefix the labels before the Service name, in lower case, as in `ServiceRecords`
    * @returns undefined if the name does not exist
    */
@@ -98,7 +102,10 @@ export class ClusterIndex {
     this.#dropEmpty(key, entry);
   }
 
-  /** @param before the previous version of the slice */
+  /**
+   * Adds an EndpointSlice to the index.
+   * @param before its previous version, whose records are removed
+   */
   setSlice(slice: Persisted<EndpointSlice>, before?: Persisted<EndpointSlice>): void {
     if (before !== undefined) this.deleteSlice(before);
     const service = sliceService(slice);
@@ -122,7 +129,10 @@ export class ClusterIndex {
     for (const { address } of this.#endpoints(slice, service)) deleteNames(this.#endpointNames, address, sliceKey);
   }
 
-  /** Gets or creates an entry and records a change. Slices may arrive before their Service. */
+  /**
+   * Gets or creates a Service's index entry, and updates the time of the last change. An EndpointSlice may
+   * create the entry before its Service arrives.
+   */
   #entry(key: string): Entry {
     this.#changedAtMs = this.#clock.wallMs();
     const known = this.#services.get(key);

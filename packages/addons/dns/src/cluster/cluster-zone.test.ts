@@ -168,7 +168,7 @@ const questions: readonly (readonly [name: string, type: Type, lines: Lines | un
 ];
 
 for (const [name, type, lines] of questions) {
-  test(`responds to a query of type ${type.toUpperCase()} for ${name}`, () => {
+  test(`the cluster zone returns the expected result for a query of type ${type.toUpperCase()} for ${name}`, () => {
     assert.deepEqual(setUp().ask(name, type), lines);
   });
 }
@@ -189,7 +189,7 @@ test('with --endpoint-pod-names, an endpoint without a hostname is named after i
   );
 });
 
-test('a pod record is NXDOMAIN if pods are verified and none has the IP', () => {
+test('with --pods=verified, a query for a pod name returns NXDOMAIN if no pod has that IP', () => {
   assert.deepEqual(setUp({ podsExist: false }).ask('10-244-9-9.default.pod.cluster.local'), none);
 });
 

@@ -9,7 +9,10 @@ import type { Cluster } from './watch-cluster.js';
 
 /** The `dns-version` TXT record: the version of the Kubernetes DNS specification, and its TTL. */
 const schemaVersion = { text: '1.1.0', ttlSeconds: 28_800 };
-/** Labels that are prepended to the cluster domain. */
+/**
+ * The prefixes of the zone's name server, `ns.dns.<cluster domain>`, and of its SOA mailbox,
+ * `hostmaster.<cluster domain>`.
+ */
 const nameServer = labelOf('ns') + labelOf('dns');
 const hostmaster = labelOf('hostmaster');
 /** SOA timers in seconds, as in CoreDNS. Only secondary servers use them, and there are none. */
@@ -44,7 +47,7 @@ export class ClusterZone {
     if (!isWithin(name, domain)) return this.#reverse(question, name);
     if (question.type === recordType.axfr || question.type === recordType.ixfr) return failure(rcode.refused);
     const records = this.#find(labelsOf(name, name.length - domain.length), name);
-    // Before the informers have synced, a missing name may still exist.
+    // Return SERVFAIL instead of NXDOMAIN until the informers have synced, because the name may exist.
     if (records === undefined && !cluster.synced()) return failure(rcode.serverFailure);
     const found = records === undefined ? [] : this.#select(question, records);
     if (records !== undefined && found.length > 0) return success(found, this.#hosts(question, records));
@@ -77,7 +80,10 @@ export class ClusterZone {
     return index.find(namespace, service, name.slice(0, -parentBytes));
   }
 
-  /** @param label an address with dashes */
+  /**
+   * Returns the address record for `<label>.<namespace>.pod`.
+   * @param label an IP address with dashes as separators, such as `10-244-1-2`
+   */
   #pod(namespace: string, label: string): RecordSet | undefined {
     const { index, hasPod } = this.#options.cluster;
     const address = addressOf(label.replaceAll('-', /^\d+-\d+-\d+-\d+$/.test(label) ? '.' : ':'));

@@ -54,7 +54,7 @@ for (const domain of ['cluster.local', `${'d'.repeat(60)}.${'d'.repeat(60)}`])
     }
   });
 
-test('the largest slice that the API accepts keeps its addresses and loses its SRV records', () => {
+test('the largest EndpointSlice that the API accepts gets A records but no SRV records', () => {
   const { index, ask, storage } = setUp();
   const metadata = { name: 'big', labels: { 'kubernetes.io/service-name': 'big' } };
   const slice = storage.create(kinds.endpointSlices, 'odd', {

@@ -18,9 +18,9 @@ export interface Host {
 
 /** The target of an SRV record. */
 export interface Target extends Host {
-  /** Undefined if no port is declared. */
+  /** The port number for the SRV record; undefined if the Service or EndpointSlice declares no port. */
   readonly port: number | undefined;
-  /** Such as `\x05_http\x04_tcp`; undefined for an unnamed port. */
+  /** The `_port._protocol` labels in DNS wire format, such as `\x05_http\x04_tcp`; undefined for an unnamed port. */
   readonly portName: string | undefined;
 }
 

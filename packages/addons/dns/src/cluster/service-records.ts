@@ -37,7 +37,7 @@ export function clusterAddresses({ spec }: Service): Address[] {
   return (spec?.clusterIPs ?? [spec?.clusterIP ?? '']).map(objectAddress).filter((address) => address !== undefined);
 }
 
-/** `<service>.<namespace>.svc.<domain>` */
+/** Builds a Service's DNS name, `<service>.<namespace>.svc.<domain>`. */
 export function serviceName(namespace: string | undefined, service: string | undefined, domain: Name): Name {
   return labelOf(service ?? '') + labelOf(namespace ?? '') + labelOf('svc') + domain;
 }
@@ -76,7 +76,10 @@ export function isTooLarge({ endpoints, ports }: EndpointSlice): boolean {
   return addresses * (ports?.length ?? 0) > sliceTargetsMax;
 }
 
-/** The Service that a slice belongs to. The label may have any value; undefined if no Service can have that name. */
+/**
+ * Returns an EndpointSlice's `kubernetes.io/service-name` label, or undefined if it is missing or cannot be a
+ * Service name.
+ */
 export function sliceService({ metadata }: EndpointSlice): string | undefined {
   const name = metadata.labels?.[serviceNameLabel];
   return name !== undefined && /^[a-z0-9-]{1,63}$/.test(name) ? name : undefined;

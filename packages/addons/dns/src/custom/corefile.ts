@@ -5,11 +5,11 @@ export interface Directive {
   readonly name: string;
   readonly args: readonly string[];
   readonly block: readonly Directive[] | undefined;
-  /** Counted from 1. */
+  /** The directive's line number, starting at 1. */
   readonly line: number;
 }
 
-/** A snippet is invalid, or uses something unsupported. */
+/** A Corefile snippet in the `coredns-custom` ConfigMap is invalid, or uses an unsupported feature. */
 export class SnippetError extends Error {
   override readonly name = 'SnippetError';
 
@@ -18,7 +18,7 @@ export class SnippetError extends Error {
   }
 }
 
-/** Reports a part of a snippet that has no effect, while the rest applies. */
+/** Reports that a Corefile directive is ignored. The rest of its snippet still applies. */
 export type Ignore = (directive: Directive, reason: string) => void;
 
 interface Token {

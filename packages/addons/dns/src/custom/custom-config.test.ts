@@ -35,7 +35,8 @@ const rejected: readonly (readonly [key: string, text: string, error: RegExp])[]
   ['a.server', 'example.com:5353 {\n}', /only plain DNS on port 53/],
 ];
 for (const [key, text, error] of rejected) {
-  test(`rejects ${key} with ${JSON.stringify(text.slice(0, 50))}`, () => assert.match(reportOf(key, text)?.error ?? '', error));
+  test(`rejects the coredns-custom key ${key} with the content ${JSON.stringify(text.slice(0, 50))}`, () =>
+    assert.match(reportOf(key, text)?.error ?? '', error));
 }
 
 test('reports ignored directives and duplicate zones, and applies the rest', () => {
@@ -54,7 +55,7 @@ test('reports ignored directives and duplicate zones, and applies the rest', () 
   assert.equal(blocks.get(nameOf('corp.example'))?.forwards.length, 1);
 });
 
-test('a key that becomes invalid keeps its last valid version until it is removed', () => {
+test('if a coredns-custom key becomes invalid, its last valid value stays in effect until the key is removed', () => {
   const valid = readCustomConfig({ 'a.override': 'forward . 192.0.2.1' }, clusterDomain);
   const invalid = readCustomConfig({ 'a.override': 'forward' }, clusterDomain, valid);
   const again = readCustomConfig({ 'a.override': 'forward .' }, clusterDomain, invalid);
@@ -63,7 +64,7 @@ test('a key that becomes invalid keeps its last valid version until it is remove
   assert.equal(readCustomConfig({}, clusterDomain, again).blocks.get(rootName)?.forwards.length, 0);
 });
 
-test('fuzzing: a mutated snippet is rejected with its line or served, and never affects another key', async () => {
+test('a randomly mutated Corefile snippet is applied or rejected with a line number, and never affects other ConfigMap keys', async () => {
   const seeds = [
     'hosts { \n 192.0.2.1 a.example *.example \n ttl 5 \n fallthrough \n }',
     'forward example 192.0.2.1 [::1]:53 { \n except a.example \n policy sequential \n }',

@@ -7,16 +7,17 @@ interface KeyReport extends Pick<Snippet, 'error' | 'ignored'> {
 }
 
 export interface CustomConfig {
-  /** By zone. The root's block combines all `.override` keys. */
+  /** The Corefile server blocks by zone. The root zone's block combines all `*.override` keys of the ConfigMap. */
   readonly blocks: ReadonlyMap<Name, ServerBlock>;
-  /** The valid snippets in effect, by key. */
+  /** The valid Corefile snippets in effect, by ConfigMap key. */
   readonly snippets: ReadonlyMap<string, Snippet>;
   readonly reports: readonly KeyReport[];
 }
 
 /**
- * Combines the keys of the ConfigMap in alphabetical order, as CoreDNS imports them.
- * @param previous a key that has become invalid keeps the snippet that it has here
+ * Combines the keys of the `coredns-custom` ConfigMap in alphabetical order, as CoreDNS imports them.
+ * @param previous the configuration in effect, which supplies the last valid snippet of a key that has become
+ * invalid
  */
 export function readCustomConfig(
   data: Readonly<Record<string, string>>,

@@ -12,7 +12,7 @@ import { CustomResolver } from './custom-resolver.js';
 const clusterDomain = nameOf('cluster.local');
 const record = (asked: Question, type: number, data: string) => success([{ ...asked, type, ttl: 30, data }]);
 
-/** A cluster with the Services `web`, and `alias` for db.corp.example. */
+/** A fake cluster zone with two Services: `web`, and `alias`, which is a CNAME for db.corp.example. */
 function clusterAnswer(asked: Question): Answer | undefined {
   const name = textOf(lowerCase(asked.name));
   if (name === 'alias.default.svc.cluster.local.') return record(asked, recordType.cname, nameOf('db.corp.example'));
@@ -49,7 +49,7 @@ function resolverOf(data: Record<string, string>) {
 
 const web = 'web.default.svc.cluster.local';
 
-test('hosts serves addresses, wildcards and PTR records', async () => {
+test('the hosts plugin serves addresses, wildcards and PTR records', async () => {
   const resolve = resolverOf({
     'a.override':
       'hosts {\n 192.0.2.7 nas.lan nas # storage\n 2001:db8::7 nas.lan\n 192.0.2.8 *.apps.lan\n ttl 60\n fallthrough\n}',
@@ -62,7 +62,7 @@ test('hosts serves addresses, wildcards and PTR records', async () => {
   assert.match((await resolve('7.2.0.192.in-addr.arpa', 'ptr')) ?? '', /PTR nas\.lan, .* PTR nas$/);
 });
 
-test('hosts without fallthrough fails the other names of its own zones only', async () => {
+test('without fallthrough, the hosts plugin returns SERVFAIL for unlisted names, but only in the zones that it declares', async () => {
   const resolve = resolverOf({
     'a.override': 'hosts {\n 192.0.2.7 nas.lan\n}',
     'b.override': 'hosts unused.hosts shop.example {\n 192.0.2.8 www.shop.example\n}',
@@ -73,7 +73,7 @@ test('hosts without fallthrough fails the other names of its own zones only', as
   assert.equal(await resolve(web), `${web} 30 A 10.96.0.7`);
 });
 
-test('a query goes to the stub domain or forward with the longest zone', async () => {
+test('a query is forwarded by the server block or forward directive with the longest matching zone', async () => {
   const resolve = resolverOf({
     'a.override': 'forward . 192.0.2.1 {\n except plain.example\n}\nforward lab.example dns://192.0.2.2:5353 {\n force_tcp\n}',
     'b.server': 'corp.example:53, 10.0.0.0/8 local {\n forward . 192.0.2.3\n}\neu.corp.example {\n forward . /etc/resolv.conf\n}',
@@ -111,7 +111,7 @@ for (const rule of [
   });
 }
 
-test('rewrite maps the targets of records back', async () => {
+test('the rewrite plugin also rewrites the SRV targets in the response', async () => {
   const srv = async (rule: string) => resolverOf({ 'a.override': `rewrite name ${rule}` })('web.example', 'srv');
   assert.equal(await srv(`web.example ${web}`), 'web.example 30 SRV 0 100 80 web-0.web.example');
   assert.equal(await srv(`regex web ${web} answer value ^([^.]+) {1}.pods`), 'web.example 30 SRV 0 100 80 web-0.pods');
@@ -125,7 +125,7 @@ test('a rewrite that loops or produces an invalid name is SERVFAIL', async () =>
   assert.equal(await resolve('y'), 'SERVFAIL');
 });
 
-test('a rejected key fails only its own zones, whose queries are not forwarded', async () => {
+test('an invalid coredns-custom key causes SERVFAIL for its own zones, and does not affect other names', async () => {
   const resolve = resolverOf({
     'a.override': 'hosts {\n',
     'b.server': 'corp.example {\n forward . tls://192.0.2.1\n}',

@@ -13,9 +13,9 @@ import { isInZones } from './zones.js';
 type Upstream = ResolverOptions['upstream'];
 
 export interface CustomResolverOptions extends Pick<ResolverOptions, 'zone' | 'upstream'> {
-  /** In lower case. */
+  /** The cluster domain, in lower case. */
   readonly clusterDomain: Name;
-  /** Creates the client of a `forward` that names its own servers. */
+  /** Creates the DNS client for a Corefile `forward` directive that lists explicit server addresses. */
   openUpstream(forward: Forward): Upstream;
 }
 
@@ -57,7 +57,10 @@ export class CustomResolver {
     return resolved instanceof Promise ? resolved.then(revert) : revert(resolved);
   }
 
-  /** A block above the cluster domain, such as `local`, does not get the cluster's names. */
+  /**
+   * Finds the Corefile server block with the longest matching zone. A block for a parent zone of the cluster
+   * domain, such as `local`, does not receive queries for cluster names.
+   */
   #serverOf(name: Name): Server | undefined {
     for (let zone = name; zone !== rootName && zone !== this.#options.clusterDomain; zone = parentOf(zone)) {
       const server = this.#servers.get(zone);
@@ -97,7 +100,10 @@ export class CustomResolver {
     };
   }
 
-  /** The target of an ExternalName Service may be in a stub domain, or be rewritten back to that Service. */
+  /**
+   * Resolves an ExternalName Service's target as a new query, because it may be in a stub domain. The depth
+   * is limited, because a rewrite rule may lead back to the same Service.
+   */
   async #resolveAlias(query: Query): Promise<Answer> {
     const aliasDepth = (query.aliasDepth ?? 0) + 1;
     return (aliasDepth > aliasesMax ? serverFailure : await this.resolve({ ...query, aliasDepth })).answer;

@@ -9,7 +9,10 @@ import { readZone } from './zones.js';
 export interface Forward {
   readonly zone: Name;
   readonly except: readonly Name[];
-  /** Undefined for `/etc/resolv.conf`, which means the default upstream servers. */
+  /**
+   * The servers to forward to. Undefined if the directive says `/etc/resolv.conf`, which selects the default
+   * upstream servers.
+   */
   readonly servers: readonly ServerAddress[] | undefined;
   readonly policy: Policy;
   readonly forceTcp: boolean;

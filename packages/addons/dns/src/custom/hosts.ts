@@ -9,11 +9,11 @@ import { isInZones, readName, readZone } from './zones.js';
 
 export interface Hosts {
   readonly addresses: ReadonlyMap<Name, ReadonlySet<Address>>;
-  /** For PTR queries; empty with `no_reverse`. */
+  /** Host names by IP address, for PTR queries. Empty if the `no_reverse` option is set. */
   readonly names: ReadonlyMap<Address, ReadonlySet<Name>>;
   readonly ttlSeconds: number;
   readonly zones: readonly Name[];
-  /** Unlisted names in these zones go on to the next plugin. */
+  /** The zones in which a query for a name without a hosts entry is passed to the next plugin. */
   readonly fallthrough: readonly Name[];
 }
 
@@ -55,7 +55,8 @@ export function readHosts(directive: Directive, blockZones: readonly Name[], ign
     throw new SnippetError(directive, 'hosts has no entries, and files are not read; list them in its block');
   if (file !== undefined) ignore({ ...directive, name: file }, 'only the entries in the block are served');
   if (fallthrough.length === 0 && zones.includes(rootName)) {
-    // In CoreDNS, omitting `fallthrough` is a common mistake that makes every other name fail.
+    // Assume `fallthrough` for the root zone. In CoreDNS, omitting it is a common mistake that makes every
+    // name without a hosts entry fail.
     fallthrough = [rootName];
   }
   return { addresses, names: hasReverse ? names : new Map(), ttlSeconds, zones, fallthrough };
@@ -90,7 +91,7 @@ export function answerFromHosts(hosts: Hosts, question: Question, name: Name): A
   return addresses && success([...addresses].filter((address) => addressType(address) === type).map(record));
 }
 
-/** Whether an unlisted name fails instead of being forwarded. */
+/** Whether a query for a name without a hosts entry fails instead of being forwarded. */
 export function isExclusive({ zones, fallthrough }: Hosts, { type }: Question, name: Name): boolean {
   return type !== recordType.ptr && isInZones(name, zones) && !isInZones(name, fallthrough);
 }

@@ -4,8 +4,8 @@ import { errorMessage } from '@flotilla/base';
 import { type Directive, optionsOf, quoted, SnippetError } from './corefile.js';
 
 /**
- * Maps a name in lower case with its final dot.
- * @returns undefined if it does not match
+ * Rewrites a DNS name, which must be in lower case and end in a dot.
+ * @returns the new name, or undefined if the rule does not match
  */
 export type Substitution = (name: string) => string | undefined;
 
@@ -13,7 +13,7 @@ export interface RewriteRule {
   readonly question: Substitution;
   /** Whether later rules are skipped after a match. */
   readonly stops: boolean;
-  /** Whether names in record data, such as SRV targets, are mapped back too. */
+  /** Whether the rewrite is also reversed for names in the response's record data, such as SRV targets. */
   readonly revertsValues: boolean;
   /** The rule's `answer name` and `answer value` substitutions. */
   readonly answerNames: readonly Substitution[];
@@ -22,7 +22,7 @@ export interface RewriteRule {
 
 /** @throws SnippetError */
 export function readRewrite(directive: Directive): RewriteRule {
-  // A block only spreads one rule over several lines.
+  // Flatten a `rewrite { ... }` block into a list of words, because it is a single rule written on several lines.
   const words = [...directive.args, ...optionsOf(directive).flatMap(({ name, args }) => [name, ...args])];
   const mode = /^(stop|continue)$/i.test(words[0] ?? '') ? words.shift()?.toLowerCase() : 'stop';
   const field = words.shift() ?? '';
@@ -41,7 +41,7 @@ export function readRewrite(directive: Directive): RewriteRule {
 function readAnswerRules(words: readonly string[], at: Directive) {
   const rules = { isAuto: false, answerNames: [] as Substitution[], answerValues: [] as Substitution[] };
   for (let index = 0; index < words.length; ) {
-    // Only the first rule must begin with the keyword.
+    // The `answer` keyword is required before the first answer rule, and optional before later ones.
     const hasKeyword = words[index] === 'answer';
     const [kind, from, to] = words.slice(hasKeyword ? index + 1 : index, index + 4);
     const isPattern = (kind === 'name' || kind === 'value') && from !== undefined && to !== undefined;
@@ -74,7 +74,7 @@ function substitution(match: string, fromText: string, toText: string, at: Direc
   }
 }
 
-/** The replacement is the whole new name; `{1}` in it is the first group. */
+/** Compiles a regex rewrite. On a match, `replacement` replaces the whole name; `{1}` in it is the first capture group. */
 function regexSubstitution(pattern: string, replacement: string, at: Directive): Substitution {
   const regexp = compile(pattern, at);
   const template = qualified(replacement);
@@ -96,7 +96,10 @@ function compile(pattern: string, at: Directive): ReturnType<typeof compileGoReg
   }
 }
 
-/** CoreDNS adds the final dot to prefixes and substrings too, so they end at a label. */
+/**
+ * Lowercases a rewrite argument and adds the trailing dot. As in CoreDNS, this applies to prefixes and
+ * substrings too, so their matches end at a label boundary.
+ */
 function qualified(text: string): string {
   return (text.endsWith('.') ? text : `${text}.`).toLowerCase();
 }

@@ -4,7 +4,7 @@ import { lowerCase, type Name, parseName, textOf } from '../wire/name.js';
 import type { RewriteRule, Substitution } from './rewrite-rule.js';
 
 export interface Rewritten {
-  /** Undefined if the rules produced an invalid name. */
+  /** The query name after rewriting; undefined if the rules produced an invalid name. */
   readonly name: Name | undefined;
   /** Turns the answer for the new name into one for the original name. */
   revert(answer: Answer): Answer;
@@ -16,7 +16,7 @@ interface Step {
   readonly after: string;
 }
 
-/** Where the name begins in the data of records that end with one. */
+/** The byte offset of the target name in RDATA, for each record type whose RDATA ends with a domain name. */
 const targetOffsets: ReadonlyMap<number, number> = new Map([
   [recordType.cname, 0],
   [recordType.ns, 0],
@@ -42,7 +42,7 @@ export function rewrite(rules: readonly RewriteRule[], original: Name): Rewritte
   const revertAll = (records: readonly ResourceRecord[]) =>
     records.map((record) => {
       const reverted = steps.reduceRight(revertStep, record);
-      // Clients that randomize the case of a question expect it back.
+      // Restore the letter case of the query name, because clients that randomize it expect the same case in the response.
       return reverted.name === lowerCase(original) ? { ...reverted, name: original } : reverted;
     });
   return {

@@ -1,4 +1,4 @@
-// One key of the ConfigMap coredns-custom.
+// Parses a Corefile snippet: the value of one key of the `coredns-custom` ConfigMap.
 import { snippetDirectivesMax } from '../limits.js';
 import { type Name, rootName } from '../wire/name.js';
 import { type Directive, type Ignore, parseCorefile, quoted, SnippetError } from './corefile.js';
@@ -8,7 +8,7 @@ import { type RewriteRule, readRewrite } from './rewrite-rule.js';
 import { readServerZone } from './zones.js';
 
 export interface ServerBlock {
-  /** The snippet's zones. An `.override` key has only the root zone. */
+  /** The DNS zones that this server block serves. For a `*.override` ConfigMap key, that is only the root zone. */
   readonly zones: readonly Name[];
   readonly rewrites: readonly RewriteRule[];
   readonly hosts: readonly Hosts[];
@@ -16,11 +16,14 @@ export interface ServerBlock {
 }
 
 export interface Snippet {
-  /** With an error, the zones that could be read, without plugins: their names fail, and do not leak upstream. */
+  /**
+   * The snippet's server blocks. If it is invalid, the zones that could be parsed get blocks without plugins,
+   * so that their queries fail instead of leaking to the default upstream servers.
+   */
   readonly blocks: readonly ServerBlock[];
   /** Why the snippet is rejected. */
   readonly error: string | undefined;
-  /** The parts that have no effect. */
+  /** One message for each directive that is ignored, with its line and the reason. */
   readonly ignored: readonly string[];
 }
 
@@ -33,7 +36,10 @@ const skippable: ReadonlyMap<string, string> = new Map([
   ['log', 'queries are not logged'],
 ]);
 
-/** @param clusterDomain in lower case */
+/**
+ * Parses one key of the `coredns-custom` ConfigMap.
+ * @param clusterDomain must be in lower case
+ */
 export function readSnippet(key: string, text: string, clusterDomain: Name): Snippet {
   const ignored: string[] = [];
   const ignore: Ignore = ({ line, name }, reason) => ignored.push(`line ${line}: ${quoted(name)} is ignored: ${reason}`);

@@ -9,7 +9,10 @@ import type { CustomResolver } from './custom-resolver.js';
 const configMapName = 'coredns-custom';
 const namespace = 'kube-system';
 
-/** Returns an informer that keeps the resolver configured while it runs, and reports each version in events. */
+/**
+ * Returns an informer that applies each version of the `coredns-custom` ConfigMap to the resolver, and
+ * reports the result in Events.
+ */
 export function watchCustomConfig(client: ApiClient, resolver: CustomResolver, clusterDomain: Name): Informer<ConfigMap> {
   const { clock, random, log } = client;
   const events = new EventRecorder({ events: client.resource(resourceTypes.events), component: 'dns', clock, random, log });
@@ -41,7 +44,10 @@ export function watchCustomConfig(client: ApiClient, resolver: CustomResolver, c
   return informer;
 }
 
-/** Each version gets either `Applied` or `SnippetRejected`, so the newest of the two tells the current state. */
+/**
+ * Emits either an `Applied` or a `SnippetRejected` Event for each version of the ConfigMap, so the newer of
+ * the two shows the current state.
+ */
 function report(events: EventRecorder, configMap: Persisted<ConfigMap>, { reports }: CustomConfig): void {
   const errors = reports.flatMap(({ key, error }) => (error === undefined ? [] : `${key}: ${error}`));
   const ignored = reports.flatMap(({ key, ignored: parts }) => parts.map((part) => `${key}: ${part}`));

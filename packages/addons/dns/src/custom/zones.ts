@@ -3,7 +3,7 @@ import { isWithin, lowerCase, type Name, parseName } from '../wire/name.js';
 import { type Directive, quoted, SnippetError } from './corefile.js';
 
 /**
- * @returns the name in lower case
+ * Parses a domain name in a Corefile directive, and converts it to lower case.
  * @throws SnippetError
  */
 export function readName(text: string, at: Directive): Name {
@@ -33,7 +33,7 @@ export function readServerZone(text: string, at: Directive): Name {
   return readZone(zone, at);
 }
 
-/** @param name in lower case */
+/** Whether `name`, which must be in lower case, is one of the zones or a subdomain of one. */
 export function isInZones(name: Name, zones: readonly Name[]): boolean {
   return zones.some((zone) => isWithin(name, zone));
 }

@@ -61,7 +61,10 @@ export class AnswerCache {
     return undefined;
   }
 
-  /** @returns the response for the client, with its TTLs set to the cache's */
+  /**
+   * Stores an upstream response if it is cacheable.
+   * @returns the response for the client, with its TTLs set to the cache TTL
+   */
   add(query: Query, answer: Answer, scope = ''): Answer {
     if (this.#ttlMaxSeconds === 0) return answer;
     const kind = kindOf(answer);

@@ -5,7 +5,10 @@ import type { AnswerCache } from './cache.js';
 
 export interface CachingForwarderOptions {
   readonly cache: AnswerCache;
-  /** Separates the entries of forwarders that share the cache but query different servers. */
+  /**
+   * Part of the cache key. It separates the entries of instances that share the cache but query different
+   * upstream servers.
+   */
   readonly scope?: string;
   readonly forwarder: { ask(query: Query): Promise<Answer> };
 }

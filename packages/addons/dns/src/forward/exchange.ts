@@ -62,7 +62,10 @@ function within<T>(timeoutMs: number, result: Promise<T>, clock: Clock): Promise
   });
 }
 
-/** @returns undefined if the bytes are not a response to this query; that may still arrive */
+/**
+ * Decodes the response to a query. Returns undefined for a malformed or unrelated message, so that the caller
+ * can keep waiting.
+ */
 function answerTo({ id, question }: Request, bytes: Buffer): Message | undefined {
   try {
     const message = decodeMessage(bytes);

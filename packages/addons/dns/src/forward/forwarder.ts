@@ -13,7 +13,7 @@ export const policies = ['random', 'round_robin', 'sequential'] as const;
 export type Policy = (typeof policies)[number];
 
 export interface ForwarderOptions {
-  /** Default: random. */
+  /** The order in which upstream servers are tried. Default: random. */
   readonly policy?: Policy;
   readonly clock: Clock;
   readonly random: Random;
@@ -73,7 +73,8 @@ export class Forwarder {
     const question = { name: label() + label() + rootName, type: recordType.hinfo, class: classInternet };
     this.#probes.set(question.name, address);
     const query = { question, transport: 'udp', udpSize: undefined, dnssecOk: false, checkingDisabled: false } as const;
-    exchangeUdp(address, this.#request(query), upstreamAnswerMs, clock).catch(() => {}); // a loop is detected when the probe comes back as a query
+    // Ignore the result: a forwarding loop is detected when the probe arrives at this server as a query.
+    exchangeUdp(address, this.#request(query), upstreamAnswerMs, clock).catch(() => {});
   }
 
   #isOwnProbe({ name, type }: Question): boolean {

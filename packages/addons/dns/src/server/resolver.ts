@@ -6,7 +6,7 @@ import type { Query } from '../wire/query.js';
 export interface ResolverOptions {
   readonly zone: { answer(question: Question): Answer | undefined };
   readonly upstream: { ask(query: Query): Answer | Promise<Answer> };
-  /** Resolves the target of an alias that leaves the zone. Default: `upstream`. */
+  /** Resolves a CNAME target outside the cluster zone. Default: `upstream`. */
   readonly aliases?: ResolverOptions['upstream'];
 }
 

@@ -83,7 +83,7 @@ function edns(udpPayloadSize: number, ednsVersion = 0): Packet {
   return { additionals: [{ type: 'OPT', name: '.', udpPayloadSize, ednsVersion, ...flags, options: [] }] };
 }
 
-type Answered = DecodedPacket & { readonly rcode: string }; // missing from dns-packet's types
+type Answered = DecodedPacket & { readonly rcode: string }; // dns-packet's types omit `rcode`.
 
 async function ask(address: string, name: string, rest?: Packet): Promise<Answered> {
   return dnsPacket.decode(await exchange(address, query(name, rest))) as Answered;
@@ -146,7 +146,7 @@ for (const [what, message, code] of [
   ['the UPDATE opcode', query('one.local', { flags: 5 << 11 }), rcode.notImplemented],
   ['a query of class CH', query('one.local', { questions: [{ name: 'one.local', type: 'A', class: 'CH' }] }), rcode.refused],
 ] as const) {
-  test(`${what}: response code ${code}`, async (context) => {
+  test(`the server responds to ${what} with rcode ${code}`, async (context) => {
     const { address, served } = await setUp(context);
     const answer = await exchange(address, message);
     assert.deepEqual([answer.readUInt16BE(0), answer.readUInt8(3) & 0xf, answer.readUInt16BE(6)], [7, code, 0]);

@@ -43,7 +43,7 @@ function serveConnection(socket: Socket, responder: Responder, onQuestion: () =>
     if (response !== undefined && socket.writable) socket.write(frame(response));
   };
   socket.setTimeout(connectionIdleMs, () => socket.destroy());
-  socket.on('error', () => {}); // 'close' follows
+  socket.on('error', () => {}); // Ignore socket errors: a 'close' event always follows.
   socket.on('drain', flow);
   socket.on('end', flow); // a client may half-close and still wait for responses
   socket.on('data', (chunk: Buffer) => {

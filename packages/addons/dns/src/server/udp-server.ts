@@ -33,7 +33,7 @@ export async function serveUdp(address: string, port: number, responder: Respond
   });
   let open = true;
   try {
-    const listening = once(socket, 'listening'); // may be emitted synchronously by `bind`
+    const listening = once(socket, 'listening'); // Subscribe first, because `bind` may emit the event synchronously.
     socket.bind(port, address);
     await listening;
   } catch (error) {
