@@ -16,7 +16,7 @@ const parse = (...args: string[]) =>
     .parse(args, { from: 'user' })
     .opts();
 
-test('selections default to everything, and values are converted', () => {
+test('benchmark list options default to all choices, and option values are parsed to their types', () => {
   const all = { faces: ['grpc', 'json'], only: ['job-fails', 'job-completes', 'hooks'] };
   assert.deepEqual(parse(), { rounds: 3, clients: [1, 64], seconds: 3, ...all });
   assert.deepEqual(parse('--rounds=1', '--clients=8,16', '--faces=json', '--only=^job', '--seconds=0.2', '-o', 'json'), {
@@ -29,7 +29,7 @@ test('selections default to everything, and values are converted', () => {
   });
 });
 
-test('a value that would run nothing, and so report no failure, is rejected', () => {
+test('invalid benchmark options are rejected, so that a run cannot pass by doing nothing', () => {
   for (const [argument, message] of [
     ['--rounds=many', /not an integer/],
     ['--rounds=0', /at least 1/],

@@ -5,10 +5,13 @@ import type { World } from './faults/fault-plan.js';
 import type { SimProcess } from './faults/sim-process.js';
 import type { SimCluster } from './sim-cluster.js';
 
-/** The longest outage outlasts the node monitor's grace period and the pods' tolerations. */
+/**
+ * The possible outage durations. The longest exceeds the node monitor's grace period and the pods'
+ * tolerations, so that pods are evicted.
+ */
 const outageMs = [200, 2_000, 10_000, 60_000];
 
-/** The faults of whole processes, machines and containers. Each ends by itself. */
+/** Builds the faults that affect whole processes, machines and containers. Each is temporary and ends automatically. */
 export function outages({ queue, random, trace, plan }: World, cluster: SimCluster): Fault[] {
   const note = (fault: string, subject: string) => {
     plan.count(fault);
@@ -46,7 +49,7 @@ export function outages({ queue, random, trace, plan }: World, cluster: SimClust
   };
   const compact = () => {
     note('compaction', 'store');
-    // The API server may have compacted this revision already.
+    // Ignore compaction errors, because the API server may have compacted this revision already.
     void cluster.store.status().then(({ revision }) => cluster.store.compact(revision).catch(() => {}));
   };
   const harmContainer = () => {

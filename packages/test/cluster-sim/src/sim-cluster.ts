@@ -24,13 +24,16 @@ import { faultyDisk, faultyRuntime } from './faults/faulty-node.js';
 import { faultyStore } from './faults/faulty-store.js';
 import { type Life, SimProcess } from './faults/sim-process.js';
 
-/** Shorter than the defaults, so that evictions from a lost node and restarts fit into a simulation. */
+/**
+ * Tolerations and, below, the restart backoff are shorter than the defaults, so that evictions from a lost
+ * node and container restarts happen within a simulation.
+ */
 const apiServerFlags = ['--default-not-ready-toleration-seconds=5', '--default-unreachable-toleration-seconds=5'];
 const kubeletConfiguration = { crashLoopBackOff: { maxContainerRestartPeriod: '15s' } };
 
 /**
- * Most seeds leave out what the workloads do not use, and discard Events, because listing and
- * watching every resource would take much of their time.
+ * A reduced cluster configuration that most seeds use. It disables what the workloads do not need and
+ * discards Events, because listing and watching every resource would take much of the run time.
  */
 const lean = {
   chance: 0.9,
@@ -72,14 +75,14 @@ export class SimCluster {
   readonly apiServers: readonly SimProcess[];
   /** The scheduler and the controller manager. */
   readonly controlPlane: readonly SimProcess[];
-  /** In the order of `machines`. */
+  /** The kubelet of each machine, in the same order as `machines`. */
   readonly kubelets: readonly SimProcess[];
   /** An administrator's client, whose process never crashes. */
   readonly admin: ApiClient;
   readonly #world: World;
   readonly #isLean: boolean;
   readonly #urls: readonly string[];
-  /** By token, which is the user's name. */
+  /** The API users by bearer token. Each token equals its user's name. */
   readonly #users: ReadonlyMap<string, User>;
 
   /** @param rootDir holds the kubelets' root directories */
@@ -124,12 +127,13 @@ export class SimCluster {
         onReady: () => listen(), // as behind a load balancer that checks /readyz
       });
     };
-    // The server exits if the store fails while it creates the default objects.
+    // An exit with a store error is expected, because the API server exits if the store fails while it
+    // creates the default objects.
     const isStoreFailure = (error: unknown) => error instanceof StoreError || (error instanceof StatusError && error.code >= 503);
     return new SimProcess(this.#world, name, run, isStoreFailure);
   }
 
-  /** With leader election, each component has a standby. */
+  /** Creates the scheduler and controller manager processes. With leader election, each also gets a standby. */
   #controlPlane(leaderElect: boolean): SimProcess[] {
     const replicas = (name: string, user: User, run: typeof runScheduler) =>
       numbered(name, leaderElect ? 2 : 1).map((replica) => {

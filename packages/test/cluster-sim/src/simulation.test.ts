@@ -26,7 +26,8 @@ test('a finished simulation is garbage collected, so that one process can run th
   setFlagsFromString('--expose-gc');
   const collect: () => void = runInNewContext('gc');
   const clusters: WeakRef<object>[] = [];
-  // V8's compiled code may keep a cluster or two alive for a while.
+  // Run several simulations and require only one to be collected, because V8's compiled code may keep one or
+  // two alive for a while.
   for (let seed = 1; seed <= 8; seed++) {
     await simulate({ seed, durationMs: 1, prepare: (cluster) => clusters.push(new WeakRef(cluster)) });
     collect();
@@ -35,7 +36,7 @@ test('a finished simulation is garbage collected, so that one process can run th
   assert.fail('every cluster is still reachable');
 });
 
-/** Bugs at a node's interfaces, and the violation that each must cause. */
+/** Deliberate bugs in a node's fake runtime or volumes, and the invariant violation that each must cause. */
 const plantedBugs: readonly { readonly bug: string; readonly violation: RegExp; plant(machine: Machine): void }[] = [
   {
     bug: 'a stop that kills at once',
@@ -79,7 +80,7 @@ const plantedBugs: readonly { readonly bug: string; readonly violation: RegExp; 
 const seedsMax = 20;
 
 for (const { bug, violation, plant } of plantedBugs) {
-  test(`finds ${bug}`, async () => {
+  test(`the simulation detects a planted bug: ${bug}`, async () => {
     for (let seed = 1; seed <= seedsMax; seed++) {
       const result = await simulate({ seed, convergenceMs: 60_000, prepare: ({ machines }) => machines.forEach(plant) });
       if (violation.test(result.violation ?? '')) return;

@@ -13,7 +13,7 @@ import { User } from './workload/user.js';
 
 export interface SimulationOptions {
   readonly seed: number;
-  /** Virtual time under faults. */
+  /** How long faults are injected, in virtual time. */
   readonly durationMs?: number;
   /** Virtual time within which the cluster must converge after the last fault. */
   readonly convergenceMs?: number;
@@ -33,7 +33,10 @@ export interface SimulationResult {
 
 export const defaultDurationMs = 40_000;
 const startupMsMax = 30_000;
-/** Outlasts the controllers' expectations, which expire after five minutes, and a Job's backoff. */
+/**
+ * The default time to converge. It exceeds a Job's backoff, and the five minutes after which the controllers'
+ * expectations of pod changes expire.
+ */
 const defaultConvergenceMs = 600_000;
 const stepMs = 1_000;
 

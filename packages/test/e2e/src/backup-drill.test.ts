@@ -14,7 +14,10 @@ const slowMs = 180_000;
 const credentials = { accessKey: 'drill', secretKey: 'drill-secret' };
 const claim = (name: string) =>
   `{ metadata: { name: ${name} }, spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } } }`;
-/** The data and the write-ahead log are on separate volumes, which must be copied in one pause. */
+/**
+ * A PostgreSQL StatefulSet with its data and write-ahead log on separate volumes, so that a consistent backup
+ * must copy both while the pod stays paused.
+ */
 const manifests = `
 apiVersion: v1
 kind: Service

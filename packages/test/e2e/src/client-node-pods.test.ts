@@ -120,8 +120,8 @@ test('cp copies a file to the pod, and exec reads it back', async () => {
   writeFileSync(join(folder, 'data'), data);
   await execute(['mkdir', 'copied']);
   await new Cp(config).cpToPod(namespace, pod, 'main', folder, 'copied');
-  // `cpToPod` returns before the copy is complete. `cpFromPod` is broken in version 1.4.0:
-  // kubernetes-client/javascript#2663.
+  // Poll, because `cpToPod` returns before the copy is complete. Read the file with exec, because `cpFromPod`
+  // is broken in @kubernetes/client-node 1.4.0.
   await eventually('the file is copied', async () =>
     assert.equal((await execute(['stat', '-c', '%s', 'copied/data'])).stdout, '1000000\n'),
   );
@@ -144,7 +144,7 @@ test('log supports tailLines and follow, and fails for an unknown container', as
   const log = new Log(config);
   const tail = collected();
   await log.log(namespace, pod, 'main', tail.stream, { tailLines: 1, timestamps: true });
-  // Standard output and standard error are separate pipes, so either line may be the last.
+  // Accept either line as the last one, because standard output and standard error are separate pipes.
   const lines = (await core.readNamespacedPodLog({ namespace, name: pod, container: 'main' })).trimEnd().split('\n');
   assert.deepEqual(lines.toSorted(), ['got one', 'heard one']);
   await eventually('the last log line arrives', () => assert.match(tail.text(), new RegExp(`^\\d{4}-\\S+Z ${lines.at(-1)}\n$`)));
@@ -164,7 +164,8 @@ test('log supports tailLines and follow, and fails for an unknown container', as
 test('reads metrics from an extension API server', async (t) => {
   const metrics = new Metrics(config);
   const missing = await metrics.getNodeMetrics().catch((error: unknown) => error);
-  assert.ok(missing instanceof ApiException, String(missing)); // the client cannot parse the plain-text error
+  // check only the error's type, because the client cannot parse the plain-text response
+  assert.ok(missing instanceof ApiException, String(missing));
   t.after(await startMetricsServer(cluster, namespace, { [pod]: ['main', 'serves'] }));
   const { items } = await metrics.getNodeMetrics();
   assert.deepEqual(

@@ -43,7 +43,7 @@ const failure = async (request: Promise<unknown>) => {
   return { code: error.code, status: JSON.parse(error.body) };
 };
 
-test('errors carry a code and a Status', async () => {
+test('a failed API request throws an error with the HTTP code and a Status body', async () => {
   const missing = await failure(core.readNamespacedPod({ namespace, name: 'none' }));
   assert.deepEqual([missing.code, missing.status.reason, missing.status.message], [404, 'NotFound', 'pods "none" not found']);
   await create('twice', {});
@@ -55,7 +55,7 @@ test('errors carry a code and a Status', async () => {
   );
 });
 
-test('a list in chunks gives every object once, at one revision', async () => {
+test('a paginated list returns every object once, at one resourceVersion', async () => {
   for (let i = 0; i < 5; i++) await create(`chunk-${i}`, { test: 'chunks' });
   const names: (string | undefined)[] = [];
   const revisions = new Set<string | undefined>();
@@ -189,7 +189,7 @@ test('a watch or list from a compacted resourceVersion fails as expired', async 
   );
 });
 
-test('a watch from a resource version sees what came after it, with bookmarks allowed', async () => {
+test('a watch from a resourceVersion with allowWatchBookmarks delivers the later changes', async () => {
   const { metadata } = await core.listNamespacedConfigMap({ namespace });
   const seen: string[] = [];
   const watching = await new Watch(config).watch(

@@ -60,12 +60,12 @@ describe('docker compose up', () => {
   });
   after(() => project?.remove());
 
-  test('the first application responds through its Ingress, with and without TLS', async () => {
+  test("the tutorial's application responds through its Ingress, with and without TLS", async () => {
     assert.match(await project.shell(tutorial('curl --fail')), ingress.body);
     await eventuallyResponds({ ...ingress, url: 'https://myapp.localhost:30082/' });
   });
 
-  test("the output has no log records, and the summary's commands work", async () => {
+  test('the Compose logs contain no JSON records or warnings, and the commands in the startup summary work', async () => {
     const logs = await compose('logs', '--no-log-prefix');
     assert.doesNotMatch(logs, /^\{|^Warning/m);
     assert.ok(logs.includes(`The cluster is ready.\nExample    ${example.url}\nDashboard  http://127.0.0.1:8480/login/`), logs);
@@ -79,7 +79,7 @@ describe('docker compose up', () => {
     assert.ok(bytes < 60e6, `${bytes} bytes`);
   });
 
-  test('commands on a control plane find their credentials', async () => {
+  test('flotilla commands in a control plane container work without credential flags', async () => {
     assert.match(await flotilla('get', 'nodes'), /node-3/);
     assert.match(await flotilla('why', 'deploy/myapp'), /myapp/);
     assert.match(await flotilla('logs', '-l', 'app=hello'), /listening on/);
@@ -89,7 +89,7 @@ describe('docker compose up', () => {
 
   test("the README's curl lists the nodes", async () => assert.deepEqual(await readmeCurl(kubeconfig()), nodes));
 
-  test('one service builds the image', async () => {
+  test('exactly one Compose service has a build section', async () => {
     const { services } = JSON.parse(await compose('config', '--format=json')) as { services: Record<string, object> };
     assert.equal(Object.values(services).filter((service) => 'build' in service).length, 1);
   });
@@ -189,7 +189,7 @@ describe('docker compose up', () => {
     await kubectl('delete', 'pod/plain', '--now', '--wait=false');
   });
 
-  test('the fault lab reaches other hosts', async () => {
+  test('flotilla lab slows, partitions and kills processes on other Compose hosts', async () => {
     const health = (): Promise<string> => output('curl', ['-fsS', '--max-time', '1', 'http://172.31.240.23:10256/livez']);
     await flotilla('lab', 'slow', 'control-plane-3');
     await flotilla('lab', 'cut', 'node-3');
@@ -232,7 +232,7 @@ describe('docker compose up', () => {
     assert.equal(await kubectl('get', 'deployment/hello', 'service/hello', '--ignore-not-found'), '');
   });
 
-  test('a second project runs beside the first', requires(releaseRun), async (t) => {
+  test('a second Compose project runs on the same machine without disturbing the first', requires(releaseRun), async (t) => {
     write('second.env', manual('SUBNET_PREFIX'));
     t.after(() => compose('--env-file=second.env', 'down', '--timeout=0'));
     await compose('--env-file=second.env', 'up', '-d', '--wait');
@@ -240,7 +240,7 @@ describe('docker compose up', () => {
     await responds(ingress);
   });
 
-  test('a cluster that has only the shared pki volume keeps its data and its kubeconfig', requires(releaseRun), async () => {
+  test('the cluster keeps its data and kubeconfig after its per-host PKI volumes are deleted', requires(releaseRun), async () => {
     const uid = (): Promise<string> => kubectl('get', 'ingress', 'myapp', '-o', 'jsonpath={.metadata.uid}');
     const original = await uid();
     await compose('down');
@@ -252,7 +252,7 @@ describe('docker compose up', () => {
     await eventuallyResponds(ingress);
   });
 
-  test('a backup restores a deleted project', requires(releaseRun), async () => {
+  test('a backup restores the cluster after docker compose down --volumes', requires(releaseRun), async () => {
     await project.shell(manual('backup create'));
     await compose('down', '--volumes', '--timeout=0');
     await project.shell(manual('backup restore'));

@@ -58,7 +58,7 @@ describe('plain curl', () => {
     assert.match(gitCommit ?? '', head.trim() === 'true' ? /^[0-9a-f]{40}$/ : /^$/);
   });
 
-  test('the example, as YAML and as JSON, runs', async () => {
+  test('posting the example Deployment as YAML runs its pods, and posting it again as JSON returns 409', async () => {
     const [deployment] = readFileSync(`${checkout}/packages/examples/hello.yaml`, 'utf8')
       .split(/^---$/m)
       .filter((text) => text.includes('kind: Deployment'));
@@ -144,7 +144,7 @@ describe('plain curl', () => {
     }
   });
 
-  test('the same URL is a WebSocket watch', async () => {
+  test('a ?watch=1 URL also streams events over a WebSocket', async () => {
     const credentials = await cluster.curlCredentials();
     const file = (flag: string) => readFileSync(credentials[credentials.indexOf(flag) + 1]!);
     const socket = new WebSocket(`${cluster.apiUrl.replace('https', 'wss')}${configMaps}?watch=1`, {
@@ -263,12 +263,12 @@ describe('plain curl', () => {
       });
     }
 
-    test('malformed YAML', async () => {
+    test('rejects malformed YAML with 400', async () => {
       const answer = await post(configMaps, 'apiVersion: v1\nkind: [', 'application/yaml');
       assert.equal(answer.code, 400, answer.body);
     });
 
-    test('a stale resourceVersion', async () => {
+    test('rejects an update with a stale resourceVersion with 409', async () => {
       const created = JSON.parse((await post(configMaps, configMap('stale'))).body);
       const put = (object: unknown) =>
         cluster.curl(`${configMaps}/stale`, '-X', 'PUT', '-H', 'Content-Type: application/json', '-d', JSON.stringify(object));

@@ -25,7 +25,7 @@ for (const [argv, message] of [
   [['store', '--peer-cert-allowed-cn', 'a'], /--peer-cert-allowed-cn is not supported: every certificate/],
   [['store', '--feature-gates=WatchList=true'], /unrecognized feature gate: WatchList/],
 ] as const) {
-  test(`${argv.join(' ')} exits with the reason`, async () => {
+  test(`${argv.join(' ')} exits with code 1 and explains why the flag is rejected`, async () => {
     const { code, stderr } = await run(flotilla, argv);
     assert.equal(code, 1);
     assert.match(stderr, message);

@@ -45,7 +45,7 @@ describe('the dashboard in a real browser', () => {
   before(async () => {
     const componentArgs = ['controller-manager:--node-monitor-grace-period=25s'];
     cluster = await TestCluster.start({ hosts: 'namespaces', nodes: 2, bare: true, dashboard: true, componentArgs });
-    // Pods run on node-1 until the test of a node loss needs a spare.
+    // Taint node-2, so that pods run on node-1 until the node failure test needs somewhere to move them.
     await cluster.kubectl(['taint', 'node', 'node-2', 'spare:NoSchedule']);
     browser = await startBrowser(executable!);
     page = await browser.newPage({ viewport: { width: 1280, height: 820 } });
@@ -74,7 +74,7 @@ describe('the dashboard in a real browser', () => {
   };
   const host = (name: string) => page.getByRole('article', { name: `Host ${name}` });
 
-  test('the link that `up` prints signs in, once', async () => {
+  test('the sign-in link that flotilla up prints works only once', async () => {
     const link = /^Page +(\S+)$/m.exec(cluster.upOutput)?.[1] ?? '';
     await page.goto(link);
     await page.getByText('No problems found.').waitFor();
@@ -348,7 +348,7 @@ describe('the dashboard in a real browser', () => {
     await twoFollowers();
   });
 
-  test('the map shows the Raft leader move when it is killed', async () => {
+  test('the cluster map shows a new Raft leader after the old one is killed', async () => {
     await cluster.allHealthy();
     await page.getByRole('link', { name: 'Overview' }).click();
     const leaderOnMap = (name: string) => page.getByRole('button', { name: `Raft leader (${name}, healthy)` });
@@ -372,7 +372,7 @@ describe('the dashboard in a real browser', () => {
     );
   });
 
-  test('the map shows pods move when a node is cut off', async () => {
+  test('the cluster map shows pods move off a partitioned node', async () => {
     const tolerations = [
       { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 0 },
     ];
@@ -405,7 +405,7 @@ describe('the dashboard in a real browser', () => {
 
   test('the fault lab injects process, host and slowdown faults, and undoes them', async () => {
     const kilobytesPerSecond = async () => {
-      // One curl with one connection, so that starting processes does not limit the rate.
+      // Send all requests with one curl on one connection, so that process startup does not limit the measured throughput.
       const url = `${cluster.apiUrl}/api/v1/nodes/node-1/proxy/metrics`;
       const count = Math.ceil(300_000 / (await cluster.curl('/api/v1/nodes/node-1/proxy/metrics')).body.length);
       const args = ['-sSf', ...(await cluster.curlCredentials()), ...Array.from({ length: count }, () => url)];
@@ -456,7 +456,7 @@ describe('the dashboard in a real browser', () => {
 
   test('a list and an object can be viewed at a past time', async () => {
     await cluster.kubectl(['create', 'configmap', 'then', '--from-literal=level=1']);
-    await sleep(3_000); // times are mapped to revisions by a Lease that is renewed every two seconds
+    await sleep(3_000); // wait for a renewal of the Lease that maps times to revisions, which happens every two seconds
     const moment = Date.now();
     await sleep(3_000);
     await cluster.kubectl(['create', 'configmap', 'later']);
@@ -477,7 +477,7 @@ describe('the dashboard in a real browser', () => {
     await page.getByRole('link', { name: 'YAML' }).waitFor();
   });
 
-  test('without the fault lab the map shows store members, and a chart shows the value under the pointer', async () => {
+  test('the cluster map shows store members without the fault injection API, and hovering over a chart shows its value', async () => {
     await page.route('**/lab/*', (route) => route.fulfill({ status: 404 }));
     await page.getByRole('link', { name: 'Overview' }).click();
     await page.getByLabel('Store members').getByText('Raft leader').first().waitFor();
@@ -495,7 +495,7 @@ describe('the dashboard in a real browser', () => {
     );
   });
 
-  test('the map stays usable with 500 nodes', async () => {
+  test('the cluster map stays usable with 500 nodes', async () => {
     const nodes = (await cluster.client()).resource(resourceTypes.nodes);
     for (let first = 0; first < 500; first += 50) {
       const names = Array.from({ length: 50 }, (_, i) => `many-${first + i}`);
@@ -512,7 +512,7 @@ describe('the dashboard in a real browser', () => {
     await nodes.deleteCollection({ labelSelector: 'many' });
   });
 
-  test('a lost connection is announced', async () => {
+  test('an alert banner is shown while the browser is offline', async () => {
     const banner = page.getByRole('alert').getByText('Disconnected from the cluster');
     await page.context().setOffline(true);
     await banner.waitFor();

@@ -108,7 +108,7 @@ function patchOf(random: Random): { readonly type: string; readonly patch: strin
   return { type, patch: random.next() < 0.1 ? hostileJson(random) : mutate(JSON.stringify(sample), random) };
 }
 
-/** Deeply frozen, so that an in-place modification throws. */
+/** A sample Deployment, deeply frozen so that code that modifies it in place throws. */
 const untouchable = frozen(structuredClone(deploymentSample));
 
 function frozen<T extends object>(value: T): T {

@@ -6,7 +6,7 @@ export interface Target<Input = unknown> {
   readonly name: string;
   /** Generates an input, using `random` as the only source of randomness. */
   input(random: Random): Input;
-  /** May throw only errors that `refuses` accepts. */
+  /** Runs the decoder under test. It may throw only errors for which `refuses` returns true. */
   decode(input: Input): unknown;
   /** Whether the error is the decoder's regular rejection of invalid input. */
   refuses(error: unknown): boolean;

@@ -141,7 +141,7 @@ export const kindTarget: Target<HostileObject> = {
     applyDefaults(definition, created);
     prepareForCreate(definition, created);
     checkCreate(definition, created);
-    const old = cloneJson(created) as KubernetesObject; // validated by checkCreate
+    const old = cloneJson(created) as KubernetesObject; // The cast is safe, because checkCreate has validated the object.
     tableOf(definition, [old], Date.now());
     const changed = decodeObject(definition, update).object;
     applyDefaults(definition, changed);

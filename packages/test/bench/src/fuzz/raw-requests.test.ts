@@ -47,7 +47,7 @@ const frames = [
   ['an unknown opcode', '\u0083\u0080\0\0\0\0'],
   ['an overflowing frame length', '\u0082\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\0\0\0\0'],
   ['a fragmented control frame', '\u0009\u0080\0\0\0\0'],
-  ['reserved bits', '\u00f2\u0080\0\0\0\0'],
+  ['a frame with reserved bits set', '\u00f2\u0080\0\0\0\0'],
   ['text that is not UTF-8', '\u0081\u0081\0\0\0\0\u00ff'],
   ['a continuation frame without a message', '\u0080\u0080\0\0\0\0'],
   ['a truncated frame', '\u0082\u00fe\u0001'],
@@ -66,9 +66,9 @@ const table: readonly (readonly [string, string, readonly number[]])[] = [
   ['a list in Content-Length', post('Content-Length: 0, 0\r\n', smuggled), [400]],
   ['a negative Content-Length', post('Content-Length: -1\r\n', ''), [400]],
   ['an overflowing Content-Length', post('Content-Length: 99999999999999999999999\r\n', ''), [400]],
-  ['an encoding that is not chunked', post('Transfer-Encoding: chunked, identity\r\n', smuggled), [400]],
-  ['an unknown encoding', post('Transfer-Encoding: xchunked\r\n', smuggled), [400]],
-  ['a space before the colon', post('Transfer-Encoding : chunked\r\n', `0\r\n\r\n${smuggled}`), [400]],
+  ['a Transfer-Encoding that does not end with chunked', post('Transfer-Encoding: chunked, identity\r\n', smuggled), [400]],
+  ['an unknown Transfer-Encoding', post('Transfer-Encoding: xchunked\r\n', smuggled), [400]],
+  ['a space between a header name and its colon', post('Transfer-Encoding : chunked\r\n', `0\r\n\r\n${smuggled}`), [400]],
   ['a folded header', get(configMaps, 'X-A: b\r\n  Content-Length: 5\r\n'), [400]],
   ['a malformed chunk size', post('Transfer-Encoding: chunked\r\n', `zz\r\n${smuggled}`), [400]],
   ['an overflowing chunk size', post('Transfer-Encoding: chunked\r\n', `FFFFFFFFFFFFFFFFFF\r\n${smuggled}`), [400]],
@@ -82,11 +82,15 @@ const table: readonly (readonly [string, string, readonly number[]])[] = [
   ['a CONNECT request', `CONNECT kube-system:443 HTTP/1.1\r\n${bob}\r\n`, []],
   ['path traversal', get(`${configMaps}/../../kube-system/configmaps/other`), [403]],
   ['percent-encoded path traversal', get(`${configMaps}/..%2f..%2fkube-system%2fconfigmaps%2fother`), [403]],
-  ['an encoded slash', get('/api/v1/namespaces/kube-system%2fconfigmaps/other'), [403]],
+  ['a percent-encoded slash in the path', get('/api/v1/namespaces/kube-system%2fconfigmaps/other'), [403]],
   ['a path with two leading slashes', get('//api/v1/namespaces/kube-system/configmaps/other'), [403]],
   ['an absolute URL as the request target', get('https://x/api/v1/namespaces/kube-system/configmaps/other'), [400]],
   ['a path with a fragment', get('/healthz#/x'), [400]],
-  ['a namespace in the query', get(`${configMaps}?namespace=kube-system&fieldSelector=metadata.namespace%3Dkube-system`), [200]],
+  [
+    'a list whose query parameters name a forbidden namespace',
+    get(`${configMaps}?namespace=kube-system&fieldSelector=metadata.namespace%3Dkube-system`),
+    [200],
+  ],
   ['path traversal in a continue token', get(`${configMaps}?continue=${token('../kube-system/other')}`), [400]],
   ['many headers', get(configMaps, 'X-A: b\r\n'.repeat(3_000)), [200]],
   ['credentials in trailers', whole('Transfer-Encoding: chunked\r\n', `2\r\n{}\r\n0\r\n${bob}\r\n`), [401]],
@@ -97,9 +101,16 @@ const table: readonly (readonly [string, string, readonly number[]])[] = [
     [400],
   ],
   ['a compressed body', post('Content-Encoding: gzip\r\nContent-Length: 2\r\n', '\u001f\u008b'), [400]],
-  ['an upgrade behind a pending request', get(configMaps) + get(`${configMaps}?watch=1`, webSocket), []],
-  ['a WebSocket without a key', get(`${configMaps}?watch=1`, 'Connection: Upgrade\r\nUpgrade: websocket\r\n'), [400]],
-  ...frames.map(([what, bytes]) => [`a WebSocket of ${what}`, get(`${configMaps}?watch=1`, webSocket) + bytes, [101]] as const),
+  ['a WebSocket upgrade pipelined behind a pending request', get(configMaps) + get(`${configMaps}?watch=1`, webSocket), []],
+  [
+    'a WebSocket upgrade without Sec-WebSocket-Key',
+    get(`${configMaps}?watch=1`, 'Connection: Upgrade\r\nUpgrade: websocket\r\n'),
+    [400],
+  ],
+  ...frames.map(
+    ([what, bytes]) =>
+      [`a WebSocket upgrade followed by ${what}`, get(`${configMaps}?watch=1`, webSocket) + bytes, [101]] as const,
+  ),
 ];
 
 function token(start: string): string {
@@ -125,7 +136,7 @@ test('clients with incomplete requests do not block other clients', async () => 
 });
 
 for (const seed of [1, 2]) {
-  test(`mutated raw requests cause no server error and leak no other data (seed ${seed})`, async () => {
+  test(`mutated raw requests cause no server error and leak no data from a forbidden namespace (seed ${seed})`, async () => {
     const random = seededRandom(seed);
     const good = table.map(([, bytes]) => bytes).filter((bytes) => bytes.length < 2_000);
     const sent = Array.from({ length: 100 }, () => mutate(pick(random, good), random));

@@ -65,7 +65,8 @@ export function serverTarget(server: TestServer): Target<MutatedCall> {
     async decode({ method, path, type, body }) {
       const reply = await server.call(path, { method, body, headers: { 'content-type': type } });
       assert.ok(reply.code < 500, reply.text);
-      if (reply.text === '404 page not found\n') return; // the API group is not defined yet
+      // an API group that is not defined yet gets a plain-text 404, not a Status
+      if (reply.text === '404 page not found\n') return;
       if (reply.code >= 400) assert.equal(reply.json.kind, 'Status', reply.text);
     },
     refuses: () => false,

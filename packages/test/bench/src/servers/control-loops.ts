@@ -24,7 +24,11 @@ export class ControlLoops {
     for (const child of this.#children) child.kill('SIGKILL');
   };
 
-  /** @param settings `comparison` turns leader election off and shortens the autoscaler's period */
+  /**
+   * Starts the controller manager and the scheduler.
+   * @param settings `comparison` turns leader election off and shortens the HorizontalPodAutoscaler sync
+   * period
+   */
   constructor({ controllerManager, scheduler }: Programs, files: Files, settings: 'comparison' | 'production' = 'comparison') {
     const { kubeconfig, folder, serviceAccountKey, authority } = files;
     const common = [`--kubeconfig=${kubeconfig}`, `--leader-elect=${settings === 'production'}`];
@@ -49,7 +53,7 @@ export class ControlLoops {
     return this.#children.flatMap(({ pid }) => pid ?? []);
   }
 
-  /** @throws Error if one of them has exited */
+  /** @throws Error if the controller manager or the scheduler has exited */
   check(): void {
     for (const { exitCode, spawnargs } of this.#children)
       if (exitCode !== null) throw new Error(`${spawnargs.join(' ')} exited with ${exitCode}`);

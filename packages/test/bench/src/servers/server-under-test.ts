@@ -19,7 +19,7 @@ const retryMs = 20;
 
 export interface ServerOptions {
   readonly subject?: Subject;
-  /** 3 by default. */
+  /** The number of store members; 3 by default. */
   readonly storeMembers?: number;
   readonly storeTls?: boolean;
 }
@@ -71,7 +71,7 @@ export class ServerUnderTest {
     return [...this.target.pids, ...this.#store.pids];
   }
 
-  /** Deleted by `wipe`. */
+  /** The server's temporary directory, which `wipe` deletes. */
   get directory(): string {
     return this.#store.folder;
   }

@@ -2,7 +2,7 @@
 export interface Target {
   readonly host: string;
   readonly port: number;
-  /** PEM texts. */
+  /** The CA certificate. This and the other TLS credentials are PEM text, not file paths. */
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;

@@ -22,7 +22,7 @@ export interface ComponentContext {
 /** How a component reaches the API servers. */
 export interface ApiAccess {
   readonly connection: ConnectionConfig;
-  /** Absent: the real network. */
+  /** An in-process transport to the API servers. If omitted, the real network is used. */
   readonly wire?: Wire;
 }
 
@@ -34,7 +34,8 @@ export interface User {
 export const users = {
   admin: { name: 'admin', groups: ['system:masters'] },
   scheduler: { name: 'system:kube-scheduler', groups: [] },
-  // All controllers share one identity, which the bootstrap role of that name does not cover.
+  // The controller manager is in system:masters, because all controllers share its identity here, and its
+  // bootstrap role lacks their permissions.
   controllerManager: { name: 'system:kube-controller-manager', groups: ['system:masters'] },
   node: (name: string): User => ({ name: `system:node:${name}`, groups: ['system:nodes'] }),
 } as const;
@@ -43,7 +44,10 @@ interface ApiServerOptions extends Omit<EmbeddedApiServerOptions, 'tokens'> {
   readonly users: ReadonlyMap<string, User>;
 }
 
-/** @param options `users` is keyed by bearer token */
+/**
+ * Runs an API server in this process.
+ * @param options `users` is keyed by bearer token
+ */
 export function runApiServer(context: ComponentContext, options: ApiServerOptions): Promise<void> {
   const lines = Array.from(options.users, ([token, { name, groups }]) => `${token},${name},,"${groups.join(',')}"`);
   const daemon = { ...context, name: 'apiserver', metrics: createMetrics() };
@@ -57,7 +61,8 @@ export function runScheduler(context: ComponentContext, access: ApiAccess, leade
 }
 
 /**
- * @param controllers as `--controllers` takes them
+ * Runs a controller manager in this process.
+ * @param controllers names in the format of `--controllers`
  * @param overrides replace the default settings
  */
 export function runControllerManager(

@@ -18,7 +18,7 @@ interface Stop {
   hasRunHook: boolean;
 }
 
-/** Allows for timestamps, which are rounded to seconds. */
+/** The tolerance when checking termination grace periods, because API timestamps are rounded to seconds. */
 const graceToleranceMs = 1_000;
 
 /** Checks the invariants of pods at every change in the store and in a runtime. */
@@ -31,7 +31,7 @@ export class PodChecker {
   readonly forceDeleted = new Set<string>();
   /** The shortest grace period that a deletion has requested, by UID. */
   readonly #graceSeconds = new Map<string, number>();
-  /** By container ID. */
+  /** The kubelet's attempts to stop each container, by container ID. */
   readonly #stops = new Map<string, Stop>();
   /** `uid/name` of every container that has started. */
   readonly #started = new Set<string>();
@@ -99,7 +99,7 @@ export class PodChecker {
     const { uid, name, deletionGracePeriodSeconds: graceSeconds } = pod.metadata;
     this.#pods.set(uid, pod);
     this.#world.trace.add('store', `pod ${name} ${uid} ${after === undefined ? 'is gone' : summary(after)}`);
-    // The kubelet's own final deletion has a grace period of 0.
+    // Ignore a grace period of 0, which the kubelet uses for its final deletion of the pod.
     if (graceSeconds !== undefined && graceSeconds > 0) this.#graceSeconds.set(uid, Number(graceSeconds));
     if (after !== undefined && before !== undefined && podIsTerminal(before) && before.status?.phase !== after.status?.phase)
       this.#violated(uid, 'a finished pod stays finished', `${before.status?.phase} became ${after.status?.phase}`);

@@ -4,10 +4,10 @@ import type { Trace } from '../faults/trace.js';
 
 type Listener = (kind: string, before: Persisted | undefined, after: Persisted | undefined) => void;
 
-/** Only these are decoded: the objects of the workload's namespace, and the nodes. */
+/** The store keys that are decoded and tracked: Nodes, and the objects in the `default` namespace except Events. */
 const followedKey = /^\/registry\/(?!events\/)(.*\/default\/|minions\/|nodes\/)/;
 
-/** The truth about the cluster, read directly from the store without lag or faults. */
+/** The cluster's current API objects, read directly from the store without injected lag or faults. */
 export class StoredObjects {
   readonly #objects = new Map<string, Persisted>();
   readonly listeners: Listener[] = [];
@@ -17,7 +17,7 @@ export class StoredObjects {
   }
 
   list<T extends KubernetesObject>({ kind }: ResourceType<T>): Persisted<T>[] {
-    // The kind determines the type.
+    // The cast is safe, because the objects are filtered by kind.
     return [...this.#objects.values()].filter((object) => object.kind === kind) as unknown as Persisted<T>[];
   }
 

@@ -14,16 +14,25 @@ type Channel = 'api' | 'store' | 'runtime' | 'disk';
 
 /** The delays and faults that are injected into one call. */
 export interface Fate {
-  /** Whether the caller gets an error instead of the effect, or after it. */
+  /**
+   * `before`: the call fails without taking effect. `after`: it takes effect, but still returns an error.
+   * Undefined: no error is injected.
+   */
   readonly fails: 'before' | 'after' | undefined;
   readonly requestMs: number;
   readonly responseMs: number;
 }
 
-/** Shorter than the client's and the API server's request timeouts, which a wire does not have. */
+/**
+ * The longest injected hang. It stays below the client's and the API server's request timeouts, which the
+ * simulated transport does not enforce.
+ */
 const hangMsMax = 45_000;
 
-/** Calls whose failure paths are rarely reached at the general rates. Stops count twice. */
+/**
+ * The operations from which each seed picks one to fail often, because the general fault rates rarely reach
+ * their error paths. `stopContainer` is listed twice to double its chance.
+ */
 const operations = [
   'stopContainer',
   'stopContainer',
@@ -44,8 +53,9 @@ const operations = [
 ];
 
 /**
- * Decides the fate of each call. Every seed has its own rates, many of them zero, and one operation
- * that fails often: a few faults at a time reach deeper states than all at once.
+ * Decides which delays and failures to inject into each call. Every seed has its own fault rates, many of
+ * them zero, and one operation that fails often, because a few kinds of fault at a time reach deeper states
+ * than all together.
  */
 export class FaultPlan {
   readonly #queue: EventQueue;
@@ -56,7 +66,7 @@ export class FaultPlan {
   readonly #flakyOperation: string;
   /** While false, calls have latency but no faults. */
   isActive = false;
-  /** When the last hang or lag ends. */
+  /** The virtual time at which the last injected hang or watch delay ends. */
   quietAtMs = 0;
   /** The number of injected faults, by kind. */
   readonly counts = new Map<string, number>();
@@ -106,7 +116,7 @@ export class FaultPlan {
   #delayMs(rate: number, fault: string, afterMs: number): number {
     if (!this.#happens(rate)) return this.latencyMs();
     this.count(fault);
-    const delayMs = hangMsMax * this.#random.next() ** 3; // mostly short
+    const delayMs = hangMsMax * this.#random.next() ** 3; // cubing the random number makes most delays short
     this.quietAtMs = Math.max(this.quietAtMs, this.#queue.nowMs + afterMs + delayMs);
     return delayMs;
   }

@@ -7,12 +7,12 @@ interface Call<T> {
   effect(): Promise<T>;
   /** Creates the injected error. */
   error(when: 'before' | 'after'): Error;
-  /** Whether the effect happens even if the caller has crashed before it was due. */
+  /** True if a delayed call still takes effect after its caller has crashed. */
   readonly outlivesCaller: boolean;
   readonly signal?: AbortSignalLike | undefined;
 }
 
-/** Carries out a call from a process to something outside it, with the delays and failure of its fate. */
+/** Performs a simulated process's outgoing call, with the delays and failure that `call.fate` specifies. */
 export function faultyCall<T>({ queue }: World, caller: Life, call: Call<T>): Promise<T> {
   const { fate, signal } = call;
   return new Promise((resolve, reject) => {

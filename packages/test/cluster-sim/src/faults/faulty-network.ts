@@ -18,7 +18,7 @@ export class FaultyNetwork {
   readonly #servers = new Map<string, Server>();
   /** Names of the clients that are cut off. */
   readonly #partitioned = new Set<string>();
-  /** The function that breaks each open exchange, and the name of its client. */
+  /** Maps the function that resets each open request to the name of the client that sent it. */
   readonly #open = new Map<() => void, string>();
   requests = 0;
 
@@ -90,7 +90,8 @@ export class FaultyNetwork {
       server = this.#servers.get(request.server);
       if (server === undefined) return fail('ECONNREFUSED');
       if (fails === 'before') return reset();
-      // A write can outlive its client, but a server that is slow to read it sees the connection close.
+      // After the client has disconnected, drop reads and long-delayed writes, as a server that sees the
+      // closed connection would. Other writes still take effect.
       if (isClosed && (request.method === 'GET' || requestMs > orphanedWriteMsMax)) return;
       const { wire, life } = server;
       if (!isClosed) life.cleanups.add(reset);

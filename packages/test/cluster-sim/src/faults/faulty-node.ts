@@ -7,7 +7,7 @@ import type { Life } from './sim-process.js';
 /** Called when the kubelet makes a call, whether or not it takes effect. */
 type CallObserver = (method: string, args: readonly unknown[]) => void;
 
-/** Too frequent to be worth a line in the trace, unless they fail. */
+/** Read-only runtime methods. They are called so often that they are traced only if they fail. */
 const reads = /^(status|features|podStatus|imageStatus|imageFolder|list.*|containerStat.*)$/;
 
 /** A kubelet's connection to its runtime. Any call can fail before or after its effect, or hang. */
@@ -53,7 +53,10 @@ function withFaults<T extends object>(
   });
 }
 
-/** Names a sandbox or container by its configuration, and a deadline by its time. */
+/**
+ * Formats a call argument for the trace: a sandbox or container configuration as its name and pod UID, and a
+ * deadline as seconds.
+ */
 function describe(argument: unknown): string {
   if (typeof argument !== 'object' || argument === null || Array.isArray(argument)) return String(argument);
   const { name = '', podUid = '', atMs } = argument as { name?: string; podUid?: string; atMs?: number };

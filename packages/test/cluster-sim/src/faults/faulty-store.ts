@@ -53,7 +53,7 @@ function laggingWatch({ queue, plan }: World, caller: Life, store: KeyValueStore
         caughtUpAtMs = queue.nowMs;
         yield response;
       }
-      await delay(); // a crashed process must not see its watch end
+      await delay(); // `delay` never resolves for a crashed process, which must not see its watch end
     },
   };
 }

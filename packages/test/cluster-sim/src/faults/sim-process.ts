@@ -10,7 +10,7 @@ export interface Life {
   readonly log: Logger;
   /** Never aborts: a simulated process is killed, not asked to stop. */
   readonly signal: AbortSignal;
-  /** Run when the process ends, as the kernel closes its connections. */
+  /** Callbacks that run when the process exits or crashes, to close its connections as the kernel would. */
   readonly cleanups: Set<() => void>;
   /** Calls `fn` inside the process: later if it is paused, and never if it has ended. */
   enter(fn: () => void): void;

@@ -34,12 +34,12 @@ export class Trace {
     return this.#entries.map(({ atMs, source, text }) => `${(atMs / 1_000).toFixed(3).padStart(8)} ${source} ${text}`);
   }
 
-  /** Covers every line and every stored value. */
+  /** A hash of all trace lines and stored values, for checking that a seed is deterministic. */
   digest(): string {
     return this.#values.copy().update(this.lines().join('\n')).digest('hex');
   }
 
-  /** Records warnings and errors. */
+  /** Returns a logger that adds a component's warnings and errors to the trace. */
   logger(source: string): Logger {
     const record = (fields: object, message = '') => {
       const { err, error = err } = fields as { err?: unknown; error?: unknown }; // errors are logged as `err` or `error`

@@ -2,7 +2,7 @@ import { type Container, type PodSpec, type ResourceNames, resourceTypes } from 
 import { pick, type Random, randomInt } from '@flotilla/base';
 import { type Script, scriptCommand } from '@flotilla/kubelet/fake-node';
 
-/** A kind of workload. Its one object, and the `app` label of its pods, have the name `name`. */
+/** A workload in the simulation, such as a Deployment. `name` is both the object's name and its pods' `app` label. */
 export interface Workload {
   readonly name: string;
   readonly type: ResourceNames;

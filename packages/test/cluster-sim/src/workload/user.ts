@@ -7,7 +7,10 @@ import { type Workload, workloads } from './manifests.js';
 
 const namespace = 'default';
 
-/** Creates, changes and deletes workloads and pods at random. It does not retry: the checks read what was stored. */
+/**
+ * Creates, changes and deletes workloads and pods at random. Failed requests need no retry, because the
+ * invariant checks read the desired state from the store.
+ */
 export class User {
   readonly #world: World;
   readonly #client: ApiClient;
