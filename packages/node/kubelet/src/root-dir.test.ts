@@ -62,7 +62,7 @@ test('user namespaces get disjoint, stable ID ranges that are released with the 
   assert.deepEqual(['c', 'b'].map(rangeOf), [1, 2]);
 });
 
-test('automatic runtime selection keeps the runtime that has the pods, even while it is down', async (t) => {
+test('automatic runtime selection keeps the container runtime that the node used before, even while it is down', async (t) => {
   const rootDir = await scratch(t);
   const settle = (runtime: 'auto' | 'builtin') =>
     settleRuntime({ rootDir, runtime, criSocket: join(rootDir, 'none.sock') }, systemClock, silentLogger);

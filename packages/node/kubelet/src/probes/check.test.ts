@@ -13,7 +13,8 @@ import { runHook } from '../pods/lifecycle-hooks.js';
 import { check, runProbe } from './check.js';
 import { readResponse } from './http-response.js';
 
-const runtime = undefined as unknown as ContainerRuntime; // only exec probes use it
+// The cast is safe, because only exec probes use the container runtime.
+const runtime = undefined as unknown as ContainerRuntime;
 const ports = [{ name: 'web', containerPort: 1 }];
 
 async function listen(t: TestContext, server: Server): Promise<number> {
@@ -35,7 +36,7 @@ function ask(probe: Probe) {
   return check(probe, { runtime, containerId: 'c', podIp: '127.0.0.1', ports }, 5_000);
 }
 
-test('an HTTP probe follows same-host redirects, and succeeds with a warning on others', async (t) => {
+test('an HTTP probe follows same-host redirects, and succeeds with a warning on a redirect to another host', async (t) => {
   const { port, seen } = await serve(t, (request, response) => {
     const [, kind, to = ''] = (request.url ?? '').split('/');
     if (kind === 'to') response.writeHead(302, { location: decodeURIComponent(to) });
@@ -86,8 +87,10 @@ test('an HTTP probe sends custom headers, including repeated ones', async (t) =>
 test('an HTTP hook accepts any status code and falls back from HTTPS to HTTP', async (t) => {
   const { port, seen } = await serve(t, (_, response) => response.writeHead(500).end());
   const target = { runtime, clock: systemClock, container: { name: 'main' }, containerId: 'c', podIp: '127.0.0.1' };
-  await runHook({ httpGet: { port, path: '/stop' } }, target, 4_999.5); // the remaining grace period may be fractional
-  await runHook({ httpGet: { port, path: '/stop' } }, target, 60 * 24 * 3_600_000); // this grace period overflows a 32-bit timer
+  // A hook's timeout is the remaining grace period, so a fractional timeout must work.
+  await runHook({ httpGet: { port, path: '/stop' } }, target, 4_999.5);
+  // A timeout of 60 days must work, although it overflows a 32-bit timer.
+  await runHook({ httpGet: { port, path: '/stop' } }, target, 60 * 24 * 3_600_000);
   await runHook({ httpGet: { port, path: '/stop', scheme: 'HTTPS' } }, target, 5_000);
   assert.deepEqual(
     seen.map(({ url }) => url),
@@ -160,7 +163,7 @@ test("an HTTP probe accepts the responses that Go's client accepts", async (t) =
   assert.match(output, /context deadline exceeded/);
 });
 
-test('a response is read the same however it is split', async () => {
+test('an HTTP response parses to the same result however its bytes are split into chunks', async () => {
   const random = seededRandom(1);
   const bytes = Buffer.from(
     'HTTP/1.1 302 Found\r\nLocation: /a\r\nTransfer-Encoding: chunked\r\n\r\n3\r\né!\r\n1\r\n?\r\n0\r\n\r\n',

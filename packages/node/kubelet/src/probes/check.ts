@@ -17,8 +17,8 @@ export interface ProbeTarget {
 }
 
 /**
- * Runs a container's probe, again if it could not be run. `$(NAME)` in a command expands to the
- * literal values of `env`.
+ * Runs a container's probe, and retries if it could not be run at all. `$(NAME)` in an exec command expands
+ * to the variable's literal `value` in the container's `env`.
  */
 export async function runProbe(probe: Probe, { env = [] }: Container, target: ProbeTarget, timeoutMs: number): Promise<Verdict> {
   const lookup = (name: string) => {

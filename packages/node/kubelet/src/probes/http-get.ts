@@ -9,13 +9,13 @@ import { portNumber } from './port-number.js';
 export interface HttpTarget {
   readonly host: string;
   readonly port: number;
-  /** Absolute and escaped, with the query. */
+  /** The absolute, percent-encoded request path, including the query string. */
   readonly path: string;
   readonly https: boolean;
   readonly headers: readonly (readonly [string, string])[];
 }
 
-/** As in Go's client, which gives up at the tenth redirect. */
+/** The most requests that one probe or hook sends while following redirects. Go's HTTP client has the same limit. */
 const requestsMax = 10;
 const redirects = new Set([301, 302, 303, 307, 308]);
 
@@ -49,7 +49,7 @@ function redirectTarget(from: HttpTarget, { code, location }: HttpAnswer): HttpT
   const url = new URL(location, urlOf(from));
   const https = url.protocol === 'https:';
   const port = Number(url.port) || (https ? 443 : 80);
-  // A custom Host header follows only relative redirects.
+  // Keep a custom Host header for a relative redirect, and drop it for a redirect to an absolute URL.
   const headers = URL.canParse(location) ? from.headers.filter(([name]) => name.toLowerCase() !== 'host') : from.headers;
   return { host: urlHost(url), port, path: url.pathname + url.search, https, headers };
 }
@@ -103,7 +103,7 @@ function requestText(target: HttpTarget, agent: string): string {
   return `GET ${target.path} HTTP/1.1\r\n${lines.join('')}\r\n`;
 }
 
-/** Escapes a probe's path. Of a whole URL, only the path and the query count. */
+/** Percent-encodes a probe's `httpGet.path`. If that is a full URL, only its path and query are kept. */
 function requestTarget(text: string): string {
   const path = text.replace(/^([a-z][a-z\d+.-]*:)?\/\/[^/?#]+/i, '').replace(/#.*/s, '');
   const percent = (bytes: string) => Buffer.from(bytes).toString('hex').toUpperCase().replace(/../g, '%$&');

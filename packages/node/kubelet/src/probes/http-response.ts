@@ -3,7 +3,7 @@ import { probeBodyBytesMax, probeHeaderBytesMax } from '../limits.js';
 
 export interface HttpAnswer {
   readonly code: number;
-  /** Truncated to `probeBodyBytesMax`. */
+  /** The response body, truncated to `probeBodyBytesMax` bytes. */
   readonly body: string;
   readonly location: string | undefined;
 }
@@ -40,7 +40,8 @@ function statusCodeOf(line: string): number {
 async function readHeaders(input: Input): Promise<ReadonlyMap<string, readonly string[]>> {
   const headers = new Map<string, string[]>();
   for (let line = await input.line(); line !== ''; line = await input.line()) {
-    if (headers.size > 0 && /^[ \t]/.test(line)) continue; // no header that is used here is ever folded
+    // Skip the continuation lines of folded headers: the headers that probes read are never folded.
+    if (headers.size > 0 && /^[ \t]/.test(line)) continue;
     const colon = line.indexOf(':');
     if (colon < 1) throw malformed('MIME header line', line);
     const name = line.slice(0, colon).toLowerCase();
@@ -81,7 +82,7 @@ function malformed(what: string, text: string): Error {
   return new Error(`net/http: HTTP/1.x transport connection broken: malformed ${what} ${JSON.stringify(text.slice(0, 100))}`);
 }
 
-/** A connection's bytes, one character each. */
+/** A buffered reader for a connection. It decodes as Latin-1, so each character is one byte. */
 class Input {
   readonly #chunks: AsyncIterator<Buffer>;
   #buffered = '';
@@ -102,7 +103,7 @@ class Input {
     return line.slice(0, line.endsWith('\r\n') ? -2 : -1);
   }
 
-  /** @returns fewer bytes if the connection ends */
+  /** Reads `count` bytes, or fewer if the connection ends first. */
   async take(count: number): Promise<string> {
     while (this.#buffered.length < count && (await this.#fill()));
     const taken = this.#buffered.slice(0, count);
@@ -113,7 +114,7 @@ class Input {
   async #fill(): Promise<boolean> {
     if (this.#total > probeHeaderBytesMax)
       throw new Error(`net/http: server response headers exceeded ${probeHeaderBytesMax} bytes; aborted`);
-    // A server that closes without reading the request resets the connection.
+    // Treat ECONNRESET as the end of the response: a server that closes without reading the request causes a reset.
     const next = await this.#chunks.next().catch(ignoreCodes('ECONNRESET'));
     if (next === undefined || next.done === true) return false;
     this.#total += next.value.length;

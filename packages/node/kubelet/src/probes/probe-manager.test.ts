@@ -19,7 +19,7 @@ test('a sidecar stays started and ready when the kubelet restarts', () => {
     kubeletStartMs: clock.wallMs(),
   });
   const probe = { exec: { command: ['true'] } };
-  // Only these fields are read.
+  // The cast is safe, because the probe manager reads only these fields.
   const pod = {
     metadata: { uid: 'u' },
     spec: { containers: [], initContainers: [{ name: 'proxy', startupProbe: probe, readinessProbe: probe }] },

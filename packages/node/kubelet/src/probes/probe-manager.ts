@@ -23,7 +23,7 @@ export interface ProbeManagerOptions {
   onChange(podUid: string): void;
   /** Whether a backup has paused the pod, which suspends its probes. */
   isPaused?(pod: Pod): boolean;
-  /** When this kubelet started, on the wall clock: containers older than that were adopted. */
+  /** The wall-clock time at which this kubelet started. Older containers were started by a previous kubelet. */
   readonly kubeletStartMs: number;
 }
 

@@ -4,6 +4,6 @@ export interface Verdict {
   readonly output: string;
   /** Set if the probe succeeded with a warning. */
   readonly warning?: string;
-  /** The probe could not be run, so the result is unknown and counts toward no threshold. */
+  /** True if the probe could not be run. The result then counts as neither a success nor a failure. */
   readonly isVoid?: boolean;
 }

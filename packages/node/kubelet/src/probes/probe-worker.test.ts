@@ -7,11 +7,11 @@ import { type ProbeKind, ProbeWorker } from './probe-worker.js';
 interface Run {
   readonly clock: ManualClock;
   readonly worker: ProbeWorker;
-  /** The times of the attempts, in seconds. */
+  /** The time of each probe run, in seconds. */
   readonly attempts: number[];
   readonly results: string[];
   readonly failures: string[];
-  /** Advances the clock in small steps, letting attempts finish in between. */
+  /** Advances the clock in small steps, and lets running probes finish after each step. */
   advance(seconds: number): Promise<void>;
 }
 
@@ -120,7 +120,7 @@ test("a new container's readiness probe is retried early, without failure events
   never.worker.stop();
 });
 
-test('early retries do not shorten the time that successThreshold demands', async () => {
+test("successes of a new container's readiness probe are a full period apart until successThreshold is reached", async () => {
   const run = start('readiness', { tcpSocket: { port: 1 }, periodSeconds: 10, successThreshold: 3 }, () => true);
   await run.advance(25);
   assert.match(run.results.join(), /^up@20/);

@@ -17,13 +17,13 @@ export interface ProbeWorkerOptions {
   isHeld(): boolean;
   /** Called when the result changes, after reaching the success or failure threshold. */
   onResult(healthy: boolean): void;
-  /** Called when an attempt fails, to record an event. */
+  /** Called each time the probe fails, to record an event. */
   onFailure(output: string): void;
-  /** Called when an attempt could not be run, to record an event. The attempt does not count. */
+  /** Called to record an event when the probe could not be run, which is neither a success nor a failure. */
   onVoid(output: string): void;
-  /** Called when an attempt succeeds with a warning, to record an event. */
+  /** Called each time the probe succeeds with a warning, to record an event. */
   onWarning(warning: string): void;
-  /** The result until a threshold is reached. */
+  /** Whether the container counts as healthy until `successThreshold` or `failureThreshold` is first reached. */
   readonly initial: boolean;
   /**
    * The container was running before this kubelet started. Its first probe is delayed by a random
@@ -70,9 +70,7 @@ export class ProbeWorker {
     this.#cancel?.();
   }
 
-  /**
-   * Called when the startup probe succeeds. Runs the first attempt once the initial delay is over.
-   */
+  /** Called when the container's startup probe succeeds. Starts this probe once `initialDelaySeconds` has passed. */
   release(): void {
     if (!this.#stopped && this.#cancel !== undefined && this.#lastOutcome === undefined)
       this.#schedule(this.#initialDelayLeftMs());
@@ -84,7 +82,8 @@ export class ProbeWorker {
 
   #initialDelayLeftMs(): number {
     const { probe, clock, startedAtMs } = this.#options;
-    const ageMs = Math.max(0, clock.wallMs() - startedAtMs); // the clock may have been set back
+    // Clamp the age to zero, because the wall clock may have been set back.
+    const ageMs = Math.max(0, clock.wallMs() - startedAtMs);
     return Math.max(0, (probe.initialDelaySeconds ?? 0) * 1_000 - ageMs);
   }
 
@@ -128,7 +127,7 @@ export class ProbeWorker {
     }
     this.#streak = healthy === this.#lastOutcome ? this.#streak + 1 : 1;
     this.#lastOutcome = healthy;
-    // Successes that count toward `successThreshold` are a whole period apart.
+    // Stop the fast initial retries, so that successes that count toward `successThreshold` are a whole period apart.
     if (healthy) this.#warmUpMs = Number.POSITIVE_INFINITY;
     if (!healthy && !this.#warmingUp) onFailure(output);
     if (warning !== undefined) onWarning(warning);

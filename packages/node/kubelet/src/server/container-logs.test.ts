@@ -19,7 +19,8 @@ test('in CrashLoopBackOff, the previous log is that of the last crash', async (t
     logPath: join(dir, `${attempt}.log`),
   }));
   for (const { attempt, logPath } of containers) await writeFile(logPath, `2020-01-01T00:00:00Z stdout F crash ${attempt}\n`);
-  const runtime = { podStatus: async () => ({ sandboxes: [], containers }) } as unknown as ContainerRuntime; // no other runtime method is called
+  // The cast is safe, because the log route calls no other runtime method here.
+  const runtime = { podStatus: async () => ({ sandboxes: [], containers }) } as unknown as ContainerRuntime;
   const previous = async (state: object) => {
     const pod = {
       metadata: { name: 'p', namespace: 'n' },
@@ -47,7 +48,7 @@ test('a followed log continues through an outage of the runtime', async (t) => {
       if (calls === 1) throw new RuntimeError('connection refused');
       return { ...container, state: 'CONTAINER_EXITED' };
     },
-  } as unknown as ContainerRuntime; // no other runtime method is called
+  } as unknown as ContainerRuntime; // Safe, because the log route calls no other runtime method here.
   const pod: Pod = {
     apiVersion: 'v1',
     kind: 'Pod',

@@ -32,7 +32,7 @@ const querystring = {
 export function addContainerLogRoute(app: FastifyInstance, deps: LogDeps): void {
   app.get<{ Params: ContainerPath; Querystring: LogQuery }>('/containerLogs/:namespace/:pod/:container', {
     schema: { querystring },
-    // As in Kubernetes, an empty parameter is unset.
+    // As in Kubernetes, a query parameter with an empty value counts as unset.
     async preValidation(request) {
       request.query = Object.fromEntries(Object.entries(request.query).filter(([, value]) => value !== ''));
     },
@@ -67,7 +67,10 @@ async function streamLog(
   response.end();
 }
 
-/** Containers outlive a restart of their runtime, and so does `kubectl logs --follow`. */
+/**
+ * Whether a container may write more log lines. Also true after a runtime error, because containers outlive a
+ * restart of their runtime, and `kubectl logs --follow` must too.
+ */
 async function mayStillWrite(runtime: ContainerRuntime, id: string): Promise<boolean> {
   try {
     const status = await runtime.containerStatus(id);
@@ -94,7 +97,7 @@ async function findContainer(
     throw new HttpError(404, `container "${container}" not found in pod "${name}"`);
   }
   const [latest, before] = attemptsOf(await runtimePodOf(runtime, pod.metadata.uid ?? ''), container);
-  // While a container waits for its restart, `previous` is the attempt that has just exited.
+  // While a container waits for its restart, `kubectl logs --previous` shows the instance that has just exited.
   const isWaiting = statusOf(pod, container)?.state?.waiting !== undefined;
   const isOver = latest?.state === 'CONTAINER_EXITED' && (isWaiting || before === undefined);
   const wanted = previous && !isOver ? before : latest;
@@ -122,7 +125,10 @@ const imageProblems = new Map([
   ['ImagePullBackOff', 'trying and failing to pull image'],
 ]);
 
-/** @throws HttpError 400 */
+/**
+ * Converts query parameters to options for reading a container's log.
+ * @throws HttpError 400 if a parameter is invalid
+ */
 function logOptions({ follow, timestamps, sinceTime, sinceSeconds, tailLines, limitBytes }: LogQuery, nowMs: number): LogOptions {
   if (sinceSeconds !== undefined && sinceTime !== undefined)
     throw new HttpError(400, 'at most one of `sinceTime` or `sinceSeconds` may be specified');

@@ -17,7 +17,7 @@ export interface ContainerPath {
   readonly container: string;
 }
 
-/** @throws HttpError 404 */
+/** @throws HttpError 404 if this node has no such pod */
 function findPod({ pods }: PodDeps, namespace: string, name: string): Pod {
   const pod = pods().find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   if (pod === undefined) throw new HttpError(404, 'pod does not exist');

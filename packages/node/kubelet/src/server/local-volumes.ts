@@ -20,7 +20,9 @@ export function addLocalVolumeRoutes(app: FastifyInstance, rootDir: string): voi
       if (method === 'DELETE') await removeTree(path);
       else {
         await mkdir(path, { recursive: true });
-        await chmod(path, 0o777); // regardless of the umask, because pods run as different users
+        // Make the directory writable for everyone regardless of the umask, because pods run as different
+        // users.
+        await chmod(path, 0o777);
       }
       return { path };
     },

@@ -6,7 +6,7 @@ import { PassThrough, type Readable } from 'node:stream';
 import { errorMessage } from '@flotilla/base';
 import { HttpError } from './http-error.js';
 
-/** Kubernetes' limits. */
+/** Limits on a node log query (`/logs/?query=…`), with the same values as in Kubernetes. */
 const servicesMax = 4;
 const tailLinesMax = 100_000;
 const timeoutMs = 30_000;

@@ -5,9 +5,9 @@ import { ignoreCodes } from '@flotilla/base';
 export const stallResources = ['cpu', 'memory', 'io'] as const;
 
 interface StallLine {
-  /** Microseconds. */
+  /** The cumulative time for which tasks were stalled, in microseconds. */
   readonly total: number;
-  /** Percent of the last 10, 60 and 300 seconds. */
+  /** The percentage of time for which tasks were stalled, over the last 10, 60 and 300 seconds. */
   readonly avg10: number;
   readonly avg60: number;
   readonly avg300: number;
@@ -19,7 +19,7 @@ interface Stall {
   readonly full: StallLine;
 }
 
-/** A resource is absent if the kernel does not report it. */
+/** Pressure stall information for CPU, memory and I/O. A resource is absent if the kernel does not report it. */
 export type Stalls = { readonly [R in (typeof stallResources)[number]]?: Stall | undefined };
 
 const realFiles = { proc: '/proc', cgroup: '/sys/fs/cgroup' };
@@ -29,7 +29,7 @@ export function nodeStalls(files = realFiles): Stalls {
 }
 
 /**
- * The stalls of a container's cgroup and of its pod's. Only cgroup v2 has them.
+ * Reads the pressure stall information of a container's cgroup and of its pod's cgroup. Requires cgroup v2.
  * @param pid any process of the container
  */
 export function cgroupStalls(
@@ -38,7 +38,7 @@ export function cgroupStalls(
   files = realFiles,
 ): { container: Stalls; pod: Stalls } {
   const path = pid === undefined ? undefined : /^0::(.*)$/m.exec(readText(join(files.proc, String(pid), 'cgroup')))?.[1];
-  // The process may be in a cgroup below the container's own.
+  // Search the cgroup path for the container ID, because the process may be in a child of the container's cgroup.
   const parts = path?.split('/') ?? [];
   const depth = parts.findIndex((part) => part.includes(containerId));
   if (depth < 0) return { container: {}, pod: {} };
@@ -51,7 +51,7 @@ function readStalls(fileOf: (resource: string) => string): Stalls {
   return Object.fromEntries(stallResources.map((resource) => [resource, parseStall(readText(fileOf(resource)))]));
 }
 
-/** Before Linux 5.13, the file of `cpu` has no line `full`. */
+/** Parses a pressure file. A missing line yields zeros: before Linux 5.13, the CPU file has no `full` line. */
 function parseStall(text: string): Stall | undefined {
   if (text === '') return undefined;
   const line = (kind: string): StallLine => {
@@ -61,7 +61,10 @@ function parseStall(text: string): Stall | undefined {
   return { some: line('some'), full: line('full') };
 }
 
-/** Empty if PSI is disabled, or the process or cgroup is gone. */
+/**
+ * Reads a procfs or cgroup file. Returns an empty string if pressure stall information is disabled, or the
+ * process or cgroup is gone.
+ */
 function readText(path: string): string {
   try {
     return readFileSync(path, 'utf8');

@@ -20,9 +20,9 @@ test('enableDebuggingHandlers: false refuses logs and exec, and keeps metrics', 
 });
 
 test('authentication.webhook.enabled: false refuses bearer tokens', async () => {
-  // Serves as both TokenReview and SubjectAccessReview.
+  // The same fake response answers both the TokenReview and the SubjectAccessReview.
   const client = { request: async <T>() => ({ status: { authenticated: true, user: { username: 'ann' }, allowed: true } }) as T };
-  // No other fields are read.
+  // The cast is safe, because the access check reads no other fields.
   const request = { method: 'GET', socket: {}, headers: { authorization: 'Bearer a' } } as IncomingMessage;
   const access = (acceptsTokens: boolean) =>
     new Access(client, 'a', new ManualClock(), { tokenMs: 0, allowedMs: 0, deniedMs: 0 }, acceptsTokens);

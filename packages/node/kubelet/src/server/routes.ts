@@ -24,9 +24,9 @@ export interface RouteDeps {
   readonly probeMetrics: Metrics;
   readonly nodeName: string;
   readonly rootDir: string;
-  /** Undefined if `enableSystemLogHandler` is off. */
+  /** The directory that `/logs` serves. Undefined if `enableSystemLogHandler` is off. */
   readonly systemLogDir: string | undefined;
-  /** `enableSystemLogQuery` */
+  /** Whether `/logs/?query=…` is served, as set by `enableSystemLogQuery` in the KubeletConfiguration. */
   readonly systemLogQuery?: boolean;
   /** Enables logs, exec, attach, port forwarding, image loading, `/configz`, `/flagz` and `/statusz`. */
   readonly debuggingHandlers: boolean;

@@ -41,7 +41,7 @@ async function serve(t: TestContext) {
     port: 0,
     tls,
     log: silentLogger,
-    routes: routes as RouteDeps, // the tested requests need only these
+    routes: routes as RouteDeps, // The cast is safe, because the tested requests use no other dependencies.
     access: new Access({ request: review as never }, 'a', clock, { tokenMs: 0, allowedMs: 0, deniedMs: 0 }),
   });
   t.after(() => {
@@ -57,7 +57,7 @@ async function serve(t: TestContext) {
   };
 }
 
-test('only health is anonymous: unknown paths, malformed URLs and upgrades need credentials', async (t) => {
+test('only health checks allow anonymous requests: unknown paths, malformed URLs and connection upgrades need credentials', async (t) => {
   const send = await serve(t);
   assert.equal(await send('GET /healthz'), '200 ok');
   for (const line of ['GET /pods', 'GET /none', 'GET /logs/%zz', 'POST /exec/a/b/c', 'GET /healthz/../pods', 'PROPFIND /pods'])

@@ -12,9 +12,9 @@ import { addRoutes, type RouteDeps } from './routes.js';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
-    /** Served without authentication. */
+    /** True if the route is served without authentication. */
     readonly anonymous?: boolean;
-    /** Accepts upgrade requests. */
+    /** True if the route accepts connection upgrades to SPDY or WebSocket. */
     readonly upgrades?: boolean;
   }
 }
@@ -76,7 +76,8 @@ export async function startServer(options: KubeletServerOptions): Promise<Runnin
   addRoutes(app, options.routes);
   await app.ready();
   await listen(server, options.port, options.address);
-  return { port: (server.address() as AddressInfo).port, close: () => app.close() }; // always AddressInfo for a TCP server
+  // The cast is safe, because a listening TCP server's address is always an AddressInfo.
+  return { port: (server.address() as AddressInfo).port, close: () => app.close() };
 }
 
 /** Wraps an authenticated route in a span that is named after the path, as in Kubernetes. */

@@ -32,7 +32,7 @@ async function sendPath(dir: string, path: string, reply: FastifyReply): Promise
   const root = await realpath(dir);
   const inside = relative(root, await realpath(join(root, path)));
   if (inside.split('/')[0] === '..') throw new HttpError(404, '404 page not found');
-  // A pod may have replaced a component since it was resolved.
+  // Open the path without following symlinks, because a pod may have replaced a path component since `realpath`.
   const file = await (await PinnedPath.open(root)).use((logs) => logs.descend(inside));
   return file.use(() => sendPinned(file, path, reply));
 }

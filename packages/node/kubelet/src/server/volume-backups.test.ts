@@ -23,7 +23,7 @@ test('copies and restores volumes by name, and rejects paths', async (t) => {
   t.after(() => app.close().then(() => rmSync(rootDir, { recursive: true })));
   addVolumeBackupRoutes(app, {
     rootDir,
-    runtime: {} as never, // unused, because no pod runs
+    runtime: {} as never, // The runtime is never called, because no pod runs in this test.
     holds: new BackupHolds(),
     claims: { locals: () => [] },
     clock: new ManualClock(),

@@ -7,7 +7,9 @@ import { loseStore, testNode } from '../testing/test-node.js';
 
 for (const hasApi of [true, false]) {
   const kubelet = hasApi ? 'a running kubelet' : 'a kubelet that has never reached the API';
-  test(`${kubelet} terminates pods gracefully, and the next one initializes them again`, { timeout: 60_000 }, async (t) => {
+  test(`${kubelet} terminates pods gracefully, and the next kubelet runs their init containers again`, {
+    timeout: 60_000,
+  }, async (t) => {
     const node = await testNode(t);
     let stop = await node.start();
     await until(() => node.node() !== undefined);

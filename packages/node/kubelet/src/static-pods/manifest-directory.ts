@@ -43,7 +43,7 @@ export class ManifestDirectory {
   /** Reads the current manifests. */
   read(): readonly Pod[] {
     const files = this.#files();
-    if (files === undefined) return this.#pods(); // unreadable: keep the known pods
+    if (files === undefined) return this.#pods(); // The manifest path is unreadable, so keep the known pods.
     this.#known = new Map(files.flatMap((file) => this.#readFile(file)));
     return this.#pods();
   }
@@ -57,7 +57,7 @@ export class ManifestDirectory {
       if (signal.aborted) return;
       listener(this.read());
       this.#watch(() => {
-        this.#cancel(); // debounce partial writes
+        this.#cancel(); // Restart the timer on each change, so that a manifest is not read half-written.
         this.#cancel = clock.after(manifestSettleMs, rescan);
       });
       this.#cancel();
@@ -98,7 +98,8 @@ export class ManifestDirectory {
       if (this.#problems.get('') !== problem) log.warn({ error: problem }, 'unable to read config path of static pods');
       this.#problems.set('', problem);
       this.#unwatch();
-      return (error as NodeJS.ErrnoException).code === 'ENOENT' ? [] : undefined; // fs errors carry a code
+      // The cast is safe, because node:fs throws only errors that have a `code`.
+      return (error as NodeJS.ErrnoException).code === 'ENOENT' ? [] : undefined;
     }
   }
 
@@ -109,7 +110,7 @@ export class ManifestDirectory {
       text = decodeText(readFileSync(file));
       return [[file, before?.text === text ? before : { text, pod: this.#parse(file, text) }]];
     } catch (error) {
-      const { code } = error as NodeJS.ErrnoException; // fs errors carry a code
+      const { code } = error as NodeJS.ErrnoException; // The cast is safe: `code` is optional, and node:fs errors have it.
       if (code === 'ENOENT' || code === 'EISDIR') return [];
       const pod = before?.pod;
       const problem = errorMessage(error);
@@ -135,7 +136,8 @@ export class ManifestDirectory {
     if (this.#watcher !== undefined) return;
     const { path } = this.#options;
     try {
-      const folder = statSync(path).isDirectory() ? path : dirname(path); // a file may be replaced by rename
+      // For a single manifest, watch its directory, because a rename may replace the file.
+      const folder = statSync(path).isDirectory() ? path : dirname(path);
       this.#watcher = watch(folder, { persistent: false }, changed);
       this.#watcher.on('error', () => this.#unwatch());
     } catch {

@@ -6,7 +6,7 @@ import { parsePodYaml } from './pod-yaml.js';
 export interface ManifestOrigin {
   readonly file: string;
   readonly nodeName: string;
-  /** RFC 3339 */
+  /** When the kubelet read the manifest, in RFC 3339 format, for the `kubernetes.io/config.seen` annotation. */
   readonly seenAt: string;
 }
 
@@ -26,7 +26,7 @@ export function readManifest(text: string, { file, nodeName, seenAt }: ManifestO
   const parsed = parsePodYaml(text);
   const { object, warnings: unknown, disabledFields = [] } = decodeObject(kinds.pods, parsed.value);
   const warnings = [...parsed.warnings, ...unknown, ...disabledFields];
-  const pod = object as Draft<Pod>; // decoded with the Pod schema
+  const pod = object as Draft<Pod>; // The cast is safe, because the object was decoded with the Pod schema.
   const { metadata = {}, spec = {} } = pod;
   if ((metadata.name ?? '') === '') throw new Error('invalid pod: name is needed for the pod');
   const uid = createHash('sha256')
@@ -47,7 +47,7 @@ export function readManifest(text: string, { file, nodeName, seenAt }: ManifestO
   applyDefaults(kinds.pods, pod);
   prepareForCreate(kinds.pods, pod);
   checkCreate(kinds.pods, pod);
-  const reference = apiReferenceOf(pod as Pod); // defaulted and validated above
+  const reference = apiReferenceOf(pod as Pod); // The cast is safe, because the pod was defaulted and validated above.
   if (reference !== undefined) throw new Error(`static pods may not reference ${reference}`);
   return { pod: pod as Pod, warnings };
 }

@@ -47,7 +47,10 @@ export function mirrorPod({ metadata, spec, apiVersion, kind }: Pod, node: Node)
   };
 }
 
-/** Adds the mirror pod's `resourceVersion` and status, which other components also write. */
+/**
+ * Returns a static pod with the `resourceVersion` and status of its mirror pod, because other components also
+ * write that status.
+ */
 export function withMirror(pod: Pod, mirror: Pod | undefined): Pod {
   if (mirror === undefined || !isMirrorOf(mirror, pod)) return { ...pod, metadata: { ...pod.metadata, resourceVersion: '' } };
   const { resourceVersion = '' } = mirror.metadata;

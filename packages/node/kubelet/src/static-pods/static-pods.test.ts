@@ -82,7 +82,9 @@ test('static pods survive a kubelet restart, and start and stop during an API ou
   await subject.untilPod('more-node-t', isRunning);
   assert.deepEqual(subject.pod('web-node-t')?.status, before.status);
   const shown = async () => JSON.parse((await subject.get('/pods', 'admin')).body) as { items: Pod[] };
-  assert.equal((await shown()).items.length, 2); // also caches the authorization for the outage
+  // This request also fills the kubelet's authorization cache, so that `/pods` works during the API outage
+  // below.
+  assert.equal((await shown()).items.length, 2);
   const comeBack = loseStore(subject);
   rmSync(join(subject.rootDir, 'manifests', 'web.json'));
   put(subject, 'late.json', manifest(forever, 'late'));
@@ -107,7 +109,7 @@ test('a mirror pod does not start its static pod before the node can run it', as
   let updates = 0;
   let becomeReady = () => {};
   const staticPods = new StaticPods({
-    pods: {} as StaticPodsDeps['pods'], // mirror pods are not reconciled here
+    pods: {} as StaticPodsDeps['pods'], // The client is never called, because this test reconciles no mirror pods.
     workers: { update: () => void updates++, remove: () => true },
     clock: new ManualClock(),
     log: silentLogger,

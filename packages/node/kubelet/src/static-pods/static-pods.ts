@@ -15,7 +15,7 @@ export interface StaticPodsDeps {
   };
   readonly clock: Clock;
   readonly log: Logger;
-  /** This node, once the API has it. */
+  /** Returns this kubelet's Node object, or undefined until it is registered. */
   node(): Node | undefined;
   /** Deletes a pod from the API immediately, with a UID precondition. */
   deletePod(pod: Pod): Promise<void>;
@@ -29,7 +29,7 @@ export interface StaticPodsDeps {
  */
 export class StaticPods {
   readonly #deps: StaticPodsDeps;
-  /** By namespace and name. */
+  /** The desired static pods, by namespace and name. */
   #wanted = new Map<string, Pod>();
   readonly #running = new Map<string, RunningPod>();
   /** Pods of `#running` that wait until the node can run them. */
@@ -48,7 +48,8 @@ export class StaticPods {
     for (const [key, { pod, ending }] of this.#running) {
       if (ending || podUid(this.#wanted.get(key) ?? emptyPod) === podUid(pod)) continue;
       this.#running.set(key, { pod, ending: true });
-      if (!this.#deps.workers.remove(pod)) this.finished(podUid(pod)); // the pod had not started yet
+      // A pod without a pod worker has not started yet, so it is finished immediately.
+      if (!this.#deps.workers.remove(pod)) this.finished(podUid(pod));
     }
     for (const key of this.#wanted.keys()) this.#start(key);
   }
@@ -115,7 +116,7 @@ export class StaticPods {
       this.#waiting.delete(running);
       if (this.#running.get(key) === running) workers.update(withMirror(pod, this.#mirrors.get(key)));
     };
-    ready(pod).then(begin, () => {}); // rejects only when the kubelet stops
+    ready(pod).then(begin, () => {}); // Ignore a rejection, which happens only when the kubelet stops.
   }
 
   async #reconcile(key: string): Promise<ReconcileResult> {
@@ -130,7 +131,8 @@ export class StaticPods {
     try {
       await pods.create(mirrorPod(running.pod, owner), { namespace: running.pod.metadata.namespace });
     } catch (error) {
-      if (!hasReason(error, 'AlreadyExists')) throw error; // the watch will deliver the existing mirror pod
+      // AlreadyExists is harmless: the pod watch will deliver the existing mirror pod.
+      if (!hasReason(error, 'AlreadyExists')) throw error;
     }
     return done;
   }

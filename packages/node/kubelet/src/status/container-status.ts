@@ -18,10 +18,10 @@ import { apiTime } from './api-time.js';
 export interface ContainerStatusInput {
   /** The pod with its allocated resources and its previous status. */
   readonly pod: Pod;
-  /** As returned by `withHistory`. */
+  /** The pod's state in the container runtime, plus the pending restarts and lost containers that `withHistory` adds. */
   readonly runtime: RuntimePod;
   readonly runtimeName: string;
-  /** Undefined if an earlier kubelet started the containers. */
+  /** The pod features that this node supports. Undefined if a previous kubelet started the containers. */
   readonly features?: NodeFeatures | undefined;
   readonly waiting: ReadonlyMap<string, { readonly reason: string; readonly message: string }>;
   /** A running container's actual resources. */
@@ -67,15 +67,18 @@ export function containerStatusOf(
 }
 
 /**
- * A restart counts once the new container has started. Clients take the `lastState` of a waiting
- * container for the run that `restartCount` refers to.
+ * Computes `restartCount`. A restart counts only once the new container has started, because clients assume
+ * that a waiting container's `lastState` describes the run that `restartCount` refers to.
  */
 function restartCountOf(before: ApiContainerStatus | undefined, latest: Attempt | undefined): number {
   const reported = before?.restartCount ?? 0;
   return latest?.state === 'CONTAINER_CREATED' ? Math.max(reported, latest.attempt - 1) : (latest?.attempt ?? reported);
 }
 
-/** An image can name IDs for which the API would reject the whole status. */
+/**
+ * The `user` field of a container status. It is omitted if a UID or GID is 2^31 or more, which an image can
+ * specify, because the API server would reject the whole status.
+ */
 function userOf(attempt: Attempt | undefined): Pick<ApiContainerStatus, 'user'> {
   if (attempt?.user === undefined) return {};
   const { uid, gid, supplementalGroups } = attempt.user;
@@ -83,7 +86,7 @@ function userOf(attempt: Attempt | undefined): Pick<ApiContainerStatus, 'user'> 
   return { user: { linux: { uid, gid, ...(supplementalGroups.length > 0 && { supplementalGroups }) } } };
 }
 
-/** The `lastState` of a container whose previous attempt is not in the runtime. */
+/** The `lastState` of a container whose previous instance no longer exists in the container runtime. */
 function lastStateOf(before: ApiContainerStatus | undefined, latest: Attempt | undefined): ContainerState {
   const isReplaced = before !== undefined && latest !== undefined && latest.attempt > before.restartCount;
   const end = isReplaced ? lastEndOf(before) : before?.lastState?.terminated;
@@ -120,7 +123,8 @@ function stateOf(facts: ContainerStatusInput, container: Container, latest: Atte
   if (latest?.state !== 'CONTAINER_EXITED') return { waiting: waiting ?? creating };
   if (latest.restart === 'all') return { waiting: waiting ?? restartingAll };
   const isFinal = !mayRunAgain(spec, container, latest.exitCode ?? 0);
-  // Once this container is reported as terminated, the API accepts no other state.
+  // Report a container that is about to restart as waiting: once it is reported as terminated, the API server
+  // accepts no other state for it.
   if (isFinal && latest.restart !== undefined) return { waiting: waiting ?? creating };
   return isFinal || waiting === undefined ? { terminated: terminated(facts, latest) } : { waiting };
 }

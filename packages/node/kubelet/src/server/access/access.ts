@@ -20,7 +20,7 @@ export class Access {
 
   /** @throws HttpError 401 or 403, or another error if the API server is unreachable */
   async check(request: IncomingMessage, path: string): Promise<void> {
-    const socket = request.socket as TLSSocket; // an HTTPS server's sockets are TLS sockets
+    const socket = request.socket as TLSSocket; // The cast is safe, because an HTTPS server's sockets are TLS sockets.
     const hasCertificate = verifiedSubject(socket) !== undefined;
     const user = hasCertificate || this.#acceptsTokens ? await this.#access.userOf(request) : undefined;
     if (user === undefined) throw new HttpError(401, 'Unauthorized');

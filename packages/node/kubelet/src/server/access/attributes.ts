@@ -29,7 +29,10 @@ export interface NodeAccess {
   readonly subresources: readonly string[];
 }
 
-/** Source: "Kubelet authentication/authorization" of the Kubernetes reference, and KEP-2862. */
+/**
+ * Maps a request to the verb and Node subresources that authorize it. See "Kubelet
+ * authentication/authorization" in the Kubernetes reference, and KEP-2862.
+ */
 export function accessOf(method: string, path: string): NodeAccess {
   const [, subresource, orProxy] = subresources.find(([pattern]) => pattern.test(path)) ?? [undefined, 'proxy', false];
   return { verb: verbOfMethod[method] ?? '', subresources: orProxy ? [subresource, 'proxy'] : [subresource] };

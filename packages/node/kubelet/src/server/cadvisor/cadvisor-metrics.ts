@@ -128,7 +128,10 @@ function networkMetrics(rows: readonly Row[], atMs: number): readonly string[] {
   );
 }
 
-/** cAdvisor calls PSI's `some` waiting, and its `full` stalled. */
+/**
+ * Renders pressure stall information (PSI). In cAdvisor's metric names, PSI's `some` is "waiting" and `full`
+ * is "stalled".
+ */
 function stallMetrics(rows: readonly Row[], root: Row['labels'], atMs: number): readonly string[] {
   const groups = [
     { labels: root, stalls: nodeStalls() },

@@ -85,7 +85,7 @@ function read1({ cgroup }: Files, controller: string, path: string | undefined, 
 }
 
 function known<K extends string>(name: K, value: number | undefined, unit = 1): { readonly [N in K]?: number } {
-  // TypeScript widens computed keys.
+  // The cast is needed, because TypeScript widens the computed key to `string`.
   return (value === undefined ? {} : { [name]: value * unit }) as { readonly [N in K]?: number };
 }
 

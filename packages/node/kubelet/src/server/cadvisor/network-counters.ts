@@ -19,7 +19,7 @@ export function sharesNetwork(pid: number): boolean {
   try {
     return readlinkSync(`/proc/${pid}/ns/net`) === readlinkSync('/proc/self/ns/net');
   } catch {
-    return true; // the process exited, or access is denied
+    return true; // The process exited, or access is denied: assume that it uses the host network.
   }
 }
 

@@ -25,7 +25,10 @@ export async function runSession(remote: RemoteStreams, what: string, start: () 
   remote.close();
 }
 
-/** @returns the status for the client; empty if it has disconnected */
+/**
+ * Copies data between the client's streams and the process.
+ * @returns the exit status to send on the error stream; empty if the client has disconnected
+ */
 async function connect(remote: RemoteStreams, process: AttachedProcess): Promise<string> {
   if (remote.resize !== undefined) terminalSizes(remote.resize, (size) => process.resize(size));
   const input = remote.stdin && new StreamCopy(remote.stdin, process.stdin);
@@ -35,15 +38,17 @@ async function connect(remote: RemoteStreams, process: AttachedProcess): Promise
     if (from === undefined) remote[name]?.end();
     else outputs.push(new StreamCopy(from, remote[name]));
   }
-  // The output is delivered also when the runtime reports a failure.
+  // Use allSettled, so that all output reaches the client even when the runtime reports a failure.
   const finished = Promise.allSettled([process.ended, ...outputs.map(({ done }) => done)]);
   try {
     const isFinished = await Promise.race([finished.then(() => true), remote.closed.then(() => false)]);
     if (isFinished) return endText(remote.protocol, await process.ended);
-    // Before protocol v5, closing the connection is a WebSocket client's only way to end stdin.
+    // Deliver the remaining input after a disconnect: before protocol v5, closing the connection is a
+    // WebSocket client's only way to end stdin.
     await Promise.race([input?.done, finished]);
     if (process.stdin !== undefined && remote.stdin?.readableDidRead === true) {
-      // Detaching closes the output, which would kill `tee` or `tar -xv` with input still unread.
+      // Wait until the output ends or is idle. Detaching closes it, which would kill `tee` or `tar -xv` with
+      // input still unread.
       const idleMs = remote.tty ? lastInputMs.terminal : lastInputMs.pipe;
       await Promise.all(outputs.map((output) => output.settle(idleMs)));
     }

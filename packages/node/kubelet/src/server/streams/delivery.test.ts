@@ -15,7 +15,7 @@ import { acceptStreams } from './remote-streams.js';
 import type { UpgradeRequest } from './upgrade.js';
 import { codecOf } from './websocket/channels.js';
 
-/** Sent as one message; larger than 1 MiB and than all stream buffers. */
+/** Test data that is sent as one message. It is larger than 1 MiB and than every stream buffer. */
 const payload = randomBytes(3_000_000);
 const webSocketProtocols = [
   'v5.channel.k8s.io',
@@ -58,7 +58,10 @@ async function serveCommand(t: TestContext) {
   return { ...server, stdin, stdout, exit };
 }
 
-/** A port-forward to a pod that reads `received` and writes `sent`. Port 1 is closed. */
+/**
+ * Serves a port-forward to a fake pod. Data for the pod arrives in `received`, and data written to `sent`
+ * goes to the client. Port 1 refuses connections.
+ */
 async function serveForward(t: TestContext, query = 'port=80') {
   const received = new PassThrough();
   const sent = new PassThrough();
@@ -93,7 +96,7 @@ async function openSpdy(port: number, protocol: string) {
   return { connection, open };
 }
 
-/** Starts late and yields after every chunk. */
+/** Reads a whole stream as a slow consumer: starts after a delay, and yields to the event loop after every chunk. */
 async function readSlowly(stream: Readable, onChunk = (_chunk: Buffer) => {}): Promise<Buffer> {
   await setTimeout(50);
   const chunks: Buffer[] = [];
@@ -105,7 +108,10 @@ async function readSlowly(stream: Readable, onChunk = (_chunk: Buffer) => {}): P
   return Buffer.concat(chunks);
 }
 
-/** Acts like `tee`, whose output is no longer read once the client has closed. */
+/**
+ * Plays a process that, like `tee`, writes output while it reads stdin. Asserts that it gets the whole
+ * payload, and that its stdout stays open after the client has disconnected.
+ */
 async function assertTeeReceivesPayload(command: Awaited<ReturnType<typeof serveCommand>>): Promise<void> {
   const input = await readSlowly(command.stdin, () => command.stdout.write('progress'));
   assert.ok(input.equals(payload), `received ${input.length} bytes`);

@@ -8,7 +8,7 @@ import { SpdyConnection } from '@flotilla/http/spdy';
 import { WebSocket } from 'ws';
 import { forwardPorts } from './port-forward.js';
 
-/** Larger than the socket buffers. */
+/** A payload that does not fit in the socket buffers. */
 const much = Buffer.alloc(16_000_000, 'much');
 const address = '127.22.8.1';
 
@@ -42,7 +42,7 @@ async function forwarded(query: string): Promise<readonly string[]> {
   const channels: readonly Buffer[][] = [[], [], [], []];
   socket.on('message', (message: Buffer) => {
     channels[message.readUInt8(0)]!.push(message.subarray(1));
-    // A slow reader.
+    // Pause the socket to simulate a client that reads slowly.
     socket.pause();
     setImmediate(() => socket.resume());
   });

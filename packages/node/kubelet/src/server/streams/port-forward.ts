@@ -11,7 +11,7 @@ import { type ChannelSocket, codecOf, singleChannel } from './websocket/channels
 
 /** The pod that connections are forwarded to. */
 export interface ForwardTarget {
-  /** For messages: `to pod <id>, uid <uid>`. */
+  /** Identifies the pod in error messages, in the form `to pod <id>, uid <uid>`. */
   readonly description: string;
   connect(port: number): Promise<Duplex>;
 }
@@ -67,7 +67,10 @@ async function forwardOverSpdy(socket: Duplex, target: ForwardTarget): Promise<v
   await connection.closed;
 }
 
-/** Old clients send no request ID. They open the data stream right after its error stream. */
+/**
+ * The ID that pairs a data stream with its error stream. Old clients send none, but open the data stream
+ * right after the error stream, so the error stream's ID is used.
+ */
 function requestIdOf({ id, headers }: SpdyStream): string {
   return headers.get('requestid') ?? String(headers.get('streamtype') === 'error' ? id : id - 2);
 }
@@ -96,7 +99,7 @@ async function forwardOne(data: Duplex, error: Duplex, port: number, target: For
     if (!isPort(port)) throw new Error(`unable to parse port: ${port}`);
     await relay(data, await target.connect(port));
   } catch (problem) {
-    data.resume(); // unread input would block every other forwarded connection
+    data.resume(); // Discard the input, because unread data would block every other forwarded connection.
     await written(error, `error forwarding port ${port} ${target.description}: ${errorMessage(problem)}`);
   }
   error.end();
@@ -107,7 +110,7 @@ async function forwardOne(data: Duplex, error: Duplex, port: number, target: For
 async function relay(client: Duplex, pod: Duplex): Promise<void> {
   const upload = new StreamCopy(client, pod);
   const download = new StreamCopy(pod, client);
-  // kubectl closes its side only after the error stream has ended.
+  // Once the pod has closed, wait only until the client is idle: kubectl closes its side only after the error stream has ended.
   const podClosed = download.done.then(() => upload.settle(forwardedLeaveMs));
   const disconnected = new Promise((resolve) => (client.destroyed ? resolve(undefined) : client.once('close', resolve)));
   const clientClosed = Promise.all([disconnected, upload.done]).then(() => download.settle(forwardedLingerMs));

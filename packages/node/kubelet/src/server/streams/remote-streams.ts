@@ -31,8 +31,8 @@ export interface RemoteStreams {
 }
 
 /**
- * Newest first. v5 (WebSocket only) adds a signal that closes stdin. Versions before v4 report
- * errors as plain text.
+ * The supported exec and attach subprotocols, newest first. v5 (WebSocket only) adds a signal that closes
+ * stdin. Versions before v4 report errors as plain text.
  */
 const spdyProtocols = ['v4.channel.k8s.io', 'v3.channel.k8s.io', 'v2.channel.k8s.io', 'channel.k8s.io', ''];
 const webSocketProtocols = [
@@ -100,7 +100,8 @@ async function spdyStreams(socket: Duplex, protocol: string, wanted: WantedStrea
   clearTimeout(timer);
   const error = streams.get('error');
   if (error === undefined || !all.every((name) => streams.has(name))) return undefined;
-  for (const stream of [error, streams.get('stdout'), streams.get('stderr')]) stream?.resume(); // the client sends only EOF on these
+  // Drain the read side of the output streams, on which the client sends only EOF.
+  for (const stream of [error, streams.get('stdout'), streams.get('stderr')]) stream?.resume();
   const found = (name: 'stdin' | 'stdout' | 'stderr') => (wanted[name] ? streams.get(name) : undefined);
   return {
     protocol,

@@ -23,7 +23,7 @@ export function addStreamRoutes(app: FastifyInstance, deps: PodDeps): void {
       async handler(request, reply) {
         const upgrade = upgradeOf(request.raw);
         if (upgrade === undefined) throw new HttpError(400, 'Upgrade request required');
-        // `request.query` has one value per name, but `command` and `port` repeat.
+        // Read the query from the URL: `request.query` has one value per name, but `command` and `port` may repeat.
         await handle(deps, request.params, requestUrl(request).searchParams, upgrade);
         reply.hijack();
       },
@@ -74,7 +74,10 @@ async function run(deps: PodDeps, path: ContainerPath, commandLine: string, repl
   return `command '${command.join(' ')}' exited with ${exitCode ?? 'a timeout'}: ${stderr}${stdout}`;
 }
 
-/** @throws HttpError 400 */
+/**
+ * Parses which streams an exec or attach request asks for.
+ * @throws HttpError 400 if the selection is invalid
+ */
 function streamOptions(query: URLSearchParams): StreamOptions {
   const flag = (name: string) => query.get(name) === '1' || query.get(name) === 'true';
   const tty = flag('tty');

@@ -60,7 +60,7 @@ test('parses terminal sizes across chunk boundaries and skips invalid ones', asy
 });
 
 test("negotiates the client's first supported subprotocol, or rejects with 403", () => {
-  // Only the headers are read.
+  // The cast is safe, because subprotocol negotiation reads only the headers.
   const request = (headers: object) => ({ headers }) as IncomingMessage;
   const known = ['v4', 'v3', ''];
   for (const [wanted, chosen] of [

@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import type { TerminalSize } from '@flotilla/runtimes';
 
-/** Far longer than a valid size. An incomplete document above this length is discarded. */
+/** The most input to buffer for one incomplete terminal size message before discarding it. Valid messages are far shorter. */
 const pendingBytesMax = 4_096;
 
 /** Parses a stream of terminal sizes such as `{"Width":80,"Height":24}`. Skips invalid ones. */

@@ -51,7 +51,7 @@ export class ChannelSocket {
   readonly #connection: Duplex;
   readonly #codec: ChannelCodec;
   readonly #channels = new Map<number, ChannelStream>();
-  /** The socket is paused while any channel's buffer is full. */
+  /** The numbers of the channels whose read buffer is full. The WebSocket is paused while there are any. */
   readonly #full = new Set<number>();
 
   /** @param connection the underlying stream of `socket` */
@@ -60,7 +60,7 @@ export class ChannelSocket {
     this.#connection = connection;
     this.#codec = codec;
     socket.on('message', (message) => this.#receive(bytesOf(message)));
-    // After a protocol error, ws sends a close frame with the reason and ends the connection.
+    // Errors need no handling: after a protocol error, ws sends a close frame with the reason and ends the connection.
     socket.on('error', () => {});
     this.closed = new Promise((resolve) => {
       socket.once('close', () => {
@@ -101,7 +101,10 @@ export class ChannelSocket {
 }
 
 interface ChannelTransport {
-  /** Reports no errors, because they would destroy unread input. `disconnect` follows them. */
+  /**
+   * Sends data on the channel. Write errors are not reported, because they would destroy the stream with its
+   * unread input. `ChannelStream.disconnect` closes it afterwards.
+   */
   send(data: Buffer, sent: () => void): void;
   /** Releases backpressure: the channel accepts input again, or has closed. */
   wanted(): void;
@@ -114,7 +117,7 @@ class ChannelStream extends Duplex {
   constructor(transport: ChannelTransport) {
     super();
     this.#transport = transport;
-    this.on('error', () => {}); // a write after the channel has closed
+    this.on('error', () => {}); // Ignore the error from a write after the channel has closed.
   }
 
   /** @returns false when the buffer is full */
@@ -126,7 +129,7 @@ class ChannelStream extends Duplex {
     if (this.destroyed || this.#ended) return;
     this.#ended = true;
     this.push(null);
-    this.#transport.wanted(); // `_read` is not called after the end
+    this.#transport.wanted(); // Release backpressure here, because Node.js does not call `_read` after EOF.
   }
 
   /** Closes the stream once its buffered input has been read. */
