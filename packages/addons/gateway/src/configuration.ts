@@ -21,7 +21,7 @@ export interface ConfigurationDeps {
   readonly ingresses: Lister<Persisted<Ingress>>;
   readonly classes: Lister<Persisted<IngressClass>>;
   readonly gatewayKinds: Pick<GatewayKinds, 'hasSynced' | 'objects' | 'labelsOf'>;
-  /** The certificates that the shared address serves. */
+  /** The TLS certificates served on the address that all Ingresses share. */
   readonly certificates: Certificates;
   secretOf(key: string): Persisted<Secret> | undefined;
   readonly placement: PlacementDeps;
@@ -38,7 +38,7 @@ export class Configuration {
   readonly #compiled = new WeakMap<Ingress, CompiledIngress>();
   plan: Plan = noPlan;
   readonly #deps: ConfigurationDeps;
-  /** Keyed by entry point ID, like `#certificates`. */
+  /** The routing table of each listening port, keyed by `Entry.id`, as `#certificates` is. */
   #tables: ReadonlyMap<string, RoutingTable> = new Map();
   #certificates: ReadonlyMap<string, Certificates> = new Map();
 
@@ -56,7 +56,7 @@ export class Configuration {
   async update(): Promise<void> {
     await this.#compileIngresses();
     try {
-      // Keep the previous plan until all Gateway API informers have synced.
+      // Keep the previous Gateway API configuration until all its informers have synced.
       if (this.#deps.gatewayKinds.hasSynced) this.plan = await this.#computePlan();
     } catch (error) {
       this.#deps.log.error({ err: error }, 'failed to process the Gateway API objects; serving the previous configuration');
@@ -74,7 +74,8 @@ export class Configuration {
         if (!rules.has(id)) rules.set(id, []);
         rules.get(id)?.push(rule);
       }
-    if (this.plan.rules.length === 0) rules.delete(https.id); // HTTPS then shares the HTTP routing table
+    // Without Gateway API rules, HTTPS has the same rules as HTTP, so it reuses that routing table.
+    if (this.plan.rules.length === 0) rules.delete(https.id);
     const tables = new Map([...rules].map(([id, list]) => [id, new RoutingTable(list)]));
     this.#tables = tables.set(https.id, tables.get(https.id) ?? tables.get(http.id) ?? noRules);
   }
@@ -108,7 +109,7 @@ export class Configuration {
     const objects = gatewayKinds.objects();
     const compile: CompilePattern = objects.routes.some(({ route }) => hasPatterns(route))
       ? (await import('./routing/patterns.js')).compilePattern
-      : () => () => false; // unused: no route has a regular expression
+      : () => () => false; // This stub is never called, because no route has a regular expression.
     return planGateways(objects, {
       ...this.#deps.placement,
       compile,

@@ -19,7 +19,7 @@ export function divertConnections(from: Server, to: Server, matches: (start: Buf
       socket.pause().setTimeout(0).off('data', onData).off('timeout', close).off('end', close).unshift(start);
       if (isMatch) return void to.emit('connection', socket);
       for (const listener of listeners) listener.call(from, socket);
-      // TLS and HTTP/2 servers read the buffered bytes themselves.
+      // Only an HTTP/1.1 server needs the socket resumed. TLS and HTTP/2 servers read the buffered bytes themselves.
       if (from instanceof HttpServer) socket.resume();
     };
     socket.setTimeout(idleTimeoutMs, close).on('error', close).on('end', close).on('data', onData);

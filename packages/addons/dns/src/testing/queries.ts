@@ -14,7 +14,8 @@ export function question(name: string, type: keyof typeof recordType): Question 
 export function linesOf(answer: Answer, asked: Question): string[] {
   const flags = flag.response | answer.rcode;
   const bytes = encoder.encode({ id: 0, flags, questions: [asked], edns: undefined, ...answer }, messageBytesMax);
-  const message = dnsPacket.decode(bytes) as dnsPacket.DecodedPacket & { readonly rcode: string }; // missing from its types
+  // The cast adds `rcode`, which dns-packet's types omit.
+  const message = dnsPacket.decode(bytes) as dnsPacket.DecodedPacket & { readonly rcode: string };
   return [
     message.rcode,
     ...(message.answers ?? []).map(lineOf),

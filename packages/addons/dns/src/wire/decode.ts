@@ -24,7 +24,7 @@ export function decodeMessage(bytes: Buffer): Message {
   const authorities = reader.records(count(8));
   const additionals = reader.records(count(10));
   const options = additionals.filter(isOpt);
-  if (options.length > 1) throw new MalformedMessage('more than one OPT record'); // RFC 6891 §6.1.1
+  if (options.length > 1) throw new MalformedMessage('more than one OPT record'); // RFC 6891 §6.1.1 allows at most one.
   return {
     id: count(0),
     flags: count(2),

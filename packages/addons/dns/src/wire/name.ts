@@ -87,5 +87,5 @@ export function isWithin(name: Name, zone: Name): boolean {
   if (!name.endsWith(zone)) return false;
   let at = 0;
   while (at < zoneAt) at += 1 + name.charCodeAt(at);
-  return at === zoneAt; // otherwise the suffix starts inside a label
+  return at === zoneAt; // The matching suffix must start at a label boundary.
 }

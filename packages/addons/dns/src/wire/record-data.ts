@@ -6,7 +6,7 @@ export type Part = number | 'name' | 'string';
 
 interface Layout {
   readonly parts: readonly Part[];
-  /** Only names in the records of RFC 1035 may be sent compressed (RFC 3597 §4). */
+  /** Whether names in this RDATA may be sent compressed. RFC 3597 §4 allows that only for the record types of RFC 1035. */
   readonly compressed: boolean;
 }
 
@@ -21,12 +21,12 @@ export const layouts: ReadonlyMap<number, Layout> = new Map([
   [recordType.ptr, rfc1035('name')],
   [recordType.mx, rfc1035(2, 'name')],
   [recordType.srv, later(6, 'name')],
-  [17, later('name', 'name')], // RP
-  [18, later(2, 'name')], // AFSDB
-  [21, later(2, 'name')], // RT
-  [26, later(2, 'name', 'name')], // PX
-  [35, later(4, 'string', 'string', 'string', 'name')], // NAPTR
-  [36, later(2, 'name')], // KX
+  [17, later('name', 'name')], // RP (responsible person) record
+  [18, later(2, 'name')], // AFSDB (AFS database) record
+  [21, later(2, 'name')], // RT (route through) record
+  [26, later(2, 'name', 'name')], // PX (X.400 mail mapping) record
+  [35, later(4, 'string', 'string', 'string', 'name')], // NAPTR (naming authority pointer) record
+  [36, later(2, 'name')], // KX (key exchanger) record
   [39, later('name')], // DNAME
 ]);
 
@@ -42,7 +42,7 @@ export function srvData(priority: number, weight: number, port: number, target: 
   return uint16(priority) + uint16(weight) + uint16(port) + target;
 }
 
-/** @param text ASCII, at most 255 characters */
+/** Encodes the RDATA of a TXT record. `text` must be ASCII, and at most 255 characters long. */
 export function txtData(text: string): string {
   return String.fromCharCode(text.length) + text;
 }

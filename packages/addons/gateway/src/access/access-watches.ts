@@ -33,7 +33,7 @@ export class AccessWatches {
     this.#nodes ??= this.#nodeInformer();
   }
 
-  /** False until the Nodes are known. */
+  /** Whether the address is a Node's InternalIP. Returns false until the Node informer has synced. */
   isInternalIp(address: string): boolean {
     return this.#nodes !== undefined && this.#nodes.byIndex('internal', address).length > 0;
   }
@@ -44,7 +44,10 @@ export class AccessWatches {
     return this.#secrets.get(secretKey)?.informer.hasSynced === true;
   }
 
-  /** @throws LocalReply until the Nodes are known */
+  /**
+   * Whether the address belongs to a Node.
+   * @throws LocalReply with status 503 until the Node informer has synced
+   */
   readonly isNodeAddress = (address: string): boolean => {
     if (this.#nodes?.hasSynced !== true)
       throw new LocalReply(503, 'cannot check the client address: the Nodes are not listed yet');
@@ -62,7 +65,8 @@ export class AccessWatches {
     const informer = factory.informer(resourceTypes.secrets, { namespace, fieldSelector: `metadata.name=${name}` });
     const stop = new AbortController();
     informer.addHandler({ added: this.#changed, updated: this.#changed, deleted: this.#changed });
-    informer.synced(stop.signal).then(this.#changed, () => {}); // rejects only when stopped
+    // Ignore a rejection, which only means that the watch was stopped.
+    informer.synced(stop.signal).then(this.#changed, () => {});
     void factory.run(stop.signal);
     this.#secrets.set(key, { informer, stop });
   }

@@ -12,13 +12,13 @@ export interface Access {
   readonly allowed?: SourceRanges | undefined;
   readonly denied?: SourceRanges | undefined;
   readonly basicAuth?: BasicAuth | undefined;
-  /** An allowed address or a password is enough on its own. */
+  /** If true, a request needs either an allowed source address or a valid password, instead of both. */
   readonly satisfyAny?: boolean;
 }
 
 export interface AccessDeps {
   readonly passwords: Pick<Passwords, 'verify'>;
-  /** Whether a node may use this address to masquerade clients. */
+  /** Whether the address belongs to a node, and so may hide the real client behind source NAT. */
   isNodeAddress(address: string): boolean;
   /** Maps the HTTP port that a client used to the matching HTTPS port; undefined for 443. */
   httpsPortFor(httpPort: number): number | undefined;
@@ -47,7 +47,8 @@ export async function checkAccess(access: Access, request: IncomingMessage, path
 
 function sourceProblem({ allowed, denied }: Access, address: string, deps: AccessDeps): string | undefined {
   if (allowed === undefined && denied === undefined) return undefined;
-  // Otherwise "allow 10.0.0.0/8" would admit the whole internet through the node port of a node in that range.
+  // Reject a node's address unless it is allowed explicitly. Otherwise "allow 10.0.0.0/8" would admit the
+  // whole internet through the node port of a node in that range.
   if (deps.isNodeAddress(address) && allowed?.names(address) !== true)
     return 'the client address is hidden by the node that forwarded this request: connect to a node that runs a gateway';
   const isAllowed = address !== '' && denied?.includes(address) !== true && allowed?.includes(address) !== false;

@@ -111,9 +111,9 @@ function digest(data: Buffer | string): Buffer {
 }
 
 export interface BasicAuth {
-  /** `namespace/name` */
+  /** The `namespace/name` of the Secret that holds the password hashes. */
   readonly secret: string;
-  /** The Secret's keys are user names; otherwise its key `auth` is an htpasswd file. */
+  /** If true, each key of the Secret is a user name. If false, its `auth` key holds an htpasswd file. */
   readonly isMap: boolean;
   readonly realm: string;
 }

@@ -21,7 +21,7 @@ export class SourceRanges {
     return this.#all.check(address, familyOf(address));
   }
 
-  /** Whether the address is listed on its own, or every address is. */
+  /** Whether the list contains this exact address, or a range of all addresses. Other CIDRs that cover it do not count. */
   names(address: string): boolean {
     return this.#explicit.check(address, familyOf(address));
   }

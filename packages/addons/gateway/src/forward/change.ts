@@ -2,12 +2,12 @@ import type { HeaderList } from '@flotilla/http';
 
 export interface HeaderStep {
   readonly verb: 'set' | 'add' | 'remove';
-  /** In lower case. */
+  /** The header name, in lower case. */
   readonly name: string;
   readonly value: string;
 }
 
-/** Replaces the full path or its prefix. Neither prefix has a trailing slash. */
+/** A rewrite of the whole request path, or of its prefix. `prefix` and `replacement` have no trailing slash. */
 export type PathChange = { readonly full: string } | { readonly prefix: string; readonly replacement: string };
 
 /** Host, path and header changes for a request, and header changes for its response. */
@@ -25,7 +25,7 @@ export function joinChanges(one: Change | undefined, other: Change | undefined):
   return { ...one, ...other, ...steps };
 }
 
-/** @param path normalized */
+/** Applies a path rewrite to a request path, which must already be normalized. */
 export function changedPath(change: PathChange, path: string): string {
   if ('full' in change) return change.full;
   const changed = `${change.replacement}${path.slice(change.prefix.length)}`;

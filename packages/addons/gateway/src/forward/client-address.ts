@@ -6,7 +6,7 @@ import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { nodeLoadBalancer } from '@flotilla/client';
 import { clientLookup as limits } from '../limits.js';
 
-/** The clients of connections that a node has masqueraded. */
+/** The original client IP of each connection whose source address a node has masqueraded. */
 const originalClients = new WeakMap<object, string>();
 
 export function clientAddress(request: IncomingMessage): string {
@@ -30,7 +30,7 @@ export class ClientLookup {
   readonly #deps: ClientLookupDeps;
   readonly #agent = new Agent({ keepAlive: true, maxSockets: limits.socketsMax, timeout: limits.idleMs });
   readonly #lookups = new WeakMap<object, Promise<void>>();
-  /** When each unresponsive node is asked again. */
+  /** For each node whose client address lookup failed, the monotonic time at which to retry. */
   readonly #retryAtMs = new Map<string, number>();
 
   constructor(deps: ClientLookupDeps) {
@@ -38,8 +38,9 @@ export class ClientLookup {
   }
 
   /**
-   * Prepares `clientAddress`, which returns the node's address if this fails. Never rejects.
-   * @returns undefined if there is nothing to wait for
+   * Looks up the original client IP of a masqueraded connection, for `clientAddress` to return. If the lookup
+   * fails, `clientAddress` returns the node's address. Never rejects.
+   * @returns undefined if there is no lookup to wait for
    */
   resolve(request: IncomingMessage): Promise<void> | undefined {
     const connection = connectionOf(request);
@@ -49,7 +50,8 @@ export class ClientLookup {
     if (retryAtMs === undefined) {
       if (!this.#lookups.has(connection)) this.#lookups.set(connection, this.#lookUp(connection, node, request.socket));
     } else if (this.#deps.clock.monotonicMs() >= retryAtMs) {
-      // One retry at a time, which no request waits for: a firewall may drop it every time.
+      // Retry the lookup in the background, one at a time per node. Requests do not wait for it, because a
+      // firewall may drop every lookup.
       this.#retryAtMs.set(node, Number.POSITIVE_INFINITY);
       void this.#lookUp(connection, node, request.socket);
     }
@@ -77,7 +79,10 @@ export class ClientLookup {
     }
   }
 
-  /** @returns undefined if the node does not know the connection */
+  /**
+   * Queries a node's service proxy for the original client IP of a connection.
+   * @returns undefined if the node has no conntrack entry for it
+   */
   async #ask(host: string, { localAddress, localPort, remotePort }: Socket): Promise<string | undefined> {
     if (localAddress === undefined) return undefined; // the client has disconnected
     const { port, path } = nodeLoadBalancer.clientLookup;
@@ -90,7 +95,7 @@ export class ClientLookup {
       agent: this.#agent,
       signal,
     });
-    request.on('error', () => {}); // reported by `once`, or by the response
+    request.on('error', () => {}); // Errors are thrown below, by `once` or while the response is read.
     const [response] = (await once(request, 'response', { signal })) as [IncomingMessage];
     let text = '';
     for await (const chunk of response) text = `${text}${chunk}`.slice(0, limits.responseMax);
@@ -100,7 +105,10 @@ export class ClientLookup {
   }
 }
 
-/** Each HTTP/2 request has its own stand-in for the socket. */
+/**
+ * Returns an object that identifies the request's connection. For HTTP/2 that is the session, because
+ * `request.socket` is a different proxy object for each request.
+ */
 function connectionOf(request: IncomingMessage | Http2ServerRequest): object {
   return ('stream' in request ? request.stream.session : undefined) ?? request.socket;
 }

@@ -9,7 +9,8 @@ import { nginxPorts, startNginx } from '../testing/nginx.js';
 import { type PodSide, type Scenario, scenarios } from '../testing/scenarios.js';
 import { TestGateway } from '../testing/test-gateway.js';
 
-// Each exchange goes through nginx and through the gateway; client and pod must observe the same.
+// These tests send each request through nginx and through the gateway, and check that the client and the pod
+// see the same behavior from both.
 
 const { before, after, test } = fileRequires(program('nginx'));
 const proxies = { nginx: nginxPorts, gateway: { http: 8_080, https: 8_443 } };
@@ -113,7 +114,7 @@ for (const [name, { http: port }] of Object.entries(proxies)) {
     [101, switching],
     [403, `HTTP/1.1 403 No\r\ncontent-length: ${large.length}\r\n\r\n`],
   ]) {
-    test(`${name} delivers the first and last bytes after an upgrade gets ${code}`, async () => {
+    test(`${name} relays all data from a pod that responds to an upgrade request with ${code} and then closes`, async () => {
       const { client, pod } = await upgrade();
       pod.end(`${head}${large}`);
       const [status = '', body = ''] = (await client.toArray()).join('').split('\r\n\r\n');

@@ -19,13 +19,13 @@ export interface ProxyOptions {
 export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
-  /** The request asks to switch protocols, and the HTTP server has released its socket. */
+  /** True for a protocol upgrade request, whose socket the HTTP server has released. */
   readonly isUpgrade?: boolean;
   /** The path and query for the backend, if they differ from the client's. */
   readonly url?: string | undefined;
   readonly change?: Change | undefined;
   readonly options?: ProxyOptions | undefined;
-  /** The route has an overall timeout, which replaces the idle timeouts. */
+  /** True if the route has an overall timeout, which replaces the idle timeouts. */
   readonly isTimed?: boolean;
 }
 
@@ -44,7 +44,7 @@ export function bodyTooLarge(bytesMax: number): ForwardError {
   return new ForwardError(413, `the request body exceeds the route's limit of ${bytesMax} bytes`);
 }
 
-/** An HTTP/2 request can have a body that no header announces. */
+/** Whether the request has a body. In HTTP/2, it can have one without Content-Length or Transfer-Encoding. */
 export function hasBody(request: IncomingMessage | Http2ServerRequest): boolean {
   const { headers } = request;
   if (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0) return true;
@@ -62,5 +62,6 @@ export function isClientGone(request: IncomingMessage | Http2ServerRequest): boo
 
 /** Aborts the response, so that the client cannot mistake it for a complete one. */
 export function cutOff({ response }: Exchange): void {
-  response.destroy(new Error('the response is incomplete')); // without an error, HTTP/2 signals a normal end
+  // Pass an error, because otherwise HTTP/2 signals a normal end of the stream.
+  response.destroy(new Error('the response is incomplete'));
 }

@@ -28,7 +28,7 @@ async function serve(t: TestContext, listener: RequestListener): Promise<Server>
 
 const portOf = (server: Server) => (server.address() as AddressInfo).port;
 
-/** Starts a forwarder in front of one pod. */
+/** Starts a reverse proxy that uses `Forwarder` to send requests to one fake pod. */
 async function setUp(t: TestContext, listener: RequestListener, clock: Clock = testClock) {
   const pod = await serve(t, listener);
   const forwarder = new Forwarder(clock);
@@ -80,7 +80,7 @@ test('streams the response, and closes the pod connection when the client discon
 test('relays a response that the pod sends before reading the whole request body', async (t) => {
   const { open } = await setUp(t, (_request, response) => response.writeHead(413).end('too much'));
   const request = open({ method: 'POST', headers: { 'content-length': 50_000_000 } });
-  request.on('error', () => {}); // the rest of the upload fails
+  request.on('error', () => {}); // The unfinished upload is expected to fail.
   request.write(Buffer.alloc(1_000_000));
   const [answer] = (await once(request, 'response')) as [IncomingMessage];
   assert.deepEqual([answer.statusCode, await read(answer)], [413, 'too much']);

@@ -12,7 +12,7 @@ import { openTunnel } from './upgrade.js';
 export class Http1Transport {
   readonly #connections = new PodConnections();
 
-  /** Resolves when the response has been relayed. */
+  /** Sends the request to the pod at `origin`, and resolves when the response has been relayed to the client. */
   async send(relay: Relay, origin: string, mayReuse: boolean): Promise<void> {
     const { options, isUpgrade } = relay.exchange;
     const connection = this.#connections.take(origin, options?.connectTimeoutMs ?? connectTimeoutMs, mayReuse);
@@ -37,7 +37,8 @@ function dispatch(client: Dispatcher, relay: Relay): Promise<void> {
   const { request, change, isUpgrade, url: path = request.url ?? '/' } = relay.exchange;
   // A separate stream: undici destroys the body on failure, which must not close the client's connection.
   const body = hasBody(request) ? new PassThrough().on('error', () => {}) : null;
-  const headers = requestHeaders(request, change) as string[]; // undici also accepts arrays as values
+  // The cast is safe, because undici also accepts arrays as header values.
+  const headers = requestHeaders(request, change) as string[];
   const upgrade = isUpgrade === true ? (request.headers.upgrade ?? null) : null;
   const options = { method: request.method ?? 'GET', path, headers, body, upgrade, ...(body !== null && keepConnection) };
   return new Promise((resolve, reject) => {

@@ -16,7 +16,7 @@ interface Connection {
 export class Http2Transport {
   readonly #connections = new Map<string, Connection>();
 
-  /** Resolves when the response has been relayed. */
+  /** Sends the request to the pod at `origin`, and resolves when the response has been relayed to the client. */
   async send(relay: Relay, origin: string): Promise<void> {
     let connection = this.#connections.get(origin);
     if (connection !== undefined && hasRoom(connection)) relay.isReused = true;
@@ -45,7 +45,8 @@ export class Http2Transport {
     connected.catch(() => session.destroy());
     const connection = { session, connected, streams: 0 };
     const evict = () => this.#connections.get(origin) === connection && this.#connections.delete(origin);
-    session.on('close', evict).on('goaway', evict).on('error', evict); // each stream reports its own error
+    // A session error only evicts the connection from the pool, because each stream reports its own error.
+    session.on('close', evict).on('goaway', evict).on('error', evict);
     session.setTimeout(idleTimeoutMs, () => (connection.streams === 0 ? session.destroy() : evict()));
     this.#connections.set(origin, connection);
     return connection;
@@ -88,7 +89,7 @@ async function dispatch(session: ClientHttp2Session, relay: Relay): Promise<void
       });
       stream.on('data', (chunk: Buffer) => hasHeaders && relay.data(chunk));
       stream.once('end', () => {
-        // A reset stream also emits 'end'.
+        // Check that the response is complete, because a stream that was reset also emits 'end'.
         if (hasHeaders && (received !== undefined || stream.rstCode === constants.NGHTTP2_NO_ERROR)) resolve(received ?? {});
         else onReset();
       });

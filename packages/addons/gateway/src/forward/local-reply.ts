@@ -1,4 +1,4 @@
-/** The gateway responds to a request itself instead of forwarding it. */
+/** Thrown to make the gateway respond to a request itself instead of forwarding it. */
 export class LocalReply extends Error {
   readonly code: number;
   readonly headers: Readonly<Record<string, string>>;

@@ -5,7 +5,7 @@ import { headBytesMax, idleConnectionMs } from '../limits.js';
 export interface PodConnection {
   readonly origin: string;
   readonly client: Client;
-  /** The connection has carried a request before, so the pod may be closing it as idle. */
+  /** True if the connection has carried a request before, in which case the pod may be closing it as idle. */
   isReused: boolean;
   isIdle: boolean;
 }
@@ -45,7 +45,7 @@ export class PodConnections {
     });
     const connection: PodConnection = { origin, client, isReused: false, isIdle: false };
     client.on('disconnect', () => {
-      connection.isReused = false; // a pending request gets a new socket
+      connection.isReused = false; // undici opens a new socket for a pending request, so it is no longer reused.
       if (!connection.isIdle) return;
       const left = (this.#idle.get(origin) ?? []).filter((one) => one !== connection);
       if (left.length > 0) this.#idle.set(origin, left);

@@ -29,5 +29,5 @@ const redirects: readonly (readonly [string, Partial<Redirect>, string])[] = [
   ['https', { scheme: 'https', path: { full: '/r' } }, 'https://a.test:30081/r?q'],
 ];
 for (const [scheme, redirect, location] of redirects)
-  test(`${scheme} with ${JSON.stringify(redirect)} redirects to ${location}`, () =>
+  test(`the redirect ${JSON.stringify(redirect)} sends an ${scheme} request to ${location}`, () =>
     assert.equal(locationOf({ code: 302, ...redirect }, { scheme, host: 'a.test:30081', path: '/p', query: '?q' }), location));

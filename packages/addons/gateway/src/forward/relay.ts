@@ -15,10 +15,13 @@ export interface Upstream {
   abort(error: Error): void;
 }
 
-/** One attempt to forward an exchange: streams both bodies with backpressure, and enforces the idle timeouts and the body size limit. */
+/**
+ * One attempt to proxy a request to a backend. It streams the request and response bodies with backpressure,
+ * and enforces the idle timeouts and the body size limit.
+ */
 export class Relay {
   readonly exchange: Exchange;
-  /** The connection had carried a request before, so the backend may have been closing it as idle. */
+  /** True if the backend connection carried a request before, in which case the backend may have been closing it as idle. */
   isReused = false;
   readonly #clock: Clock;
   #upstream: Upstream | undefined;
@@ -37,7 +40,7 @@ export class Relay {
     return this.#upstream !== undefined;
   }
 
-  /** The backend has accepted a connection. */
+  /** Starts relaying the request. Call it once the backend has accepted a connection. */
   start(upstream: Upstream): void {
     const { request, response } = this.exchange;
     this.#upstream = upstream;
@@ -64,14 +67,15 @@ export class Relay {
     const isHttp2 = request.httpVersionMajor === 2;
     const list = isHttp2 ? joinRepeated(responseHeaders(headers, change)) : responseHeaders(headers, change);
     if (isLast) {
-      // `writeHead` would send the headers immediately, without END_STREAM.
+      // Only set the status and headers here, because `writeHead` would send them immediately, without END_STREAM.
       response.statusCode = code;
       for (const [name, value] of Object.entries(headerObject(list))) response.setHeader(name, value);
       return;
     }
     response.writeHead(code, list);
     this.#download = 'headers';
-    // Node holds HTTP/1.1 headers until the first write. Body bytes that arrived with them still share their packet.
+    // Flush HTTP/1.1 headers, which Node.js otherwise holds until the first write. Waiting one tick lets body
+    // bytes that arrived with the headers go out in the same packet.
     if (!isHttp2) process.nextTick(() => this.#download === 'headers' && response.flushHeaders());
     this.#restartTimer();
   }
@@ -131,7 +135,8 @@ export class Relay {
 
   readonly #onUploadEnd = (): void => {
     this.#upload = 'done';
-    // A reset HTTP/2 stream also emits 'end'. The backend must not take that body for complete.
+    // A reset HTTP/2 stream also emits 'end'. Abort in that case, so that the backend does not treat a
+    // partial body as complete.
     if (isClientGone(this.exchange.request)) this.#onClientGone();
     else this.#upstream?.body?.end();
     this.#restartTimer();

@@ -1,6 +1,9 @@
 import type { Endpoint } from './backend.js';
 
-/** One position per endpoint list. `Backends` returns the same list until its Service changes. */
+/**
+ * Rotates through endpoints, keeping one position per endpoint array. This relies on `Backends` returning the
+ * same array until its Service changes.
+ */
 export class RoundRobin {
   readonly #positions = new WeakMap<readonly Endpoint[], number>();
 

@@ -23,7 +23,8 @@ export class GatewayRequest extends IncomingMessage {
 }
 
 /**
- * @param head bytes that followed the request
+ * Creates a response for an upgrade request, so that it can be routed like an ordinary one.
+ * @param head the bytes already read after the request headers
  * @returns undefined if the connection had to be closed
  */
 export function upgradeExchange(request: IncomingMessage, head: Buffer): Exchange | undefined {
@@ -50,7 +51,7 @@ export function openTunnel({ request, response, change, options }: Exchange, hea
 
 function copy(from: Duplex, to: Duplex): void {
   from.on('error', () => to.destroy());
-  // Buffered data is still delivered.
+  // End the other socket before destroying it, so that its buffered data is still delivered.
   from.once('close', () => to.end(() => to.destroy()));
   from.pipe(to);
 }

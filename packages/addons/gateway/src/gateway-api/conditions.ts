@@ -21,8 +21,8 @@ export function bad(type: string, reason: string, message: string): Verdict {
 }
 
 /**
- * Merges verdicts into conditions. Other conditions are kept, unless their type is in `outdated`.
- * `lastTransitionTime` becomes `now` only when the status changes.
+ * Merges newly computed conditions into the existing ones. Other conditions are kept, unless their type is in
+ * `outdated`. `lastTransitionTime` becomes `now` only when the status changes.
  */
 export function withVerdicts(
   old: readonly Condition[] | undefined,

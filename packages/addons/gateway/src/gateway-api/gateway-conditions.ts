@@ -6,7 +6,7 @@ import type { Gateway } from './types.js';
 
 /**
  * Computes a Gateway's `Accepted` and `Programmed` conditions.
- * @param problem why its own address does not work yet
+ * @param problem why the Gateway is not yet reachable through its dedicated Service
  */
 export function gatewayConditions(
   gateway: Persisted<Gateway>,

@@ -26,7 +26,8 @@ export class GatewayKinds {
   #namespaces: Informer<Namespace> | undefined;
 
   /**
-   * @param factory a dedicated one, so that waiting for the core informers does not include these
+   * @param factory a factory used only for Gateway API informers, so that waiting for the core informers does
+   * not also wait for them
    */
   constructor(factory: InformerFactory, listeners: Listeners) {
     this.#factory = factory;
@@ -38,7 +39,10 @@ export class GatewayKinds {
     this.grants = new OptionalKind(factory, gatewayTypes.grants, listeners);
   }
 
-  /** Does not wait for routes other than HTTPRoutes: during an upgrade, the role may not allow listing them yet. */
+  /**
+   * Whether the Gateway API informers have synced. Route kinds other than HTTPRoute are ignored, because
+   * during an upgrade the gateway's RBAC role may not allow listing them yet.
+   */
   get hasSynced(): boolean {
     return (
       [this.classes, this.gateways, this.routes.HTTPRoute, this.grants].every(({ hasSynced }) => hasSynced) &&

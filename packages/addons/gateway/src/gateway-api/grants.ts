@@ -3,7 +3,7 @@ import type { ReferenceGrant } from './types.js';
 
 export interface Reference {
   readonly from: { readonly group: string; readonly kind: string; readonly namespace: string };
-  /** An object in the core API group. */
+  /** The referenced object, which is always in the core API group. */
   readonly to: { readonly kind: 'Secret' | 'Service'; readonly namespace: string; readonly name: string };
 }
 
@@ -31,7 +31,10 @@ export class Grants {
   }
 }
 
-/** A malformed grant allows nothing, and does not affect the others of its namespace. */
+/**
+ * Whether a ReferenceGrant's `from` and `to` are lists of objects. A malformed grant is ignored, and does not
+ * affect the others in its namespace.
+ */
 export function isWellFormed({ spec }: Persisted<ReferenceGrant>): boolean {
   return [spec?.from, spec?.to].every(
     (list) => Array.isArray(list) && list.every((one) => typeof one === 'object' && one !== null),

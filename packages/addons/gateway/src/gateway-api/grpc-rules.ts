@@ -5,12 +5,12 @@ import { headerTests, type MatchPart, valueTests } from './route-matches.js';
 import { RouteProblem } from './route-problem.js';
 import type { GRPCMatch, RouteRule } from './types.js';
 
-/** Lets an HTTPRoute and a GRPCRoute share a hostname. */
+/** Restricts GRPCRoute rules to requests with a gRPC content type, so that an HTTPRoute can share the hostname. */
 const isGrpc: ValueTest = { name: 'content-type', isValue: (value) => /^application\/grpc($|[+;])/.test(value) };
 const filterTypes = ['RequestHeaderModifier', 'ResponseHeaderModifier'];
 
 /**
- * A gRPC call is a request for `/SERVICE/METHOD`.
+ * Compiles a GRPCRoute match into header conditions and a test of the request path, `/SERVICE/METHOD`.
  * @throws RouteProblem
  */
 export function readGrpcMatch({ method: wanted = {}, headers = [] }: GRPCMatch, compile: CompilePattern): MatchPart {
@@ -37,7 +37,10 @@ export function checkGrpcFilters({ filters = [], backendRefs = [] }: RouteRule):
     if (!filterTypes.includes(type)) throw new RouteProblem(`filters of type ${type} are not supported in a GRPCRoute`);
 }
 
-/** Clients read 503 as UNAVAILABLE. A stream may be silent for any time, and callers set their own deadlines. */
+/**
+ * Adapts a rule's action to gRPC. A missing backend returns 503, which clients read as UNAVAILABLE. The
+ * timeout is disabled, because a stream may be idle indefinitely and callers set their own deadlines.
+ */
 export function grpcAction(action: Action): Action {
   return { ...action, missingCode: 503, proxy: { isHttp2: true }, timeoutMs: 0 };
 }

@@ -10,14 +10,14 @@ import { apiGroup, type Gateway, type GroupKindRef, type Listener } from './type
 /** A listener with its validation results. */
 export interface ValidatedListener {
   readonly listener: Listener;
-  /** In lower case; '' for every host. */
+  /** The listener's hostname in lower case, or '' if it matches every host. */
   readonly hostname: string;
   readonly kinds: readonly GroupKindRef[];
   readonly verdicts: readonly Verdict[];
   readonly isAccepted: boolean;
-  /** Undefined if the listener is not programmed. */
+  /** The port and scheme on which the listener is served; undefined if it is not programmed. */
   readonly entry: Entry | undefined;
-  /** `namespace/name` of the Secret. */
+  /** The `namespace/name` of the Secret that holds the listener's TLS certificate. */
   readonly certificate: string | undefined;
 }
 

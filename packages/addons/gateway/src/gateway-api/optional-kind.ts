@@ -8,7 +8,7 @@ import {
 } from '@flotilla/api';
 import { type Informer, type InformerFactory, keyOf } from '@flotilla/client';
 
-/** Change callbacks. */
+/** Callbacks for changes to a watched custom resource or its CRD. */
 export interface Listeners {
   /** An object was added or deleted, its spec or annotations changed, or a CRD was installed or removed. */
   changed(): void;
@@ -41,12 +41,12 @@ export class OptionalKind<T extends KubernetesObject> {
     this.#definitions.synced(new AbortController().signal).then(listeners.changed);
   }
 
-  /** Whether `list` is complete. */
+  /** Whether the CRD informer has synced, and also the resource's informer if the CRD is installed. */
   get hasSynced(): boolean {
     return this.#definitions.hasSynced && this.#served?.informer.hasSynced !== false;
   }
 
-  /** The version that is served now. */
+  /** The resource type in the API version that is being watched; undefined if no supported version is installed. */
   get type(): ResourceType<T> | undefined {
     return this.#served?.type;
   }
@@ -73,7 +73,8 @@ export class OptionalKind<T extends KubernetesObject> {
     const informer = this.#factory.informer(type);
     const gone = new AbortController();
     const { changed, touched } = this.#listeners;
-    informer.synced(gone.signal).then(changed, () => {}); // an empty list calls no handler
+    // Also notify after the initial sync, because no handler is called if there are no objects.
+    informer.synced(gone.signal).then(changed, () => {});
     const removeHandler = informer.addHandler({
       added: changed,
       deleted: changed,

@@ -38,8 +38,8 @@ function annotate(name: string, value: string): void {
 }
 
 /**
- * Plays the API server, which allocates node ports.
- * @returns the port on which the gateway serves the first one
+ * Assigns node ports to a Gateway's Service, as a real API server would.
+ * @returns the local port on which the gateway serves the first Service port
  */
 async function allocate(name: string): Promise<number> {
   const service = await eventually('the Service exists', () => serviceOf(name) ?? false);
@@ -95,7 +95,7 @@ test("a Gateway's endpoints follow the health of the gateway processes", async (
   await eventually('the second one is unready', () => assert.deepEqual(readiness(), [true, false]));
 });
 
-test('a listener on another port is served there, and a redirect keeps that port', async () => {
+test('a Gateway listener on a non-default port is served, and its redirects keep that port', async () => {
   addGateway('high', [{ ...http, port: 8_000 }]);
   assert.equal(await locationAt(await allocate('high')), 'http://high.test:8000/');
 });
@@ -115,7 +115,7 @@ test('a certificate is served only on the address of its Gateway', async () => {
   assert.equal(await subjectAt(8_443), 'gateway');
 });
 
-test('a Gateway of an earlier release stays on the shared address until it is annotated', async () => {
+test('a Gateway whose address was published by an earlier release keeps sharing the Ingress address until it is annotated', async () => {
   addGateway('old', [{ ...http, hostname: 'legacy.test' }], { status: { addresses: [{ value: '192.0.2.1' }] } });
   await hasPlacement('old', 'Merged');
   await eventually('it is served', async () => (await locationAt(8_080, 'legacy.test')) === 'http://old.test/');

@@ -17,7 +17,7 @@ export interface OwnAddressesDeps {
   readonly signal: AbortSignal;
   plan(): Plan;
   startServer(wanted: WantedServer): Promise<StopServer>;
-  /** Called after each round, since the status of Gateways may have changed. */
+  /** Called after each reconciliation of the Gateways' Services and servers, because their status may need an update. */
   synced(): void;
 }
 

@@ -3,10 +3,13 @@ import type { EndpointSlice, Persisted, Service } from '@flotilla/api';
 import { joinKey } from '@flotilla/client';
 import { apiGroup, type Gateway } from './types.js';
 
-/** Marks the Services of Gateways. */
+/** The label that identifies a Service created for a Gateway, by that Gateway's UID. */
 export const gatewayUidLabel = 'flotilla.local/gateway-uid';
 
-/** Includes a hash of the UID, so that it is neither a user's Service nor that of an earlier Gateway of the same name. */
+/**
+ * The name of a Gateway's dedicated Service. It includes a hash of the UID, to avoid collisions with a user's
+ * Service or with that of an earlier Gateway of the same name.
+ */
 export function serviceNameOf({ metadata }: Persisted<Gateway>): string {
   const hash = createHash('sha256').update(metadata.uid).digest('hex').slice(0, 6);
   return `gateway-${metadata.name.replaceAll('.', '-').slice(0, 48)}-${hash}`;
@@ -29,7 +32,10 @@ export function addressesOf(service: Service | undefined): readonly string[] {
   return (service?.status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) => ip ?? hostname ?? []);
 }
 
-/** @param current keeps its node ports, and the labels and annotations that others have added */
+/**
+ * Builds a Gateway's dedicated Service.
+ * @param current the existing Service, whose node ports and additional labels and annotations are preserved
+ */
 export function desiredService(gateway: Persisted<Gateway>, ports: readonly number[], current: Service | undefined): Service {
   const { name, namespace = '', uid } = gateway.metadata;
   const { labels, annotations } = gateway.spec.infrastructure ?? {};
@@ -61,7 +67,11 @@ export function desiredService(gateway: Persisted<Gateway>, ports: readonly numb
   };
 }
 
-/** @param shared the slice of the Service `kube-system/gateway`, which follows the health of the gateway processes */
+/**
+ * Builds the EndpointSlice of a Gateway's dedicated Service.
+ * @param shared the EndpointSlice of `kube-system/gateway`, which lists the gateway processes and their
+ * readiness
+ */
 export function desiredSlice(
   service: Persisted<Service>,
   shared: EndpointSlice,

@@ -5,11 +5,17 @@ import type { Verdict } from './conditions.js';
 import { intersection } from './hostnames.js';
 import type { Gateway, GatewayClass, Listener } from './types.js';
 
-/** On a Gateway or its GatewayClass: `own` or `shared`. */
+/**
+ * An annotation on a Gateway or its GatewayClass. `own` gives the Gateway a dedicated Service, and `shared`
+ * serves it on the same address as Ingresses.
+ */
 export const addressAnnotation = 'flotilla.local/address';
 const conditionType = 'flotilla.local/SharedAddress';
 
-/** The listener ports of the shared address, regardless of which local ports the gateway binds. */
+/**
+ * The listener ports available on the address that Gateways share with Ingresses, regardless of which local
+ * ports the gateway binds.
+ */
 export const sharedPorts: Readonly<Record<string, number>> = { HTTP: 80, HTTPS: 443 };
 
 /**
@@ -25,7 +31,10 @@ export interface PlacementDeps {
   hasService(gateway: Persisted<Gateway>): boolean;
 }
 
-/** Places Gateways one by one. Call `place` in the order of `byClaimToSharedAddress`. */
+/**
+ * Decides whether each Gateway shares the Ingress address or gets its own Service. Call `place` in the order
+ * of `byClaimToSharedAddress`.
+ */
 export class Placer {
   readonly #shared: Listener[] = [];
   readonly #deps: PlacementDeps;
@@ -58,7 +67,7 @@ export class Placer {
   }
 }
 
-/** Gateways that are on the shared address come first, then the older ones. */
+/** Sorts Gateways by priority for the shared Ingress address: those that already use it first, then the oldest. */
 export function byClaimToSharedAddress(a: Persisted<Gateway>, b: Persisted<Gateway>): number {
   const order: readonly unknown[] = ['Distinct', 'Merged'];
   const rank = (gateway: Persisted<Gateway>): string => {
@@ -68,9 +77,13 @@ export function byClaimToSharedAddress(a: Persisted<Gateway>, b: Persisted<Gatew
   return compareText(rank(a), rank(b));
 }
 
-/** Earlier releases merged all Gateways, and published the address without the condition. */
+/**
+ * Reads a Gateway's `Placement` from its SharedAddress condition. An address without that condition means
+ * `Merged`: it comes from an earlier release, which served all Gateways on one address.
+ */
 function recordedPlacement({ status }: Gateway): string | undefined {
-  const conditions = Array.isArray(status?.conditions) ? status.conditions : []; // the installed CRD may not validate the status
+  // Check the type, because the installed CRD may not validate the status.
+  const conditions = Array.isArray(status?.conditions) ? status.conditions : [];
   const recorded = conditions.find((one) => one?.type === conditionType)?.reason;
   return recorded ?? ((status?.addresses?.length ?? 0) > 0 ? 'Merged' : undefined);
 }

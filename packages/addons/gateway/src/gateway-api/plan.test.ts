@@ -15,7 +15,8 @@ let made = 0;
 function object<T extends KubernetesObject>(name: string, spec: object, namespace = 'n'): Persisted<T> {
   const creationTimestamp = new Date(Date.UTC(2026, 0, 1, 0, ++made)).toISOString();
   const metadata = { name, namespace, uid: `${made}`, resourceVersion: '1', creationTimestamp };
-  return { apiVersion: '', kind: '', metadata, spec } as unknown as Persisted<T>; // callers pass a spec of kind T
+  // The cast is safe, because callers pass a spec of kind T.
+  return { apiVersion: '', kind: '', metadata, spec } as unknown as Persisted<T>;
 }
 
 const plain = object<GatewayClass>('flotilla', { controllerName: 'flotilla.local/gateway' }, '');
