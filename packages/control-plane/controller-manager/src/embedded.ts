@@ -8,7 +8,7 @@ import { ServedResources } from './shared/served-resources.js';
 
 /**
  * Runs controllers with the client's clock, randomness and log, until the signal aborts.
- * @param names as `--controllers` takes them
+ * @param names the controllers to run, in the syntax of `--controllers`
  */
 export function runEmbeddedControllers(
   client: ApiClient,

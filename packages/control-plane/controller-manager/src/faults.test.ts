@@ -135,7 +135,10 @@ function job(): Scenario {
 
 const seeds = process.env['SEED'] === undefined ? [1, 2, 3] : [Number(process.env['SEED'])];
 
-/** @returns every request that the controllers sent */
+/**
+ * Runs a scenario with faults injected from the seed.
+ * @returns every request that the controllers sent
+ */
 async function play(t: TestContext, begin: () => Scenario, seed: number): Promise<readonly string[]> {
   const random = seededRandom(seed);
   const cluster = FakeCluster.onVirtualTime(seed, Date.parse('2026-01-01T00:00:00Z'));
@@ -199,6 +202,6 @@ for (const begin of [deployment, statefulSet, daemonSet, job]) {
   }
 }
 
-test('the same seed sends the same requests', async (t) => {
+test('two fault injection runs with the same seed send the same API requests', async (t) => {
   assert.deepEqual(await play(t, job, 1), await play(t, job, 1));
 });

@@ -74,7 +74,7 @@ export async function reconcile(key: string, deps: AutoscalerDeps, signal: Abort
     await writeStatus(autoscalers.resource, autoscaler, status, signal);
   } catch (error) {
     if (signal.aborted) throw error;
-    // Wait for the next period: an immediate retry would scale again by the same metrics.
+    // Do not retry a failed status write before the next sync period, because the retry would scale again on the same metrics.
     if (!hasReason(error, 'Conflict', 'NotFound')) deps.recorder.warning(autoscaler, 'FailedUpdateStatus', errorMessage(error));
   }
   return { requeueAfterMs: settings.syncPeriodMs };
@@ -137,7 +137,7 @@ async function rescale(
   const text = `the HPA controller was able to update the target scale to ${desired}`;
   conditions.set('AbleToScale', 'True', 'SucceededRescale', text);
   recorder.normal(autoscaler, 'SuccessfulRescale', `New size: ${desired}; reason: ${reason}`);
-  // As in Kubernetes, scale events are recorded only while `spec.behavior` is set.
+  // As in Kubernetes, add the change to the history for scaling policies only while `spec.behavior` is set.
   if (autoscaler.spec.behavior !== undefined)
     remember(key, deps, (memory) => ({ changes: [...memory.changes, { atMs: clock.wallMs(), pods: desired - current }] }));
   return { ...metrics, currentReplicas: current, desiredReplicas: desired, lastScaleTime: timestamp(clock.wallMs()) };
@@ -150,7 +150,8 @@ async function targetOf(
 ): Promise<ResourceClient<Persisted>> {
   const { apiVersion = 'v1', kind } = spec.scaleTargetRef;
   const { group } = parseApiVersion(apiVersion);
-  if (served.ofKind(group, kind) === undefined) await served.refresh(signal); // discovery may be stale
+  // Refresh discovery if the kind is unknown, in case it was added recently.
+  if (served.ofKind(group, kind) === undefined) await served.refresh(signal);
   const type = served.ofKind(group, kind);
   if (type === undefined) throw new Error(`no matches for kind "${kind}" in group "${group}"`);
   return client.resource<Persisted>(type);

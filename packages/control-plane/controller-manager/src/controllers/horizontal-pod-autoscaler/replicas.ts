@@ -60,7 +60,10 @@ export interface Tolerance {
   readonly scaleDown: number;
 }
 
-/** @param byDefault the tolerance of a direction for which `behavior` sets none */
+/**
+ * Returns the autoscaler's scale-up and scale-down tolerances.
+ * @param byDefault the tolerance for a direction in which `behavior` sets none
+ */
 export function toleranceOf(behavior: V2HorizontalPodAutoscalerBehavior | undefined, byDefault: number): Tolerance {
   const share = (quantity: string | undefined) =>
     quantity === undefined ? byDefault : Number(parseQuantity(quantity).nano) / 1e9;

@@ -18,7 +18,10 @@ const nowMs = Date.parse('2026-01-01T01:00:00Z');
 const tolerance = toleranceOf(undefined, 0.1);
 const ago = (seconds: number) => new Date(nowMs - seconds * 1_000).toISOString();
 
-/** `r500`: ready, uses 500; `u500`: up for a minute and not ready; `p`: pending; `m`: ready, without metrics; `x`: being deleted. */
+/**
+ * Builds pods and metric samples from a shorthand. `r500`: ready, with usage 500; `u500`: running for a
+ * minute but not ready; `p`: pending; `m`: ready, without metrics; `x`: being deleted.
+ */
 function podsOf(text: string): { pods: readonly Persisted<Pod>[]; samples: ReadonlyMap<string, Sample> } {
   const words = text.split(' ');
   const pods = words.map((word, index): Persisted<Pod> => {
@@ -71,7 +74,7 @@ for (const [what, text, expected] of [
   });
 }
 
-test("an autoscaler's own tolerance applies only to its direction", () => {
+test('a tolerance in behavior.scaleUp or behavior.scaleDown applies only to that scaling direction', () => {
   const desired = (own: Tolerance) => [8_500, 9_500, 10_500, 11_500].map((total) => replicasForShare(100, total, 100, own));
   assert.deepEqual(desired(tolerance), [85, 100, 100, 115]);
   assert.deepEqual(desired(toleranceOf({ scaleUp: { tolerance: '0' } }, 0.1)), [85, 100, 105, 115]);

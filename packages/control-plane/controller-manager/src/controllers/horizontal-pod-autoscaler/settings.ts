@@ -7,7 +7,7 @@ export interface AutoscalingSettings {
   readonly tolerance: number;
   /** For this long after a pod's start, its CPU usage counts only while it is ready. */
   readonly cpuInitializationMs: number;
-  /** An unready pod whose readiness last changed within this time of its start was never ready. */
+  /** An unready pod is treated as never having been ready if its Ready condition last changed this soon after it started. */
   readonly initialReadinessDelayMs: number;
 }
 

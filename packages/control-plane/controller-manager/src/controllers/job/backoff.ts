@@ -2,7 +2,7 @@ import type { Persisted, Pod } from '@flotilla/api';
 import { earlierFailures, endedMs } from './job-pods.js';
 import type { JobView } from './view.js';
 
-/** Failures since the last success. */
+/** The record of a Job's pod failures since its last pod success, which determines the backoff. */
 export interface Failures {
   readonly count: number;
   readonly lastMs: number;

@@ -10,7 +10,10 @@ export interface FailureVerdict {
   readonly message?: string;
 }
 
-/** The first rule that matches decides; when none does, the failure counts. */
+/**
+ * Matches a failed pod against the policy. The first matching rule applies; without one, the failure counts
+ * towards the backoff limit.
+ */
 export function matchFailurePolicy(policy: PodFailurePolicy | undefined, pod: Persisted<Pod>): FailureVerdict {
   for (const [index, rule] of (policy?.rules ?? []).entries()) {
     const cause = causeOf(rule, pod);

@@ -18,14 +18,17 @@ export class TrackingFinalizers {
   }
 
   /**
-   * A snapshot of the UIDs whose removal the cache does not show yet. Take it before reading pods
-   * from the cache: a later one may lack a pod that was read with its finalizer.
+   * Returns the UIDs of pods whose finalizer removal the cache does not show yet. Call it before reading pods
+   * from the cache; otherwise a pod may be read with its finalizer and yet be missing from the result.
    */
   pending(): ReadonlySet<string> {
     return new Set(this.#released);
   }
 
-  /** @returns the UIDs of the pods that no longer have the finalizer, and the first error */
+  /**
+   * Removes the tracking finalizer from the pods.
+   * @returns the UIDs of the pods that no longer have it, and the first error
+   */
   async release(
     pods: readonly Persisted<Pod>[],
     signal: AbortSignal,
@@ -34,15 +37,15 @@ export class TrackingFinalizers {
     const errors: unknown[] = [];
     await Promise.all(
       pods.map(async ({ metadata: { name, namespace, uid } }) => {
-        // No event would remove the UID of a pod that has already left the cache.
+        // Track the removal only if the pod is still cached. Otherwise no watch event would ever clear the entry.
         if (this.#pods.get(joinKey(namespace, name))?.metadata.uid === uid) this.#released.add(uid);
         try {
           const patch = { metadata: { uid, '$deleteFromPrimitiveList/finalizers': [trackingFinalizer] } };
           await this.#pods.resource.patch(name, patch, { namespace, signal });
         } catch (error) {
           if (!hasReason(error, 'NotFound', 'Conflict')) {
-            // A deleted or replaced pod has no finalizer. After any other error it may still have
-            // it.
+            // The pod may still have the finalizer, so stop treating it as removed. NotFound and Conflict
+            // mean that the pod is gone.
             this.#released.delete(uid);
             errors.push(error);
             return;

@@ -11,6 +11,7 @@ import {
 } from './job-pods.js';
 
 /**
+ * Builds a pod for the Job, with the tracking finalizer.
  * @param index the completion index; undefined for a NonIndexed Job
  * @param predecessor the last failed pod of that index
  */

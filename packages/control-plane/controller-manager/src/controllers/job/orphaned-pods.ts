@@ -23,7 +23,10 @@ export function orphanedPodsController(
   };
   const orphansOf = (job: Persisted<Job>) => pods.byIndex(ownerUidIndex, job.metadata.uid).filter(isOrphaned).map(keyOf);
 
-  /** An external controller's pod can reach the cache before its Job does. */
+  /**
+   * Whether the pod's Job exists but is not cached yet. A pod that an external Job controller creates can be
+   * cached first.
+   */
   const hasUncachedJob = async (pod: Persisted<Pod>, signal: AbortSignal) => {
     const { namespace, deletionTimestamp } = pod.metadata;
     const owner = controllerOf(pod);

@@ -49,10 +49,13 @@ export function evaluateJob(view: JobView, nowMs: number): Verdict | undefined {
   return isIndexed(job) ? evaluateIndexes(view) : undefined;
 }
 
-/** @returns undefined if there is no deadline, or the Job is suspended or has not started */
+/**
+ * Returns the time until the Job exceeds `activeDeadlineSeconds`.
+ * @returns undefined if there is no deadline, or the Job is suspended or has not started
+ */
 export function msUntilDeadline({ spec, status }: Job, nowMs: number): number | undefined {
   if (spec.activeDeadlineSeconds === undefined || status?.startTime === undefined || spec.suspend === true) return undefined;
-  // A Job that is being resumed still has the start time of its previous run.
+  // Ignore the deadline until the Suspended condition is cleared, because `startTime` may still be from the previous run.
   if (status.conditions?.some((condition) => condition.type === 'Suspended' && condition.status === 'True')) return undefined;
   return Date.parse(status.startTime) + durationMs(spec.activeDeadlineSeconds) - nowMs;
 }
@@ -81,7 +84,7 @@ function matchingRule(policy: SuccessPolicy | undefined, succeeded: Indexes, com
   });
 }
 
-/** With `restartPolicy: OnFailure`, container restarts count against `backoffLimit`. */
+/** Whether container restarts have used up `backoffLimit`. They count only with `restartPolicy: OnFailure`. */
 function restartsTooOften({ spec }: Job, pods: readonly Pod[]): boolean {
   if (spec.template.spec?.restartPolicy !== 'OnFailure') return false;
   const restarts = pods

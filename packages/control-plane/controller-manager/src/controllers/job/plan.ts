@@ -23,7 +23,8 @@ export function planJob(view: JobView, failures: Failures, nowMs: number): JobPl
   const { job, active, terminating, succeeded } = view;
   const { parallelism = 1, completions, suspend } = job.spec;
   if (suspend === true) return { create: [], delete: active.slice(0, burstPods) };
-  const goesOn = succeeded > 0 ? active.length : parallelism; // without `completions`, a success stops new pods
+  // A Job without `completions` starts no new pods once one pod has succeeded.
+  const goesOn = succeeded > 0 ? active.length : parallelism;
   const wanted = completions === undefined ? goesOn : Math.max(0, Math.min(parallelism, completions - succeeded));
   const superfluous = chooseSuperfluous(job, active, active.length - wanted, nowMs).slice(0, burstPods);
   if (superfluous.length > 0) return { create: [], delete: superfluous };
@@ -68,7 +69,8 @@ function chooseSuperfluous(
 ): readonly Persisted<Pod>[] {
   const ranked = rankByProgress(active, nowMs);
   if (!isIndexed(job)) return ranked.slice(0, Math.max(0, atLeast));
-  const keeper = new Map(ranked.map((pod) => [completionIndexOf(pod, job), pod])); // the most advanced pod per index
+  // For each completion index, keep the pod that has made the most progress.
+  const keeper = new Map(ranked.map((pod) => [completionIndexOf(pod, job), pod]));
   const isKept = (pod: Persisted<Pod>) => {
     const index = completionIndexOf(pod, job);
     return index !== undefined && keeper.get(index) === pod;

@@ -99,7 +99,7 @@ for (const [state, spec] of [
   ['suspended', { suspend: true }],
   ['failing', { activeDeadlineSeconds: 0 }],
 ] as const) {
-  test(`a ${state} Job counts only the pod whose deletion failed as active`, async (t) => {
+  test(`when a ${state} Job deletes its pods, only a pod whose deletion failed stays in status.active`, async (t) => {
     const { sync, status, forbid } = startedJob(t, spec);
     forbid(/^DELETE.*first/);
     await assert.rejects(sync());
@@ -126,7 +126,7 @@ test('a Job is requeued for its deadline although a create fails', async (t) => 
   );
 });
 
-test('an ignored failure raises the backoff once while its finalizer cannot be removed', async (t) => {
+test('a failed pod that podFailurePolicy ignores increases the backoff only once, even if removing its finalizer keeps failing', async (t) => {
   const { storage, sync, deps, forbid } = startedJob(t, {
     podFailurePolicy: { rules: [{ action: 'Ignore', onExitCodes: { operator: 'In', values: [3] } }] },
   });

@@ -18,9 +18,12 @@ interface Memory {
   /** The Job's UID. A Job that is recreated under the same name starts without backoff. */
   readonly uid: string;
   readonly failures: Failures;
-  /** The UIDs of the pods in `failures` that a retry may see as newly failed again. */
+  /** The UIDs of failed pods that `failures` already includes, so that a retried reconcile does not count them twice. */
   readonly failedUids: ReadonlySet<string>;
-  /** The resourceVersion of the last status write. An older Job has stale pod counts. */
+  /**
+   * The resourceVersion of the last status write. An older cached Job is not reconciled, because its pod
+   * counts are outdated.
+   */
   readonly version: string;
 }
 
@@ -39,7 +42,10 @@ export interface JobDeps {
 interface Step {
   readonly verdict?: Verdict | undefined;
   readonly removed: readonly Persisted<Pod>[];
-  /** Whether the controller acted on the spec, successfully or not. The Suspended condition then follows the spec. */
+  /**
+   * True if this reconcile tried to match the pods to the spec. The Suspended condition is then updated from
+   * `spec.suspend`.
+   */
   readonly managed: boolean;
   readonly waitMs?: number | undefined;
   readonly error?: unknown;
@@ -63,7 +69,8 @@ export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal)
   const view = viewJob(job, claimed, (uid) => released.has(uid));
   const newlyFailed = view.newlyFailed.filter(({ metadata }) => memory?.failedUids.has(metadata.uid) !== true);
   const failures = withNewFailures(memory?.failures, { ...view, newlyFailed });
-  const deadlineMs = msUntilDeadline(job, clock.wallMs()) ?? 0; // after the deadline, pod events requeue the Job
+  // Requeue the Job at its deadline. Once that has passed, pod events trigger the remaining reconciles.
+  const deadlineMs = msUntilDeadline(job, clock.wallMs()) ?? 0;
   if (deadlineMs > 0) deps.requeueAfter(key, deadlineMs);
   const step = await act(view, failures, caughtUp, deps, signal);
   const error = (await track(key, view, step, failures, deps, signal)) ?? step.error;
@@ -81,7 +88,8 @@ async function act(
   signal: AbortSignal,
 ): Promise<Step> {
   const { job, active, succeeded, predecessors } = view;
-  // An outcome cannot be recorded from a stale cache, and deleting pods first could change it.
+  // Do nothing until the pod cache has caught up. The Job's success or failure cannot be recorded before
+  // then, and deleting pods in the meantime could change that result.
   if (!caughtUp) return { removed: [], managed: false };
   const verdict = evaluateJob(view, clock.wallMs());
   if (verdict !== undefined) {

@@ -166,7 +166,7 @@ for (const [what, spec, pods, status, expected] of [
     'SuccessPolicy',
   ],
 ] as const) {
-  test(`early success or failure of a Job: ${what}`, () =>
+  test(`decides whether a Job succeeds or fails before all its completions: ${what}`, () =>
     assert.equal(evaluateJob(view(spec, pods, status), nowMs)?.reason, expected));
 }
 
@@ -221,7 +221,7 @@ test('the failure backoff doubles up to 10 minutes, and a success resets it', ()
   });
 });
 
-test('a full list of uncounted pods is drained after a restart', () => {
+test('a full uncountedTerminatedPods list is drained after a controller restart', () => {
   const pods = podsOf('0s '.repeat(501));
   const succeeded = pods.slice(1).map(({ metadata }) => metadata.uid);
   const job = jobOf({ completions: 600 }, { uncountedTerminatedPods: { succeeded } });

@@ -10,10 +10,10 @@ import type { JobView } from './view.js';
 const uncountedMax = 500;
 
 export interface Counted {
-  /** Must be written before the pods in `release` lose their finalizers. */
+  /** The Job's new status. It must be written before the tracking finalizer is removed from the pods in `release`. */
   readonly status: JobStatus;
   readonly release: readonly Persisted<Pod>[];
-  /** Whether the limit was reached, so that more pods remain to be counted. */
+  /** True if the size limit of `uncountedTerminatedPods` was reached, so that more pods remain to be counted. */
   readonly full: boolean;
 }
 
@@ -37,8 +37,7 @@ export function countPods(
   for (const pod of tracked) {
     if (!mayRemoveFinalizer(view, verdict, pod)) continue;
     const { uid } = pod.metadata;
-    // Release pods that are already in `uncountedTerminatedPods` even if it is full, or it would
-    // never drain.
+    // Remove the finalizer of pods already in `uncountedTerminatedPods` even if that list is full, or it would never drain.
     const hasRoom = succeeded.length + failed.length < uncountedMax || succeeded.includes(uid) || failed.includes(uid);
     if (!hasRoom || release.length >= uncountedMax) {
       full = true;
@@ -61,7 +60,7 @@ export function countPods(
     ready: staying.filter(podIsReady).length,
     terminating: terminating.length + removed.length,
     ...(isIndexed(job) && { succeeded: countIndexes(succeededIndexes) }),
-    // The server omits an empty string, which would make every status look changed.
+    // Omit an empty `completedIndexes`, as the API server does. Otherwise the status would always appear to have changed.
     ...(isIndexed(job) && succeededIndexes.length > 0 && { completedIndexes: indexesText(succeededIndexes) }),
     ...(failedIndexes !== undefined && { failedIndexes: indexesText(failedIndexes) }),
     uncountedTerminatedPods: uncounted(succeeded, failed),
@@ -93,7 +92,7 @@ export function finish(status: JobStatus, { type, reason, message }: Verdict, no
   if (succeeded.length + failed.length + (status.terminating ?? 0) > 0) return status;
   const last = type === 'FailureTarget' ? 'Failed' : 'Complete';
   const conditions = withCondition(status.conditions, { type: last, status: 'True', reason, message }, nowMs);
-  // A Job that ran and finishes while suspended has lost its startTime, which validation requires.
+  // Set `startTime` if a Job that ran pods finishes while suspended. Suspending cleared it, but validation requires it.
   const start = (status.succeeded ?? 0) + (status.failed ?? 0) > 0 && { startTime: timestamp(nowMs) };
   return { ...start, ...status, conditions, ...(last === 'Complete' && { completionTime: timestamp(nowMs) }) };
 }

@@ -19,7 +19,7 @@ export interface JobView {
   readonly succeeded: number;
   readonly failed: number;
   readonly succeededIndexes: Indexes;
-  /** Undefined without `backoffLimitPerIndex`. */
+  /** The completion indexes that have failed permanently. Undefined if the Job has no `backoffLimitPerIndex`. */
   readonly failedIndexes: Indexes | undefined;
   /**
    * The last failed pod of each index that awaits a replacement, which inherits its failure count.
@@ -27,7 +27,10 @@ export interface JobView {
   readonly predecessors: ReadonlyMap<number, Persisted<Pod>>;
 }
 
-/** @param isReleased whether the pod's finalizer was removed, though the cache may still show it */
+/**
+ * Classifies and counts a Job's pods.
+ * @param isReleased whether the pod's tracking finalizer was removed, though the cache may still show it
+ */
 export function viewJob(job: Persisted<Job>, pods: readonly Persisted<Pod>[], isReleased: (uid: string) => boolean): JobView {
   const { spec, status = {} } = job;
   const { succeeded: uncountedSucceeded = [], failed: uncountedFailed = [] } = status.uncountedTerminatedPods ?? {};
@@ -40,8 +43,8 @@ export function viewJob(job: Persisted<Job>, pods: readonly Persisted<Pod>[], is
   const newlyFailed = valid.filter((pod) => hasFailed(pod, job) && !uncountedFailed.includes(pod.metadata.uid));
   const counted = newlyFailed.filter((pod) => matchFailurePolicy(spec.podFailurePolicy, pod).counts);
 
-  // The API server rejects an index in both lists, so a recorded result is final. A terminating pod
-  // can be recorded as failed and then succeed.
+  // An index keeps its first recorded result, even if a terminating pod that was counted as failed later
+  // succeeds. The API server rejects an index that is in both `completedIndexes` and `failedIndexes`.
   const failedBefore = parseIndexes(status.failedIndexes, spec.completions ?? 0);
   const isIn = (indexes: Indexes, pod: Pod) => hasIndex(indexes, completionIndexOf(pod, job) ?? -1);
   const succeededNow = valid.filter((pod) => pod.status?.phase === 'Succeeded' && !isIn(failedBefore, pod));

@@ -29,7 +29,10 @@ export function volumeName({ metadata }: Persisted<PersistentVolumeClaim>): stri
   return `pvc-${metadata.uid}`;
 }
 
-/** @param path the directory on the node */
+/**
+ * Builds the PersistentVolume for a claim.
+ * @param path the volume's directory on the node
+ */
 export function planVolume(
   claim: Persisted<PersistentVolumeClaim>,
   { metadata: storageClass, reclaimPolicy = 'Delete' }: StorageClass,

@@ -50,7 +50,8 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   if (node === undefined) {
     failed(`the selected node "${nodeName}" no longer exists`);
     const { [volumeAnnotations.selectedNode]: _gone, ...annotations } = claim.metadata.annotations ?? {};
-    await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations } }, { signal }); // reschedules the pod
+    // Removing the selected-node annotation makes the scheduler choose another node for the pod.
+    await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations } }, { signal });
     return done;
   }
   const name = volumeName(claim);

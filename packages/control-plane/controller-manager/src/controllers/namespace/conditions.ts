@@ -46,7 +46,7 @@ export function conditionsAfter(
   const trouble = failureConditionsOf(report);
   const others = before.filter(({ type }) => !Object.hasOwn(okConditions, type));
   const ours = Object.entries(okConditions).map(([type, good]) => {
-    const bad = trouble[type as keyof typeof okConditions]; // `type` is a key of `okConditions`
+    const bad = trouble[type as keyof typeof okConditions]; // The cast is safe, because `type` is a key of `okConditions`.
     const condition = { type, status: bad === undefined ? 'False' : 'True', ...(bad ?? good) };
     const old = before.find((one) => one.type === type);
     const same = old?.status === condition.status && old.reason === condition.reason && old.message === condition.message;

@@ -39,7 +39,10 @@ export async function empty(
   return { undiscovered: failed, failures, remaining, finalizers };
 }
 
-/** @returns the objects that remain, such as those with finalizers or a grace period */
+/**
+ * Deletes all objects of one resource in the namespace.
+ * @returns the objects that remain, such as those with finalizers or a grace period
+ */
 async function emptyOf(
   client: ResourceClient<KubernetesObject>,
   { verbs }: ServedResource,
@@ -62,7 +65,10 @@ async function emptyOf(
   return (await list()) ?? [];
 }
 
-/** @returns false if the server rejects deletecollection, although discovery lists it */
+/**
+ * Deletes the resource's objects in the namespace with one request.
+ * @returns false if the server does not support deletecollection for it, although discovery lists the verb
+ */
 async function deleteCollection(
   client: ResourceClient<KubernetesObject>,
   namespace: string,

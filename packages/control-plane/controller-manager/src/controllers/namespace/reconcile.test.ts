@@ -37,7 +37,7 @@ async function start(t: TestContext) {
   };
 }
 
-test('a namespace is emptied immediately, but finalized only after late objects are deleted too', async (t) => {
+test('a terminating namespace is emptied immediately, but finalized only after objects created just afterwards are deleted too', async (t) => {
   const { run, settle, addConfigMap, configMaps, isFinalized } = await start(t);
   assert.notEqual((await run()).requeueAfterMs, undefined);
   assert.equal(configMaps(), 0);
@@ -49,7 +49,7 @@ test('a namespace is emptied immediately, but finalized only after late objects 
   assert.equal(isFinalized(), true);
 });
 
-test('a stale cache does not get the contents of a recreated namespace deleted', async (t) => {
+test('the contents of a recreated namespace are kept while the cache still shows the old, terminating one', async (t) => {
   const { cluster, run, configMaps } = await start(t);
   const old = cluster.storage.get(kinds.namespaces, '', name);
   cluster.storage.update(kinds.namespaces, '', name, { ...old, metadata: { ...old.metadata, finalizers: [] } }, false);
@@ -83,10 +83,10 @@ test('a namespace is finalized although its status update is rejected', async (t
 });
 
 for (const [what, isRecreated, expected] of [
-  ['is retried without another pass', false, 2],
+  ['is retried without deleting the contents again', false, 2],
   ['is not retried on a recreated namespace', true, 1],
 ] as const) {
-  test(`a finalization that conflicts ${what}`, async (t) => {
+  test(`a namespace finalize request that returns Conflict ${what}`, async (t) => {
     const { cluster, run, settle } = await start(t);
     let attempts = 0;
     cluster.fault = (line) => {

@@ -20,11 +20,11 @@ export interface NamespaceDeps {
  */
 const recheckMs = 5_000;
 /**
- * Objects can still appear after a namespace is deleted: a create may be in flight, or another API server's cache
- * may lag. Only a pass that starts this much later proves that the namespace is empty.
+ * How long a namespace must have been terminating before finding it empty is conclusive. Until then objects
+ * can still appear, because a create may be in flight or another API server's cache may lag.
  */
 const settleMs = 5_000;
-/** How often to try to finalize before the whole pass is repeated. */
+/** The maximum number of finalize requests in one reconcile. After that, the whole reconcile is retried. */
 const finalizeAttemptsMax = 5;
 
 /**
@@ -39,7 +39,8 @@ export async function reconcile(key: string, deps: NamespaceDeps, signal: AbortS
   deps.terminatingSince.set(cached.metadata.uid, sinceMs);
   // Refresh discovery: the namespace may hold objects of a CRD that was just created.
   const discovery = await deps.served.refresh(signal);
-  // Contents are deleted by namespace name, and the cache may show a namespace that has since been recreated.
+  // Confirm the namespace's UID with the API server. Contents are deleted by namespace name, so acting on a
+  // stale cache could empty a namespace that has been recreated.
   const namespace = await unlessGone(deps.client.resource(resourceTypes.namespaces).get(key, { signal }));
   if (namespace?.metadata.uid !== cached.metadata.uid || !needsEmptying(namespace)) return done;
   const report = await empty(deps.client, key, discovery, signal);
@@ -80,7 +81,10 @@ async function writeConditions(
   }
 }
 
-/** Retries conflicts itself, because a namespace that is updated during every pass would never be finalized. */
+/**
+ * Finalizes an empty namespace. Conflicts are retried here and not by requeueing, because a namespace that is
+ * updated during every reconcile would otherwise never be finalized.
+ */
 async function finalize(emptied: Persisted<Namespace>, { client }: NamespaceDeps, signal: AbortSignal): Promise<void> {
   const namespaces = client.resource(resourceTypes.namespaces);
   let current: Persisted<Namespace> | undefined = emptied;

@@ -5,7 +5,7 @@ import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
 import { nodeIpamController } from './index.js';
 
-test("skips the Service CIDR, and keeps a deleted node's CIDR for that node while others are free", async (t) => {
+test("allocates pod CIDRs outside the Service CIDR, and reserves a deleted node's CIDR for its return while others are free", async (t) => {
   const settings = { allocateNodeCidrs: true, clusterCidrs: ['10.0.0.0/22'], serviceCidrs: ['10.0.0.0/24'] };
   const { cluster, stop } = await startControllers([nodeIpamController], { settings });
   t.after(stop);

@@ -19,7 +19,7 @@ function node(name: string, ready: string, labels: Record<string, string> = {}):
   };
 }
 
-/** The unhealthy nodes come first. */
+/** Builds the `size` nodes of a zone, of which the first `unhealthy` are not Ready. */
 function zone(name: string, size: number, unhealthy: number): Persisted<Node>[] {
   const labels = { 'topology.kubernetes.io/zone': name };
   return Array.from({ length: size }, (_, i) => node(`${name}${i}`, i < unhealthy ? 'False' : 'True', labels));
@@ -34,7 +34,7 @@ for (const [size, unhealthy, rate] of [
   [51, 50, 0.01],
   [6, 6, 0.1],
 ] as const) {
-  test(`a zone with ${unhealthy} of ${size} nodes unhealthy has the rate ${rate}`, () => {
+  test(`a zone with ${unhealthy} of ${size} nodes unhealthy has an eviction rate of ${rate} nodes per second`, () => {
     const { rates, isFullDisruption } = zoneRates([...zone('a', size, unhealthy), ...zone('b', 1, 0)], defaultNodeEviction);
     assert.deepEqual([...rates.values()], [rate, 0.1]);
     assert.equal(isFullDisruption, false);
@@ -47,7 +47,7 @@ test('a full disruption requires at least one non-excluded node, and that no suc
   assert.equal(isFull(node('a', 'False', excluded)), false);
 });
 
-test('the region is part of the zone, and the deprecated labels take precedence', () => {
+test("a node's zone key includes its region, and the deprecated topology labels take precedence", () => {
   const labels = { 'topology.kubernetes.io/region': 'r', 'topology.kubernetes.io/zone': 'z' };
   assert.equal(zoneOf(node('a', 'True', labels)), 'r/z');
   assert.equal(zoneOf(node('a', 'True', { ...labels, 'failure-domain.beta.kubernetes.io/zone': 'old' })), 'r/old');

@@ -3,7 +3,7 @@ import type { Clock, Logger } from '@flotilla/base';
 import type { NodeEvictionSettings } from './settings.js';
 import { type ZoneRates, zoneOf, zoneRates } from './zones.js';
 
-/** The start of a zone's current interval, and the node that may be tainted in it. */
+/** A zone's current rate limit interval: when it began, and the one node that may get the NoExecute taint during it. */
 interface Turn {
   readonly atMs: number;
   readonly uid?: string;
@@ -26,7 +26,10 @@ export class EvictionLimiter {
     this.#log = log;
   }
 
-  /** Call it when a node is added or deleted, or its readiness or labels change. */
+  /**
+   * Marks the zones' eviction rates as outdated. Call it when a node is added or deleted, or its readiness or
+   * labels change.
+   */
   invalidate(): void {
     this.#isStale = true;
   }
@@ -38,8 +41,10 @@ export class EvictionLimiter {
   }
 
   /**
-   * Takes the zone's turn if it is free. The node keeps it for the interval, so it can retry a failed write.
-   * @returns 0 if the node may be tainted now, otherwise milliseconds to wait; Infinity while evictions are stopped
+   * Requests permission from the zone's rate limit to taint the node. The permission lasts for one interval,
+   * so that a failed write can be retried.
+   * @returns 0 if the node may be tainted now, otherwise milliseconds to wait; Infinity while evictions are
+   * stopped
    */
   acquire(node: Persisted<Node>): number {
     this.#refresh();
@@ -71,7 +76,7 @@ export class EvictionLimiter {
       const rate = this.#rateIn(zone, this.#zones);
       if (rate === oldRate) continue;
       this.#log.info({ zone, nodesPerSecond: rate }, "the zone's health changed its eviction rate");
-      // Nodes recover from an outage one after another: give the rest one interval.
+      // When evictions resume after an outage, wait one interval before the first, because more nodes may be about to recover.
       if (oldRate <= 0) this.#turns.set(zone, { atMs: this.#clock.monotonicMs() });
     }
   }

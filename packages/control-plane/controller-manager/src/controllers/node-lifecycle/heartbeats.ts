@@ -16,13 +16,16 @@ export class Heartbeats {
   readonly #seen = new Map<string, Seen>();
   readonly #isLost: (nodeName: string) => boolean;
 
-  /** @param isLost whether a node counts as silent regardless of its last heartbeat */
+  /** @param isLost returns true for a node to treat as unresponsive regardless of its last heartbeat */
   constructor(clock: Clock, isLost: (nodeName: string) => boolean = () => false) {
     this.#clock = clock;
     this.#isLost = isLost;
   }
 
-  /** @returns whether this is a new heartbeat */
+  /**
+   * Records the renew time of a node's Lease.
+   * @returns true if this is a new heartbeat
+   */
   seeLease(lease: Persisted<Lease>): boolean {
     const old = this.#seen.get(lease.metadata.name);
     return this.#see(lease.metadata.name, { renewTime: lease.spec?.renewTime, heartbeat: old?.heartbeat });

@@ -25,7 +25,7 @@ export interface NodeLifecycleDeps {
   readonly heartbeats: Heartbeats;
   readonly limiter: EvictionLimiter;
   readonly graceMs: number;
-  /** Replaces `graceMs` until the node has a Ready condition. */
+  /** The heartbeat grace period for a new node that has no Ready condition yet. */
   readonly startupGraceMs: number;
   readonly periodMs: number;
   readonly recorder: EventRecorder;
@@ -56,11 +56,11 @@ export async function reconcile(name: string, deps: NodeLifecycleDeps, signal: A
   ];
   await tryEach(steps, signal, (step) => step());
   if (nodeIsReady(node)) return { requeueAfterMs: graceLeftMs };
-  // The taints of an unhealthy node also depend on the other nodes, whose changes do not enqueue it.
+  // Requeue an unhealthy node periodically: its taints also depend on other nodes' health, whose changes do not enqueue it.
   return { requeueAfterMs: Math.min(deps.periodMs, ...[graceLeftMs, evictInMs].filter((ms) => ms > 0)) };
 }
 
-/** @returns 0 if the node is to have a NoExecute taint now; Infinity if none is planned */
+/** Returns the time until the node may get a NoExecute taint: 0 if it should have one now, or Infinity if none is planned. */
 function msUntilEviction(node: Persisted<Node>, limiter: EvictionLimiter): number {
   if (limiter.isFullDisruption() || nodeIsReady(node)) return Number.POSITIVE_INFINITY;
   if (isEvicting(node)) return 0;

@@ -1,12 +1,15 @@
 /** Limits how fast unhealthy nodes get the NoExecute taint that evicts their pods. */
 export interface NodeEvictionSettings {
-  /** Nodes per second and zone. 0 or less stops evictions. */
+  /** How many nodes per second may get the NoExecute taint in each zone. 0 or less stops evictions. */
   readonly rate: number;
-  /** Replaces `rate` in a large zone that is partially disrupted. */
+  /** The eviction rate, in nodes per second, for a large zone in which many but not all nodes are unhealthy. */
   readonly secondaryRate: number;
-  /** A zone with more nodes than this is large. */
+  /** During a partial disruption, a zone with more nodes than this evicts at `secondaryRate`; other zones stop evicting. */
   readonly largeZoneSize: number;
-  /** The share of nodes that are not Ready from which a zone is partially disrupted. */
+  /**
+   * The fraction of a zone's nodes that must be not Ready for it to count as partially disrupted, which slows
+   * or stops evictions.
+   */
   readonly unhealthyShare: number;
 }
 

@@ -4,7 +4,8 @@ import type { NodeEvictionSettings } from './settings.js';
 
 export interface ZoneRates {
   /**
-   * No node is Ready. The control plane is probably at fault, and evicted pods could go nowhere.
+   * True if no node is Ready. Evictions then stop, because the control plane is probably at fault and pods
+   * could not be rescheduled.
    */
   readonly isFullDisruption: boolean;
   /** Nodes per second that may be tainted, by zone. Lacks zones whose nodes are all excluded. */

@@ -4,7 +4,10 @@ import { volumeAnnotations } from '@flotilla/controller-kit';
 /** Kubernetes keeps a volume with this finalizer until its built-in plugin has deleted the data. */
 export const inTreeFinalizer = 'kubernetes.io/pv-controller';
 
-/** Whether a volume that was imported from Kubernetes has that finalizer, although its data is not to be deleted. */
+/**
+ * Whether a volume imported from Kubernetes still has `kubernetes.io/pv-controller`, although its reclaim
+ * policy is not Delete.
+ */
 export function hasObsoleteFinalizer({ metadata: { annotations, finalizers }, spec }: PersistentVolume): boolean {
   return (
     finalizers?.includes(inTreeFinalizer) === true &&

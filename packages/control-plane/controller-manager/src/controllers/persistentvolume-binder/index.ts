@@ -30,7 +30,7 @@ export const persistentVolumeBinderController: Controller = {
     const isUnbound = (key: string) => claims.get(key) !== undefined && !claims.get(key)?.spec.volumeName;
     const claimsNaming = (volumeName: string) => claims.byIndex(volumeNameIndex, volumeName).map(keyOf);
     const unboundClaims = () => claimsNaming('');
-    // A volume's claimRef and a claim's volumeName may be set in either order.
+    // Find the affected claims by both the claim's volumeName and the volume's claimRef, because either may be set first.
     const claimsOfVolume = (volume: Persisted<PersistentVolume>) => {
       const isFree = volume.spec?.claimRef === undefined && volume.status?.phase === 'Available';
       return [...claimsNaming(volume.metadata.name), ...(isFree ? unboundClaims() : referencedClaim(volume))];

@@ -8,11 +8,12 @@ const migratedTo = 'pv.kubernetes.io/migrated-to';
 export interface VolumePlan {
   readonly phase: 'Available' | 'Bound' | 'Released' | 'Failed';
   readonly message?: string;
-  /** Whether to remove the whole `claimRef`, or only its UID. */
+  /** How to unbind the volume: `claim` removes the whole `claimRef`, and `uid` removes only its UID. */
   readonly unbind?: 'claim' | 'uid';
 }
 
 /**
+ * Decides a volume's phase and whether to unbind it.
  * @param claim the claim in the volume's `claimRef`, if it still exists
  * @returns undefined while the claim is not bound to the volume yet
  */
@@ -27,7 +28,7 @@ export function planVolume(
   const { volumeName = '' } = claim.spec;
   if (volumeName === name) return { phase: 'Bound' };
   if (volumeName === '') return undefined;
-  // The claim is bound to another volume.
+  // The claim is bound to another volume, so release this one for deletion or make it available again.
   const isProvisioned = annotations[volumeAnnotations.provisionedBy] !== undefined;
   if (isProvisioned && persistentVolumeReclaimPolicy === 'Delete') return release(volume);
   return { phase: 'Available', unbind: annotations[volumeAnnotations.boundByController] === undefined ? 'uid' : 'claim' };
@@ -39,7 +40,10 @@ function release(volume: Persisted<PersistentVolume>): VolumePlan {
   return { phase: volume.status?.phase === 'Failed' ? 'Failed' : 'Released' };
 }
 
-/** Why the reclaim policy cannot be carried out. External provisioners delete only Released volumes. */
+/**
+ * Returns why the volume's reclaim policy cannot be carried out, which makes it Failed. Returns undefined if
+ * an external provisioner may delete it, because those act only on Released volumes.
+ */
 function reclaimFailure({ metadata: { name, annotations = {} }, spec = {} }: Persisted<PersistentVolume>): string | undefined {
   const { persistentVolumeReclaimPolicy: policy = 'Retain', csi } = spec;
   if (policy === 'Retain' || annotations[migratedTo]) return undefined;

@@ -144,7 +144,7 @@ for (const [what, asked, volumes, expected, others] of [
     'VolumeMismatch',
   ],
   [
-    'gets the first by name of two equally new default classes, also by the beta annotation',
+    'gets the alphabetically first of two default classes of equal age, honoring the beta annotation',
     claim(),
     [],
     'classify beta',
@@ -181,7 +181,7 @@ for (const [what, asked, volumes, expected, others] of [
   });
 }
 
-test('claim: names all pods that wait to be scheduled', () => {
+test('the event on a WaitForFirstConsumer claim lists all pods that are waiting to be scheduled', () => {
   const plan = planClaim(claim({ storageClassName: 'late' }), {
     volumes: [],
     classes,

@@ -33,7 +33,7 @@ function createVolume(more: PersistentVolumeSpec = {}, metadata: ObjectMeta = {}
   storage().create(kinds.persistentVolumes, '', { metadata: { name: 'disk', ...metadata }, spec });
 }
 
-/** Binds another pair, which shows that the controller has seen all earlier changes. */
+/** Waits for a new claim and volume to be bound, which proves that the controller has seen all earlier changes. */
 async function probe(): Promise<void> {
   createVolume({ storageClassName: 'probe' }, { name: 'probe' });
   createClaim({ storageClassName: 'probe' }, 'probe');
@@ -60,19 +60,19 @@ test('binds a claim to the volume in volumeName when that volume appears, even i
   await eventually('it is bound again', () => claim().status?.phase === 'Bound');
 });
 
-test('releases a volume whose claim is deleted before it took the volume', async () => {
+test('marks a volume Released if the claim in its claimRef is deleted before the binding completes', async () => {
   await reserveForUnboundClaim();
   storage().delete(kinds.persistentVolumeClaims, namespace, 'data', {});
   await eventually('it is released', () => volume().status?.phase === 'Released');
 });
 
-test('frees a volume whose claim is bound to another one', async () => {
+test('makes a volume Available again if the claim in its claimRef binds to another volume', async () => {
   await reserveForUnboundClaim();
   createVolume({ volumeMode: 'Block' }, { name: 'block' });
   await eventually('it is available', () => volume().status?.phase === 'Available');
 });
 
-test('does not release a volume on a 404 that is not about its claim', async () => {
+test('does not release a volume if reading its claim returns a generic 404 that does not name the claim', async () => {
   const isLookup = (line: string) => /^GET .*persistentvolumeclaims\/data/.test(line);
   running.cluster.fault = (line) => (isLookup(line) ? { code: 404, reason: 'NotFound' } : undefined);
   createVolume({ claimRef: { namespace, name: 'data', uid: 'unseen' } });
@@ -92,7 +92,7 @@ test('keeps the message of a failed volume, and clears it when the volume is bou
   assert.equal(volume().status?.message, undefined);
 });
 
-test('reports the size before an unfinished expansion, and leaves later class changes to the resizer', async () => {
+test("a newly bound claim reports the volume's pre-resize capacity, and later VolumeAttributesClass changes are left to the resizer", async () => {
   const annotations = { 'volume.alpha.kubernetes.io/pre-resize-capacity': '1Gi' };
   createVolume({ volumeAttributesClassName: 'slow' }, { annotations });
   createClaim({ volumeAttributesClassName: 'slow' });
@@ -137,7 +137,7 @@ test("removes Kubernetes' in-tree deletion finalizer once the reclaim policy is 
   await eventually('it is deleted', () => storage().find(kinds.persistentVolumes, '', 'disk') === undefined);
 });
 
-test('binds a delayed claim when its StorageClass is deleted', async () => {
+test('binds a pending WaitForFirstConsumer claim once its StorageClass is deleted', async () => {
   const storageClass = { metadata: { name: 'late' }, provisioner: 'p', volumeBindingMode: 'WaitForFirstConsumer' };
   storage().create(kinds.storageClasses, '', storageClass);
   await probe();

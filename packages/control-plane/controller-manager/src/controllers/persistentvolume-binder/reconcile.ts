@@ -108,7 +108,10 @@ async function bind(claim: Claim, volume: Volume, { claims, volumes }: BinderDep
   await writeStatus(claims.resource, bound, boundStatus(bound, volume), signal);
 }
 
-/** Once a claim is Bound, its capacity and attributes class are the resizer's to change. */
+/**
+ * Returns the status of a claim bound to this volume. An already Bound claim keeps its capacity and
+ * VolumeAttributesClass, because the resizer updates those.
+ */
 function boundStatus({ status }: Claim, volume: Volume): PersistentVolumeClaimStatus {
   const { accessModes = [], capacity, volumeAttributesClassName } = volume.spec ?? {};
   if (status?.phase === 'Bound' && status.capacity !== undefined) return { ...status, accessModes };
@@ -143,7 +146,7 @@ async function writePhase(
   await writeStatus(volumes.resource, volume, { ...status, phase, ...(message !== undefined && { message }) }, signal);
 }
 
-/** The claim that a volume names by UID. Only the API server can confirm that it is gone. */
+/** Returns the claim in the volume's `claimRef` if its UID matches. A cache miss is confirmed with the API server. */
 async function claimOf(volume: Volume, { claims }: BinderDeps, signal: AbortSignal): Promise<Claim | undefined> {
   const { name, namespace, uid } = volume.spec?.claimRef ?? {};
   if (!name || !namespace || !uid) return undefined;

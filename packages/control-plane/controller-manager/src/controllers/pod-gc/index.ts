@@ -5,7 +5,7 @@ import { disruptionTarget, podIsTerminal, tryEach } from '@flotilla/controller-k
 import type { Controller } from '../../controller.js';
 import { planPodGc } from './plan.js';
 
-/** The same interval as in Kubernetes. A pass only scans the cache. */
+/** The interval between pod garbage collections, as in Kubernetes. Finding the pods to delete only scans the cache. */
 const periodMs = 20_000;
 /** The pods of a deleted node are kept this long, because the node may register again. */
 const quarantineMs = 40_000;
@@ -36,7 +36,7 @@ export const podGcController: Controller = {
           return remove(pod, [why], clients.pods, signal);
         });
       };
-      // Terminated pods come last: there may be thousands, and no replacement waits for them.
+      // Delete terminated pods last: there may be thousands, and they do not block the creation of replacement pods.
       const steps = [
         () => removeAll(plan.abandoned),
         () => tryEach(missing, signal, removeOrphans),

@@ -69,14 +69,18 @@ function awaitsRelease({ metadata }: Claim): boolean {
   return metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(finalizer) === true;
 }
 
-/** An unscheduled pod holds no claim: the scheduler will not place it while the claim is being deleted. */
+/**
+ * Returns the claims that no scheduled pod uses. Unscheduled pods are ignored, because the scheduler will not
+ * place a pod whose claim is being deleted.
+ */
 function unusedBy(pods: readonly Persisted<Pod>[], claims: readonly Claim[]): readonly Claim[] {
   const unused = new Map(claims.map((claim) => [claim.metadata.name, claim]));
   for (const pod of pods.filter(({ spec }) => spec.nodeName)) {
     for (const volume of pod.spec.volumes ?? []) {
       const claim = unused.get(claimNameOf(pod, volume) ?? '');
       if (claim === undefined) continue;
-      // In a foreground deletion the pod waits for its ephemeral claim, which must not wait for the pod.
+      // An ephemeral claim is in use only until its pod has shut down. Otherwise a foreground deletion would
+      // deadlock, with the pod and the claim each waiting for the other.
       if (volume.ephemeral === undefined || (isControlledBy(claim, pod) && !isShutDown(pod))) unused.delete(claim.metadata.name);
     }
   }

@@ -39,13 +39,13 @@ function putDeletedClaim(name: string, more: ObjectMeta = {}): void {
   });
 }
 
-/** The release of an unused claim shows that the controller has seen the earlier claims. */
+/** Waits for an unused claim to lose its finalizer, which proves that the controller has seen all earlier claims. */
 async function probe(): Promise<void> {
   putDeletedClaim('probe');
   await eventually('an unused claim is released', () => !exists('probe'));
 }
 
-test('releases a claim that only an unscheduled pod uses', async () => {
+test('removes the finalizer from a deleted claim that only an unscheduled pod uses', async () => {
   putPod('waiting', mountsData, 'Pending');
   await probe();
   putDeletedClaim('data');
@@ -61,7 +61,7 @@ test('keeps the claim of a completed pod until the pod is deleted', async () => 
   await eventually('it is released', () => !exists('data'));
 });
 
-test('keeps a claim whose pod the cache did not show', async () => {
+test('keeps a deleted claim that is used by a pod that is not in the cache yet', async () => {
   await probe();
   running.cluster.fault = (line) => {
     if (line.startsWith('GET /api/v1/namespaces/default/pods')) putPod('late', { ...mountsData, nodeName: 'a' });
@@ -72,7 +72,7 @@ test('keeps a claim whose pod the cache did not show', async () => {
   assert.ok(exists('data'));
 });
 
-test('keeps an ephemeral claim only for its owner, and only until the owner has shut down', async () => {
+test('keeps a deleted ephemeral claim only for the pod that owns it, and only until that pod has shut down', async () => {
   const pod = putPod('p', { nodeName: 'a', volumes: ['own', 'foreign'].map((name) => ({ name, ephemeral: {} })) });
   putDeletedClaim('p-own', { ownerReferences: [controllerReference(pod, kinds.pods)] });
   putDeletedClaim('p-foreign');
@@ -85,7 +85,7 @@ test('keeps an ephemeral claim only for its owner, and only until the owner has 
   await eventually('its own claim is released', () => !exists('p-own'));
 });
 
-test('releases other claims while the update of one is rejected', async () => {
+test('removes the finalizer from other claims while the update of one claim is rejected', async () => {
   running.cluster.fault = (line) => (/^PUT .*\/stuck/.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
   putDeletedClaim('stuck');
   await probe();

@@ -9,7 +9,7 @@ const workers = 5;
 interface ReplicaController<O extends KubernetesObject & Replicated> extends PodOwnership<O> {
   readonly name: string;
   readonly alias: string;
-  /** The source component of its events. */
+  /** The `source.component` of the events that the controller records. */
   readonly component: string;
 }
 

@@ -55,7 +55,7 @@ for (const [what, first, second] of [
   });
 }
 
-test('deletion prefers pods on nodes with more related pods', () => {
+test('a scale-down first deletes pods on the nodes that run the most pods of the same workload', () => {
   const pods = [pod('alone', { node: 'a', readySince: early }), pod('crowded', { node: 'b', readySince: early })];
   const related = [...pods, pod('neighbour', { node: 'b', readySince: early })];
   assert.equal(rankForDeletion(pods, related, nowMs)[0]?.metadata.name, 'crowded');

@@ -39,7 +39,7 @@ export async function reconcile<O extends KubernetesObject & Replicated>(
   const error = managed ? await manage(owner, active, deps, signal) : undefined;
   const failure = error === undefined ? undefined : failureOf(owner, active, error);
   const { status, nextAvailableMs } = observeReplicas(owner, active, failure, clock.wallMs());
-  // Set before an error is thrown, so that the retry backoff does not delay availability.
+  // Schedule the requeue before anything throws, so that the retry backoff does not delay reporting a pod as available.
   if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
   // A ReplicationController's status has no `terminatingReplicas`.
   const terminating = deps.type.kind === 'ReplicaSet' ? { terminatingReplicas: countTerminating(owner, pods) } : {};

@@ -44,8 +44,8 @@ function conditionsOf(
     const others = old.filter(({ type }) => type !== 'ReplicaFailure');
     return others.length === 0 ? {} : { conditions: others };
   }
-  // Keep the first failure until it clears: a message that changed on every attempt would trigger
-  // the next one immediately, bypassing the backoff.
+  // Keep an existing ReplicaFailure condition unchanged. Writing a new message after each failure would
+  // trigger another reconcile immediately, bypassing the backoff.
   if (old.some(({ type }) => type === 'ReplicaFailure')) return { conditions: old };
   const lastTransitionTime = timestamp(nowMs);
   return { conditions: [...old, { type: 'ReplicaFailure', status: 'True', lastTransitionTime, ...failure }] };
@@ -56,7 +56,10 @@ function hasLabels(pod: Pod, wanted: Readonly<Record<string, string>>): boolean 
   return Object.entries(wanted).every(([name, value]) => labels[name] === value);
 }
 
-/** Compares statuses. The server omits zero counts, except for `terminatingReplicas`. */
+/**
+ * Whether two statuses are equal. Except for `terminatingReplicas`, a missing count equals 0, because the
+ * server omits zeros.
+ */
 export function sameStatus(a: ReplicaSetStatus | undefined, b: ReplicaSetStatus): boolean {
   return (
     a !== undefined &&

@@ -7,9 +7,9 @@ type Usage = Readonly<Record<string, string>>;
 const rows: readonly (readonly [string, Usage, Usage, UsageSample | undefined, Usage, boolean])[] = [
   ['records the first usage immediately', { pods: '2' }, {}, undefined, { pods: '2' }, false],
   ['records higher usage immediately', { pods: '2' }, { pods: '1' }, undefined, { pods: '2' }, false],
-  ['defers lower usage until a second count', { pods: '1' }, { pods: '2' }, undefined, { pods: '2' }, true],
+  ['does not lower status.used until a second recount confirms it', { pods: '1' }, { pods: '2' }, undefined, { pods: '2' }, true],
   [
-    'confirms lower usage if admission charged nothing in between',
+    'lowers status.used if admission added no usage between two recounts',
     { pods: '1' },
     { pods: '2' },
     { used: { pods: '2' } },
@@ -17,7 +17,7 @@ const rows: readonly (readonly [string, Usage, Usage, UsageSample | undefined, U
     false,
   ],
   [
-    'releases old usage, but keeps what admission charged in between',
+    'subtracts freed usage from status.used, but keeps what admission added between two recounts',
     { pods: '1' },
     { pods: '3' },
     { used: { pods: '2' } },
@@ -25,7 +25,7 @@ const rows: readonly (readonly [string, Usage, Usage, UsageSample | undefined, U
     true,
   ],
   [
-    'does not raise usage by a charge that is already counted',
+    'does not add newly admitted usage twice if the recount already includes it',
     { pods: '4' },
     { pods: '5' },
     { used: { pods: '2' } },
@@ -33,7 +33,7 @@ const rows: readonly (readonly [string, Usage, Usage, UsageSample | undefined, U
     true,
   ],
   [
-    'defers lower usage again if another writer lowered it',
+    'waits for another recount if another writer has lowered status.used',
     { pods: '1' },
     { pods: '3' },
     { used: { pods: '4' } },

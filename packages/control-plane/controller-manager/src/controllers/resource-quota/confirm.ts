@@ -8,12 +8,12 @@ export interface UsageSample {
 }
 
 /**
- * Decides which values of a recount to accept. API servers charge a quota just before the object is
- * stored, so a recount may be too low. A value is accepted if it is at least the one in the status.
- * A lower one is raised by the charges since an earlier sync: objects that were charged before then
- * are in the cache by now, or were never created.
- * @param earlier a sync old enough for its charged objects to have reached the cache, if any
- * @returns the usage, and `open` if a value was not accepted and must be checked again
+ * Computes a quota's new `status.used` from a recount of cached objects. Admission adds usage just before an
+ * object is stored, so a recount may be too low. A value below the current status is therefore increased by
+ * the usage that admission added since an earlier sync; objects admitted before then are cached by now, or
+ * were never created.
+ * @param earlier the usage at a sync old enough for its admitted objects to have reached the cache, if any
+ * @returns the usage, and `open: true` if a recounted value was not accepted and must be checked again
  */
 export function confirmCount(
   counted: Usage,
@@ -30,7 +30,7 @@ export function confirmCount(
   return { used: Object.fromEntries(used), open };
 }
 
-/** Returns the count plus the growth from `earlier` to `current`, but at most `current`. */
+/** Returns the recounted usage plus what admission has added recently (`current` minus `earlier`), capped at `current`. */
 function withRecentCharges(counted: string, current: string, earlier: string | undefined): string {
   if (earlier === undefined || compareQuantities(current, earlier) < 0) return current;
   const released = parseQuantity(earlier).nano - parseQuantity(counted).nano;

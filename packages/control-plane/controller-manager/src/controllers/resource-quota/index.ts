@@ -27,7 +27,10 @@ const resyncPeriodMs = 300_000;
 /** Resources whose objects can change their usage on update. */
 const changing: ReadonlySet<string> = new Set(['pods', 'services', 'persistentvolumeclaims']);
 
-/** After this time, an object that was charged has reached the caches or was never created. */
+/**
+ * After this time, an object that admission counted against a quota is assumed to be cached or never to have
+ * been created.
+ */
 const settleMs = 500;
 
 interface Counted {
@@ -110,8 +113,8 @@ export const resourceQuotaController: Controller = {
       const sample = samples.get(key);
       const settled = sample !== undefined && nowMs - sample.atMs >= settleMs;
       const { used, open } = confirmCount(counts.used ?? {}, usedBefore, settled ? sample : undefined);
-      // Drop the earlier usage sample before the status write, which may lower the usage even if it
-      // returns an error.
+      // Discard the saved `status.used` baseline before writing the status. A write that returns an error may
+      // still have lowered the usage, which would make the baseline wrong.
       if (!open || settled) samples.delete(key);
       if (!equalJson({ hard: counts.hard, used }, { hard: hardBefore, used: usedBefore })) {
         await unlessGone(statuses.updateStatus({ ...quota, status: { hard: counts.hard ?? {}, used } }, { signal }));

@@ -7,7 +7,10 @@ import { unlessGone } from '../../shared/not-found.js';
 
 const name = 'service-cidr-controller';
 const finalizer = 'networking.k8s.io/service-cidr-finalizer';
-/** Lets every API server see a deletion, and stop allocating from the range, before the range is found unused. */
+/**
+ * How long to wait before checking that a deleted ServiceCIDR is unused, so that all API servers have stopped
+ * allocating from it.
+ */
 const deletionGraceMs = 10_000;
 
 /** Reports ServiceCIDRs as Ready, and keeps a deleted one while a Service has an IP that no other covers. */

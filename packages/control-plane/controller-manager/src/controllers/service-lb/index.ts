@@ -4,8 +4,10 @@ import type { Controller } from '../../controller.js';
 import { startNodeLoadBalancer, startWithdrawal } from './node-load-balancer.js';
 
 /**
- * Runs the cloud-controller-manager's service controller on the pool of `--load-balancer-addresses`, without announcing the addresses. This
- * saves a process where they reach a node anyway. Without a pool, `--node-load-balancer` uses the nodes' own addresses.
+ * Assigns LoadBalancer Services addresses from `--load-balancer-addresses`, using the
+ * cloud-controller-manager's service controller but without announcing them. That saves a process on networks
+ * that already route the addresses to a node. Without a pool, `--node-load-balancer` uses the nodes' own
+ * addresses.
  */
 export const serviceLbController: Controller = {
   name: 'service-lb-controller',

@@ -46,7 +46,7 @@ async function start(t: TestContext, isEnabled = true) {
   return { storage: cluster.storage, services, nodes, setNode, create, expectStatus };
 }
 
-test('publishes the ready nodes that are not excluded, and prefers valid external addresses', async (t) => {
+test('publishes the addresses of ready, non-excluded nodes as LoadBalancer ingress, preferring valid external ones', async (t) => {
   const { nodes, setNode, create, expectStatus } = await start(t);
   await create('web', 80);
   await expectStatus('web', both);
@@ -61,7 +61,7 @@ test('publishes the ready nodes that are not excluded, and prefers valid externa
   await expectStatus('web', ['10.0.0.2']);
 });
 
-test('a Service keeps a port that an older Service requests, and the port is reassigned once it is free', async (t) => {
+test('a Service keeps its port when an older Service requests it, and the older one gets the port once it is free', async (t) => {
   const { storage, services, create, expectStatus } = await start(t);
   await create('a', 80);
   await create('b', 81);
@@ -73,7 +73,7 @@ test('a Service keeps a port that an older Service requests, and the port is rea
   assert.deepEqual(portsHeldOnNodes(await expectStatus('a', both)), ['80/TCP', '81/TCP']);
 });
 
-test('leaves a Service pending for a reserved port, a requested address or another class', async (t) => {
+test('assigns no address to a Service that uses a reserved port, loadBalancerIP or another loadBalancerClass', async (t) => {
   const { create, expectStatus } = await start(t);
   await create('class', 80, { loadBalancerClass: 'example.com/other' });
   await create('address', 80, { loadBalancerIP: '10.0.0.9' });
@@ -85,7 +85,7 @@ test('leaves a Service pending for a reserved port, a requested address or anoth
   await expectStatus('class', [], /^none$/);
 });
 
-test('omits nodes with a conflicting hostPort, or without an endpoint under policy Local', async (t) => {
+test('does not publish nodes with a conflicting hostPort, or without an endpoint under externalTrafficPolicy: Local', async (t) => {
   const { storage, create, expectStatus } = await start(t);
   await create('web', 80);
   await create('local', 81, { externalTrafficPolicy: 'Local', healthCheckNodePort: 30_999 });

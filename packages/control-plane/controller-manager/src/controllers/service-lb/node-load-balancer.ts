@@ -65,7 +65,10 @@ export function startNodeLoadBalancer(context: ManagerContext, reservedPorts: re
     .complete(reconcile);
 }
 
-/** Runs while the node load balancer is off, and closes the ports that it had assigned. */
+/**
+ * Runs while the node load balancer is disabled, and removes the node addresses that it had published in
+ * Service statuses.
+ */
 export function startWithdrawal(context: ManagerContext): Runnable {
   const services = context.informers.informer(resourceTypes.services);
   return context
@@ -80,7 +83,7 @@ export function startWithdrawal(context: ManagerContext): Runnable {
 
 async function withdraw({ client }: ManagerContext, service: Persisted<Service>, signal: AbortSignal): Promise<void> {
   if (conditionOf(service) === undefined) return;
-  // Another controller may already have written its own address.
+  // Remove only the node load balancer's ingress entries, because another controller may already have added its own.
   const ingress = (service.status?.loadBalancer?.ingress ?? []).filter(({ ipMode, ports }) => ipMode !== 'Proxy' || !ports);
   const status = { loadBalancer: { ingress }, conditions: otherConditions(service) };
   await client

@@ -14,12 +14,12 @@ export interface Inputs {
 }
 
 export interface Assignment {
-  /** Empty if the Service stays pending. */
+  /** The Service's `status.loadBalancer.ingress`. Empty if the Service stays pending. */
   readonly ingress: readonly LoadBalancerIngress[];
   readonly problem?: { readonly reason: string; readonly message: string };
 }
 
-/** Bounds the length of a condition's message. */
+/** The maximum number of port conflicts to list in a condition's message. */
 const conflictsShown = 3;
 
 /**
@@ -51,7 +51,10 @@ export function isReady({ status }: Node): boolean {
   return status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
 }
 
-/** @param owners the owner of each port; the Service's new ports are added */
+/**
+ * Assigns node addresses and ports to one LoadBalancer Service.
+ * @param owners the owner of each port; the Service's new ports are added to it
+ */
 function assign(service: Persisted<Service>, owners: Map<string, string>, inputs: Inputs): Assignment {
   if (service.spec.loadBalancerIP)
     return pending('NoAddressPool', 'spec.loadBalancerIP needs an address pool; remove it to use the addresses of the nodes');
@@ -74,8 +77,8 @@ function assign(service: Persisted<Service>, owners: Map<string, string>, inputs
       if (nodes.delete(pod.spec.nodeName)) conflicts.push(`port ${port} of ${pod.spec.nodeName} is used by Pod ${keyOf(pod)}`);
 
   const addresses = ports.length === 0 ? [] : publishedAddresses(healthiest([...nodes.values()], service, inputs));
-  // Use ipMode Proxy. With VIP, every proxy would intercept traffic to these addresses, which nodes
-  // report themselves.
+  // Use ipMode Proxy. Nodes report these addresses themselves, so with ipMode VIP a node could make every
+  // proxy intercept traffic to any address.
   const ingress = addresses.map((ip) => ({ ip, ipMode: 'Proxy' as const, ports }));
   if (conflicts.length === 0) return { ingress };
   const message = `${conflicts.sort().slice(0, conflictsShown).join(', ')}; free the port or choose another one`;
@@ -94,7 +97,7 @@ function healthiest(nodes: readonly Node[], service: Persisted<Service>, inputs:
   return withEndpoints.length > 0 ? withEndpoints : ready;
 }
 
-/** Internal addresses are published only if there is no external one, so that they stay out of DNS. */
+/** Returns the nodes' external addresses. Internal ones are only a fallback, to keep them out of DNS records. */
 function publishedAddresses(nodes: readonly Node[]): readonly string[] {
   const ofType = (wanted: string) =>
     nodes.flatMap(

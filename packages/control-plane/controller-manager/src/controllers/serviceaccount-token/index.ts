@@ -43,7 +43,10 @@ function planToken(
   };
 }
 
-/** A Secret without a UID annotation belongs to any account of the name that it gives. */
+/**
+ * Whether a token Secret belongs to this ServiceAccount, which was looked up by name. A Secret without a UID
+ * annotation matches any UID.
+ */
 function belongsTo({ metadata }: Secret, account: Persisted<ServiceAccount> | undefined): boolean {
   const uid = metadata.annotations?.[uidAnnotation] ?? '';
   return account !== undefined && (uid === '' || uid === account.metadata.uid);

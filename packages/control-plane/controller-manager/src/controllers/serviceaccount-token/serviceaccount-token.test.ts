@@ -67,7 +67,7 @@ test('populates a token Secret, and deletes it with its ServiceAccount', async (
   await stop();
 });
 
-test('keeps the Secret of a recreated account that is not cached yet, and unlists a deleted Secret', async (t) => {
+test("keeps the token Secret of a recreated, uncached ServiceAccount, and removes a deleted Secret from the account's secrets", async (t) => {
   const { cluster, stop } = await startControllers([serviceAccountTokenController], {
     settings: { serviceAccountKey: keys.ES256 },
   });

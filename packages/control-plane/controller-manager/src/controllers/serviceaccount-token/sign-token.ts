@@ -8,6 +8,7 @@ import { ConfigError, errorMessage } from '@flotilla/base';
 export type TokenSigner = (claims: object) => string;
 
 /**
+ * Creates a function that signs service account tokens.
  * @param pem an RSA or ECDSA private key
  * @throws ConfigError for any other key
  */

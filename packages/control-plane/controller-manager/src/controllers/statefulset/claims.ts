@@ -17,15 +17,15 @@ type Replica = Persisted<Pod> | Pod;
 
 export interface ClaimDeps {
   readonly claims: Informer<PersistentVolumeClaim>;
-  /** By StatefulSet key, the resourceVersion of its last claim write, until the cache has it. */
+  /** The resourceVersion of each StatefulSet's last PersistentVolumeClaim write, kept until the claim cache reaches it. */
   readonly written: Map<string, string>;
   readonly claimClient: ResourceClient<PersistentVolumeClaim>;
   readonly recorder: EventRecorder;
 }
 
 /**
- * Whether the cache shows a StatefulSet's writes of claims. Until then, it may hide an owner
- * reference that makes the garbage collector delete a claim.
+ * Whether the claim cache reflects all writes made for this StatefulSet. Until it does, a cached claim may
+ * lack an owner reference that will make the garbage collector delete the claim.
  */
 export function claimsCaughtUp(key: string, { claims, written }: ClaimDeps): boolean {
   if (hasReached(written.get(key) ?? '', claims.resourceVersion)) written.delete(key);

@@ -67,7 +67,7 @@ test('a new pod does not get a claim that a scale-down has marked for deletion, 
   await eventually('the pod has a new claim', () => pods().length === 1 && claims().length === 1);
 });
 
-test('a change to Retain reaches a claim that was not cached yet', async (t) => {
+test('changing the retention policy to Retain removes the owner reference from a claim that was not cached yet', async (t) => {
   const { cluster, create, change, freezeClaimCache, claims } = await start(t);
   freezeClaimCache();
   await create({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
@@ -77,7 +77,7 @@ test('a change to Retain reaches a claim that was not cached yet', async (t) => 
   await eventually('the claim has no owner', () => !claims()[0]?.metadata.ownerReferences?.length);
 });
 
-test('a pod waits until its existing claim is cached', async (t) => {
+test('a pod is not created until its existing claim is in the cache', async (t) => {
   const { cluster, create, freezeClaimCache, pods } = await start(t);
   freezeClaimCache();
   cluster.storage.create(kinds.persistentVolumeClaims, namespace, claim('data-db-0'));
@@ -135,7 +135,7 @@ test('a pod that another client deletes during a scale-down does not stall the s
   assert.equal(pods().length, 2);
 });
 
-test('a change to Retain reaches the claim of a pod that cannot be created', async (t) => {
+test('changing the retention policy to Retain removes the owner reference from a claim whose pod cannot be created', async (t) => {
   const { cluster, create, change, reject, claims, pods, settle } = await start(t);
   await create({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
   cluster.storage.delete(kinds.pods, namespace, 'db-0', {});

@@ -17,7 +17,7 @@ export function podNameOf(set: StatefulSet, ordinal: number): string {
   return `${set.metadata.name}-${ordinal}`;
 }
 
-/** `web-3` of the set `web` → 3; undefined when the pod cannot be one of this set. */
+/** Parses the ordinal from a pod's name, such as 3 from `web-3`. Undefined if the name does not fit this StatefulSet. */
 export function ordinalOf(set: StatefulSet, { metadata }: Pick<Pod, 'metadata'>): number | undefined {
   const { name = '' } = metadata;
   const prefix = `${set.metadata.name}-`;

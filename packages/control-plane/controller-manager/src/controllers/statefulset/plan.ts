@@ -83,7 +83,10 @@ function planWanted(view: View, ordered: boolean): SetPlan | undefined {
   return plan.create.length + plan.delete.length === 0 ? undefined : plan;
 }
 
-/** Pods that a rolling update has not reached are recreated from the current revision. */
+/**
+ * Returns the revision from which to create this ordinal's pod: the current revision if the rolling update
+ * has not reached the ordinal, and otherwise the update revision.
+ */
 function revisionAt(view: View, ordinal: number): string {
   const { set, revisions } = view;
   const { updateStrategy, ordinals } = set.spec;

@@ -103,11 +103,12 @@ async function applyPlan(
     const error = await owned.create(set, [pod], signal);
     if (error === undefined) return;
     errors.push(error);
-    if (hasReason(error, 'AlreadyExists')) return; // a taken name says nothing about other pods
+    if (hasReason(error, 'AlreadyExists')) return; // A name conflict affects only this pod, so it does not stop later batches.
     isRejected = true;
-    await attempt(ownClaims(set, pod, claims, signal)); // the retention policy applies without a pod too
+    // Apply the retention policy to the claims even though their pod was rejected.
+    await attempt(ownClaims(set, pod, claims, signal));
   };
-  // Claims are part of the slow start, so that no volumes are provisioned for pods that are rejected.
+  // Create claims batch by batch with their pods, so that a rejected pod also stops volume provisioning for later batches.
   for (const planned of batchesOf(set, plan.create)) {
     const batch: Pod[] = [];
     for (const { ordinal, revision } of planned) {
@@ -152,7 +153,8 @@ async function restore(
     const isTold = isRelabelled || (isOwned && isWanted(set, ordinalOf(set, pod) ?? -1));
     if (isTold) claims.recorder.normal(set, 'SuccessfulUpdate', `${what} successful`);
   } catch (error) {
-    const isLate = signal.aborted || hasReason(error, 'Conflict'); // retried with fresh state
+    // Record no warning for a shutdown or a conflict: the update is retried with fresh state.
+    const isLate = signal.aborted || hasReason(error, 'Conflict');
     if (!isLate) claims.recorder.warning(set, 'FailedUpdate', `${what} failed error: ${errorMessage(error)}`);
     throw error;
   }

@@ -140,7 +140,7 @@ test('whenDeleted: Delete creates claims owned by the set; Retain removes the ow
   await eventually('it is told', () => told().includes(text));
 });
 
-test("a released pod blocks its replacement's name without causing a FailedCreate event", async () => {
+test("records no FailedCreate event while a pod that no longer matches the selector holds its replacement's name", async () => {
   await running.client.resource(sets).create(web({ replicas: 1 }));
   await eventually('1 pod', available(1));
   await running.client
@@ -201,7 +201,7 @@ test('claims get the finalizers of their template, and a terminating claim is re
   });
 });
 
-test('a revision that lacks only defaults remains the update revision', async () => {
+test('a ControllerRevision that differs from the template only in defaulted fields remains the update revision', async () => {
   const old = { metadata: { creationTimestamp: null, labels: { app: 'web' } }, spec: template('one').spec, $patch: 'replace' };
   const revision = { metadata: { name: 'web-old', labels: { app: 'web' } }, revision: 1, data: { spec: { template: old } } };
   await running.stop();

@@ -54,8 +54,8 @@ test('evicts pods from a manually tainted node as their tolerations expire, and 
   assert.equal(told().filter((message) => message?.startsWith('Marking for deletion Pod')).length, 2);
 });
 
-test('a failed eviction is retried without a new countdown', async (t) => {
-  // After the first reconcile the clock stands at the end of the toleration, so a new countdown would never end.
+test('a failed eviction is retried without waiting for tolerationSeconds again', async (t) => {
+  // Freeze the clock at the toleration's expiry after the first reconcile, so that a restarted timer would never expire.
   let reads = 0;
   const controller: Controller = {
     ...taintEvictionController,
@@ -77,7 +77,7 @@ test('a failed eviction is retried without a new countdown', async (t) => {
   assert.equal(failures, 3);
 });
 
-test('a node that registers again without its taint cancels the countdown', async (t) => {
+test('a pending eviction is cancelled when the node registers again without its taint', async (t) => {
   const { cluster, client, stop } = await startControllers([taintEvictionController]);
   t.after(stop);
   const { storage } = cluster;

@@ -16,7 +16,7 @@ import { type EvictionPlan, planEviction } from './plan.js';
 
 interface PendingEviction {
   readonly pod: Persisted<Pod>;
-  /** The eviction deadline is in monotonic time. Undefined once the pod has been deleted. */
+  /** When to evict the pod, in monotonic time. Undefined once the controller has deleted the pod. */
   readonly plan: EvictionPlan | undefined;
 }
 
@@ -32,7 +32,7 @@ interface TaintEvictionDeps {
 
 const workers = 4;
 
-/** Evicts pods from nodes with NoExecute taints that they do not tolerate, or no longer. */
+/** Evicts pods from nodes with a NoExecute taint that they do not tolerate, or whose toleration has expired. */
 export const taintEvictionController: Controller = {
   name: 'taint-eviction-controller',
   start({ client, informers, clock, recorder, newController }) {
@@ -73,7 +73,7 @@ async function reconcile(key: string, deps: TaintEvictionDeps, signal: AbortSign
     if (known?.plan !== undefined) recorder.normal(known.pod, 'TaintManagerEviction', `Cancelling deletion of Pod ${key}`);
     return done;
   }
-  // The plan outlives a failed eviction, so that the retry does not start a new countdown.
+  // Store the deadline before evicting, so that the retry of a failed eviction does not wait for `tolerationSeconds` again.
   leaving.set(key, { pod, plan });
   if (plan.atMs > nowMs) return { requeueAfterMs: plan.atMs - nowMs };
   recorder.normal(pod, 'TaintManagerEviction', `Marking for deletion Pod ${key}`);
@@ -90,7 +90,7 @@ async function evict(pod: Persisted<Pod>, { podClient, clock }: TaintEvictionDep
     await podClient.patchStatus(name, patch, { namespace, type: 'strategic', signal });
     await podClient.delete(name, { namespace, preconditions: { uid }, signal });
   } catch (error) {
-    // After a conflict, the retry sees whether the pod was replaced.
+    // Ignore only NotFound. A Conflict is rethrown, so that the retry checks whether the pod was replaced.
     if (!hasReason(error, 'NotFound')) throw error;
   }
 }

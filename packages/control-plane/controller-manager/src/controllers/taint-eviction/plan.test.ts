@@ -38,13 +38,13 @@ for (const [what, tolerations, expected] of [
   });
 }
 
-test('the countdown continues when a node goes from not ready to unreachable', () => {
+test('the tolerationSeconds timer does not restart when a node goes from not ready to unreachable', () => {
   const pod = podWith([tolerate(notReadyTaint, 300), tolerate(unreachableTaint, 300)]);
   const first = planEviction(pod, [taint(notReadyTaint)], undefined, 0);
   assert.equal(planEviction(pod, [taint(unreachableTaint)], first, 200_000)?.atMs, 300_000);
 });
 
-test('a second taint has its own countdown', () => {
+test('tolerationSeconds for a second taint counts from when that taint is first seen', () => {
   const pod = podWith([tolerate('a', 3_600), tolerate('b', 60)]);
   const first = planEviction(pod, [taint('a')], undefined, 0);
   assert.equal(planEviction(pod, [taint('a'), taint('b')], first, 200_000)?.atMs, 260_000);

@@ -26,7 +26,7 @@ export function planEviction(
   for (const taint of noExecute) {
     const limitMs = toleratedMs(pod, taint);
     if (limitMs === undefined) continue;
-    // A node that alternates between not ready and unreachable must not restart the countdown.
+    // Treat not-ready and unreachable as one taint, so that alternating between them does not restart the eviction timer.
     const key = taint.key === unreachableTaint ? notReadyTaint : taint.key;
     const startMs = previous?.sinceMs.get(key) ?? nowMs;
     sinceMs.set(key, startMs);
@@ -35,7 +35,7 @@ export function planEviction(
   return sinceMs.size === 0 ? undefined : { atMs, sinceMs };
 }
 
-/** The first matching toleration decides. Undefined means no limit. */
+/** How long the pod tolerates the taint, by its first matching toleration: 0 if there is none, undefined if unlimited. */
 function toleratedMs({ spec }: Pod, taint: Taint): number | undefined {
   const toleration = spec.tolerations?.find((one) => tolerates(one, taint));
   if (toleration === undefined) return 0;

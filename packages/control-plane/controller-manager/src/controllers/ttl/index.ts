@@ -16,8 +16,9 @@ const steps = [
 ] as const;
 
 /**
- * The steps overlap, so that a cluster near a boundary does not flap.
- * @returns the index of the step
+ * Selects the TTL for a cluster size, starting from the current entry of `steps`. The size ranges overlap, so
+ * that the TTL does not flap near a boundary.
+ * @returns an index into `steps`
  */
 export function stepFor(nodes: number, step: number): number {
   const { from, to } = steps[step] ?? steps[0];

@@ -40,5 +40,6 @@ function classesOf({ spec, status }: Persisted<PersistentVolume> | Persisted<Per
     status !== undefined && 'currentVolumeAttributesClassName' in status ? status.currentVolumeAttributesClassName : '';
   const target =
     status !== undefined && 'modifyVolumeStatus' in status ? status.modifyVolumeStatus?.targetVolumeAttributesClassName : '';
-  return [spec?.volumeAttributesClassName, current, target].filter((named) => named !== undefined && named !== '') as string[]; // the filter removes undefined
+  // The cast is safe, because the filter removes undefined.
+  return [spec?.volumeAttributesClassName, current, target].filter((named) => named !== undefined && named !== '') as string[];
 }
