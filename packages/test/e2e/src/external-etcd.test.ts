@@ -51,7 +51,7 @@ describe('a cluster on an external etcd', () => {
       const from = { namespace: 'default', resourceVersion: metadata.resourceVersion ?? '', signal: watched.signal };
       for await (const { type, object } of configMaps.watch(from)) if (type === 'ADDED') seen.push(object.metadata.name);
     })();
-    watching.catch(() => {}); // awaited below
+    watching.catch(() => {}); // avoid an unhandled rejection until the promise is awaited below
     const writer = new AcknowledgedWriter(client, 'default').start();
     const flows = (what: string, sinceMs: number) =>
       eventually(what, () => assert.ok(writer.countSince(sinceMs + 200) > 10, writer.failures.at(-1)));

@@ -27,7 +27,7 @@ const componentArgs = [
     `${component}:--leader-elect-renew-deadline=4s`,
     `${component}:--leader-elect-retry-period=1s`,
   ]),
-  'controller-manager:--node-monitor-grace-period=30s', // a heartbeat interval of 10 s, and time for a kubelet to restart
+  'controller-manager:--node-monitor-grace-period=30s', // covers the 10 s heartbeat interval plus a kubelet restart
   'controller-manager:--node-monitor-period=1s',
   'apiserver:--default-not-ready-toleration-seconds=2',
   'apiserver:--default-unreachable-toleration-seconds=2',
@@ -327,7 +327,10 @@ describe('fault tolerance under continuous writes', () => {
     assert.deepEqual(containerPids(name), pids);
   });
 
-  /** The example's containers on this kubelet's node. The runner's sandbox hides the processes of other clusters. */
+  /**
+   * The PIDs of the example app's containers on this kubelet's node. Scanning all of /proc is safe, because
+   * the test runner's sandbox hides other clusters' processes.
+   */
   function containerPids(kubelet: string): number[] {
     const node = `node-${kubelet.split('-')[1]}`;
     return readdirSync('/proc')
@@ -344,7 +347,7 @@ describe('fault tolerance under continuous writes', () => {
       .sort((a, b) => a - b);
   }
 
-  test('kill -9 of the load balancer: restarted, and components reconnect', async () => {
+  test('after kill -9, the load balancer is restarted and the components reconnect', async () => {
     const victim = await cluster.process(({ name }) => name === 'loadbalancer');
     const killedMs = performance.now();
     kill(victim);
@@ -396,7 +399,7 @@ describe('fault tolerance under continuous writes', () => {
     );
   });
 
-  test('kill -9 of everything at once, then up: all objects back, pods running again', async () => {
+  test('after kill -9 of all processes, flotilla up restores all objects and runs the pods again', async () => {
     await writer.stop();
     const before = (await cluster.kubectl(['get', 'deployments,replicasets,services,configmaps', '-A', '-o', 'name']))
       .split('\n')

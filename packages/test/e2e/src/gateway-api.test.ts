@@ -39,7 +39,7 @@ const object = (kind: string, name: string, spec: object, namespace?: string, ve
   spec,
 });
 
-describe('the Gateway API on a cluster of namespaces', () => {
+describe('the Gateway API on a local cluster', () => {
   let cluster: TestCluster;
   const kubectl = (...args: string[]) => cluster.kubectl(args);
   const apply = (...items: object[]) =>

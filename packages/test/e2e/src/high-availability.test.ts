@@ -115,7 +115,7 @@ vrrp_instance api {
 }
 `;
 
-  test('the tracked script decides which balancer has the virtual IP', async () => {
+  test("keepalived's track_script decides which load balancer holds the virtual IP", async () => {
     const haproxy = `-f ${write('haproxy.cfg', haproxyConfig())}`;
     await startBalancer('lb1', 'keepalived', `--keepalived-config ${write('lb1.conf', keepalivedConfig('lb1', 'lb2', 101))}`);
     await startBalancer(
@@ -193,7 +193,8 @@ vrrp_instance api {
     await until('the earlier write is readable', async () =>
       assert.match(await kubectl('get', 'service', 'hello', '-o=yaml'), /written: before/),
     );
-    // A new pod needs the store, an API server, the controller manager, the scheduler and a kubelet.
+    // Roll out a new pod, which proves that the store, an API server, the controller manager, the scheduler
+    // and a kubelet all work.
     const patch = {
       spec: {
         replicas: 1,
@@ -210,7 +211,7 @@ vrrp_instance api {
     });
   });
 
-  test('the lost control plane leaves every Service, so the client recovers and a namespace can be deleted', async () => {
+  test('the failed control plane is removed from all Service endpoints, so requests recover and a namespace can be deleted', async () => {
     const jsonpath = '{.items[*].endpoints[?(@.conditions.ready==true)].addresses[0]}';
     const selector = 'kubernetes.io/service-name in (kubernetes,kube-dns,gateway,metrics-server)';
     await until('each of the four Services has the two other control planes', async () => {

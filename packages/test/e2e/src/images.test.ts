@@ -40,7 +40,7 @@ after(async () => {
 });
 
 for (const who of ['a non-root user', 'root'] as const) {
-  describe(`images on a cluster of ${who}`, () => {
+  describe(`container images on a cluster run by ${who}`, () => {
     let user: OrdinaryUser | undefined;
     let cluster: TestCluster;
     const kubectl = (...args: string[]) => cluster.kubectl(args);
@@ -106,7 +106,9 @@ for (const who of ['a non-root user', 'root'] as const) {
       assert.match(names, /Hello from Flotilla! pod hello-\S+ on node-[12]/);
     });
 
-    test('three tiers find each other by name, and data on a node outlives its pod', { timeout: 180_000 }, async () => {
+    test('the three-tier example resolves its Services by DNS name, and data on a node outlives its pod', {
+      timeout: 180_000,
+    }, async () => {
       const manifest = await readFile(join(checkout, 'packages/examples/three-tiers.yaml'), 'utf8');
       await cluster.kubectl(['apply', '-f', '-'], { stdin: manifest });
       const request = (least: number) =>

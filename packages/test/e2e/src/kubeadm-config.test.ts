@@ -26,7 +26,7 @@ kind: KubeProxyConfiguration
 metricsBindAddress: 127.0.0.1:10300
 `;
 
-test('init applies a corrected kubeadm file, and nodes that join get its kubelet and proxy configurations', async (t) => {
+test('init succeeds once an invalid kubeadm configuration is fixed, and joining nodes get its kubelet and proxy settings', async (t) => {
   const machines = await TestMachines.start('cp1', 'n1');
   t.after(() => machines.end());
   const script = 'echo "$0" >/run/config && flotilla init --config /run/config --image-repository registry.example.com';
@@ -69,7 +69,7 @@ test('init applies a corrected kubeadm file, and nodes that join get its kubelet
   assert.equal(await get('..capacity.pods'), '42 42');
   assert.match(await get('.items[0].spec.taints'), /control-plane/);
 
-  // A node has no admin kubeconfig.
+  // Unset KUBECONFIG, because a real worker node has no admin kubeconfig.
   const onNode = (command: string) => machines.run('n1', ['sh', '-c', `unset KUBECONFIG; ${command}`]);
   assert.match((await onNode('flotilla upgrade plan')).stdout, /cp1 {2}\(control plane\)\n {2}n1$/m);
   assert.match((await onNode('flotilla token list')).stderr, /run this command on a control plane/);

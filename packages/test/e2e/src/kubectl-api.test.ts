@@ -103,14 +103,14 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     );
   });
 
-  test('auth can-i, whoami, reconcile; create token', async () => {
+  test('auth can-i, auth whoami and auth reconcile work, and create token issues a service account token', async () => {
     assert.match(await kubectl('auth', 'can-i', '--list'), /^\*\.\* +\[\] +\[\] +\[\*\]$/m);
     const robot = `--as=system:serviceaccount:${namespace}:robot`;
     assert.equal(await kubectl('auth', 'can-i', 'list', 'pods', robot), 'yes\n');
     assert.match(await fails('auth', 'can-i', 'list', 'secrets', robot), /^no\n/);
     if (version === '1.27') {
-      // kubectl 1.27 knows only the alpha and beta versions of this API, which Kubernetes does
-      // not serve either.
+      // `auth whoami` must fail, because kubectl 1.27 knows only the alpha and beta SelfSubjectReview APIs,
+      // which Kubernetes does not serve either.
       assert.match(await fails('auth', 'whoami'), /selfsubjectreviews API is not enabled/);
     } else {
       assert.match(await kubectl('auth', 'whoami'), /Username +kubernetes-admin\n/);
@@ -123,7 +123,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.deepEqual([claims.sub, claims.exp - claims.iat], [`system:serviceaccount:${namespace}:robot`, 600]);
   });
 
-  test('autoscale, expose and the set subcommands', async () => {
+  test('autoscale and expose succeed for a Deployment, and the set subcommands update their objects', async () => {
     assert.match(await kubectl('autoscale', 'deployment', 'web', '--min=1', '--max=3'), /autoscaled/);
     assert.match(await kubectl('expose', 'deployment', 'web', '--name=exposed'), /exposed/);
     for (const args of [
@@ -143,7 +143,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(await kubectl('get', 'rolebinding', 'reads', '-o', 'wide'), / u +/);
   });
 
-  test('rollout history, undo, pause, resume, restart; wait for a JSON path', async () => {
+  test('rollout history, undo, pause, resume and restart work, as does wait --for=jsonpath', async () => {
     await kubectl('rollout', 'status', 'deploy/web', '--timeout=30s');
     assert.match(await kubectl('rollout', 'history', 'deploy/web'), /^REVISION +CHANGE-CAUSE\n1 +<none>\n2 +<none>/m);
     assert.match(await kubectl('rollout', 'history', 'deploy/web', '--revision=1'), /Image:\s+none/);
@@ -158,7 +158,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(await kubectl('wait', 'deploy/web', `--for=${image}=none`, '--timeout=10s'), /condition met/);
   });
 
-  test('apply: diff, dry run, kustomize, prune', async () => {
+  test('diff works, and apply supports dry runs, kustomize and pruning', async () => {
     write('cm.yaml', configMap('base', '1'));
     write('kustomization.yaml', 'namePrefix: k-\nresources: [cm.yaml]\nconfigMapGenerator: [{name: gen, literals: [x=y]}]\n');
     const folder = join(cluster.stateDir, namespace);
@@ -191,7 +191,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.notEqual(await uid(), first);
   });
 
-  test('taint, cordon, drain; top has no metrics; cluster-info dump; events', async () => {
+  test('taint, drain, uncordon, cluster-info dump and events succeed, and top fails without a Metrics API', async () => {
     assert.match(await kubectl('taint', 'node', 'node-1', 'a=b:NoSchedule'), /tainted/);
     assert.match(await kubectl('taint', 'node', 'node-1', 'a-'), /untainted/);
     assert.match(await kubectl('drain', 'node-1', '--timeout=20s'), /node-1 cordoned[\s\S]*drained/);
@@ -229,7 +229,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     await kubectl('uncordon', 'node-1');
   });
 
-  test('get --watch --output-watch-events; wait for a creation and a deletion', async () => {
+  test('get --watch --output-watch-events prints events, and wait detects a creation and a deletion', async () => {
     const watching = spawn(path, ['-n', namespace, 'get', 'cm', '-l', 'seen=yes', '--watch', '--output-watch-events'], {
       env: { ...process.env, KUBECONFIG: cluster.kubeconfig },
     });
@@ -256,7 +256,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     }
   });
 
-  test('apply --prune --applyset', async () => {
+  test('apply --prune --applyset deletes an object that was removed from the manifest', async () => {
     const applySet = async (...names: readonly string[]) => {
       const file = write('set.yaml', names.map((name) => configMap(name, '1')).join('---\n'));
       const args = ['-n', namespace, 'apply', '-f', file, '--prune', '--applyset=configmap/parent', '--server-side'];
@@ -266,7 +266,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.equal(await applySet('in'), 'configmap/in serverside-applied\nconfigmap/out pruned\n');
   });
 
-  test('scale with a precondition, status patch and edit, raw paths, impersonation and client-only commands', async () => {
+  test('scale --current-replicas, --subresource=status, --raw, impersonation and client-only commands work', async () => {
     await kubectl('create', 'deployment', 'part', '--image=none', '--replicas=0');
     assert.match(await fails('scale', 'deploy/part', '--current-replicas=3', '--replicas=1'), /Expected replicas to be 3, was 0/);
     await kubectl('scale', 'deploy/part', '--current-replicas=0', '--replicas=0');

@@ -200,7 +200,7 @@ function extended({ path }: KubectlBinary, number: number): void {
     );
   });
 
-  test('certificate: approve and deny', async () => {
+  test('certificate approve and deny mark a pending CSR as Approved and Denied', async () => {
     for (const verb of ['approve', 'deny'] as const) {
       const name = `${verb}-${randomUUID()}`;
       const { file } = await signingRequest(name, `/O=sailors/CN=${name}`, 'example.com/port');

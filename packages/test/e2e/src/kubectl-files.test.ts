@@ -98,7 +98,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(await kubectl('delete', '-k', folder()), /deleted/);
   });
 
-  test('create: a Job from a CronJob, a TLS Secret, with dry run, and for a later apply', async () => {
+  test('create supports job --from=cronjob, secret tls, --dry-run=server, and saving the configuration for apply', async () => {
     const tls = ['-keyout', join(folder(), 'k'), '-out', join(folder(), 'c'), '-subj', '/CN=x', '-nodes', '-newkey', 'ec'];
     await output('openssl', ['req', '-x509', '-pkeyopt', 'ec_paramgen_curve:prime256v1', ...tls]);
     await kubectl('create', 'secret', 'tls', 'pair', `--cert=${join(folder(), 'c')}`, `--key=${join(folder(), 'k')}`);
@@ -119,7 +119,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(await kubectl('apply', '--validate=ignore', '-f', file), /saved (?:unchanged|configured)/);
   });
 
-  test('label and annotate: overwrite, remove, --resource-version and --all', async () => {
+  test('label and annotate support --overwrite, key removal, --resource-version and --all', async () => {
     for (const name of ['l-1', 'l-2']) await kubectl('create', 'cm', name);
     await kubectl('label', 'cm', 'l-1', 'l-2', 'tier=web', 'seen=yes');
     assert.match(await fails('label', 'cm', 'l-1', 'tier=db'), /'tier' already has a value \(web\), and --overwrite is false/);
@@ -137,7 +137,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.match(await kubectl('delete', 'cm', '-l', 'tier in (web,db)'), /"l-1" deleted[^\n]*\nconfigmap "l-2" deleted/);
   });
 
-  test('replace with a stale object; patch from a file and through a subresource', async () => {
+  test('replace rejects a stale object, and patch works from a file and on a subresource', async () => {
     await kubectl('create', 'deployment', 'parts', '--image=none', '--replicas=0');
     const stale = write('stale.yaml', await kubectl('get', 'deploy', 'parts', '-o', 'yaml'));
     const file = write(
@@ -162,7 +162,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     assert.doesNotMatch(await kubectl('set', 'env', 'deploy/parts', '--list'), /A=1/);
   });
 
-  test('events filtered by object and by type, and events of a cordoned node', async () => {
+  test('events can be filtered by object and by type, and cordoning a node emits an event', async () => {
     await kubectl('create', 'deployment', 'told', '--image=none', '--replicas=1');
     await eventually('the Deployment has a scaling event', async () =>
       assert.match(await kubectl('events', '--for=deployment/told'), /Normal +ScalingReplicaSet +Deployment\/told +Scaled up/),
@@ -183,7 +183,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     await kubectl('uncordon', 'node-1');
   });
 
-  test('rollout: supported and unsupported subcommands for a DaemonSet and a StatefulSet', async () => {
+  test('rollout subcommands work on a DaemonSet and a StatefulSet, and the unsupported ones fail', async () => {
     const metadata = { name: 'rolled' };
     const template = { metadata: { labels: { app: 'rolled' } }, spec: { containers: [{ name: 'c', image: 'one' }] } };
     const common = { selector: { matchLabels: { app: 'rolled' } }, template };
@@ -202,7 +202,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     }
   });
 
-  test('api-resources by verb and scope, api-versions, and can-i for paths and subresources', async () => {
+  test('api-resources filters by verb and scope, api-versions lists versions, and can-i checks paths and subresources', async () => {
     const listed = await kubectl('api-resources', '--namespaced=false', '--verbs=list,watch', '-o', 'wide', '--sort-by=name');
     assert.match(listed, /^nodes +no +v1 +false +Node +create,delete,deletecollection,get,list,patch,update,watch *$/m);
     assert.doesNotMatch(listed, /^pods /m);

@@ -152,7 +152,7 @@ function streams({ path, version }: KubectlBinary): void {
     assert.equal(await succeeds(['logs', '--previous', 'restarts']), 'run\nbye\n');
   });
 
-  test('logs of several pods and containers, and limited by time', async () => {
+  test('logs reads several pods and containers by selector, and limits the output by time', async () => {
     const both = ['logs', '-l', 'app=talks'];
     const lines = async (...args: readonly string[]) => (await succeeds(args)).trimEnd().split('\n').sort();
     await eventually('both pods have logged all lines', async () =>
@@ -175,7 +175,7 @@ function streams({ path, version }: KubectlBinary): void {
     assert.equal(await succeeds(['logs', 'talks-2', '--ignore-errors', '-c', 'b']), 'other 2\n');
   });
 
-  test('debug: a container joins the pod, with its own log and exec', async () => {
+  test('debug adds an ephemeral container that supports logs and exec', async () => {
     const name = `debugger-${version.replace('.', '-')}`;
     await succeeds([
       'debug',

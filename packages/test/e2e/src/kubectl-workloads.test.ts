@@ -41,7 +41,7 @@ const job = (command: readonly string[]) => ({
   template: { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: toolsImage, command }] } },
 });
 
-test('a StatefulSet rolls out, and back', async () => {
+test('a StatefulSet completes a rolling update and a rollback', async () => {
   await apply(apps('StatefulSet', 'row', { replicas: 2, serviceName: 'row' }));
   await kubectl('rollout', 'status', 'sts/row', '--timeout=60s');
   await kubectl('set', 'image', 'sts/row', 'c=flotilla/pause:2');

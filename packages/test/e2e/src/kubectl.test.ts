@@ -42,7 +42,7 @@ function verbs({ path }: KubectlBinary): void {
       assert.equal(await kubectl('get', object, '-o', `jsonpath=${path}`), value),
     );
 
-  test('version, cluster-info, api-resources', async () => {
+  test('version, cluster-info and api-resources report the server version, URL and resources', async () => {
     assert.equal(/Server Version: .*?(v1\.\d+\.\d+)/.exec(await kubectl('version'))?.[1], kubernetesRelease.tag);
     assert.match(await kubectl('cluster-info'), new RegExp(`Kubernetes control plane.* is running at .*${cluster.apiUrl}`));
     const resources = await kubectl('api-resources');
@@ -56,7 +56,7 @@ function verbs({ path }: KubectlBinary): void {
     assert.match(await kubectl('api-versions'), /^apps\/v1$/m);
   });
 
-  test('get nodes -o wide', async () => {
+  test('get nodes -o wide prints the standard columns, with every node Ready', async () => {
     const lines = (await kubectl('get', 'nodes', '-o', 'wide')).trim().split('\n');
     assert.match(
       lines[0]!,
@@ -67,7 +67,7 @@ function verbs({ path }: KubectlBinary): void {
       assert.match(line, new RegExp(`^node-${i + 1} +Ready +.*${await nodeIp(i + 1)} `));
   });
 
-  test('apply, rollout status, get all, describe', async () => {
+  test('apply creates the example, and rollout status, get all and describe show it running', async () => {
     assert.match(await kubectl('apply', '-f', hello), /deployment\.apps\/hello created\nservice\/hello created/);
     assert.match(
       await kubectl('rollout', 'status', 'deployment/hello', '--timeout=60s'),
@@ -91,7 +91,7 @@ function verbs({ path }: KubectlBinary): void {
     assert.match(await kubectl('describe', 'node', 'node-1'), /Ready +True[\s\S]*Non-terminated Pods/);
   });
 
-  test('get -o yaml, json, jsonpath', async () => {
+  test('get prints objects as YAML, as JSON and by JSONPath', async () => {
     assert.match(await kubectl('get', 'service', 'hello', '-o', 'yaml'), /^apiVersion: v1\nkind: Service\nmetadata:\n/);
     assert.equal(JSON.parse(await kubectl('get', 'deployment', 'hello', '-o', 'json')).spec.replicas, 3);
     assert.equal(await kubectl('get', 'deployment', 'hello', '-o', 'jsonpath={.status.readyReplicas}'), '3');
@@ -116,7 +116,7 @@ function verbs({ path }: KubectlBinary): void {
     }
   });
 
-  test('create, label, annotate, patch, edit, delete', async () => {
+  test('a ConfigMap can be created, labeled, annotated, patched, edited and deleted', async () => {
     assert.equal(await kubectl('create', 'configmap', 'notes', '--from-literal=a=1'), 'configmap/notes created\n');
     assert.match(await fails('create', 'configmap', 'notes'), /configmaps "notes" already exists/);
     assert.equal(await kubectl('label', 'configmap', 'notes', 'tier=web'), 'configmap/notes labeled\n');
@@ -143,7 +143,7 @@ function verbs({ path }: KubectlBinary): void {
     assert.match(await fails('get', 'configmap', 'notes'), /Error from server \(NotFound\): configmaps "notes" not found/);
   });
 
-  test('logs and logs -f', async () => {
+  test('logs prints the log of a pod, and logs -f follows new lines', async () => {
     const [pod] = await podNames();
     const following = spawn(path, ['logs', '-f', pod!], { env: { ...process.env, KUBECONFIG: cluster.kubeconfig } });
     let followed = '';
@@ -165,7 +165,7 @@ function verbs({ path }: KubectlBinary): void {
     assert.match(await kubectl('logs', pod!, '--tail=1', '--timestamps'), /^\d{4}-\d\d-\d\dT\S+Z \S.*\n$/);
   });
 
-  test('scale to 6 and to 0', async () => {
+  test('scale takes a Deployment up to 6 pods and down to 0', async () => {
     assert.equal(await kubectl('scale', 'deployment', 'hello', '--replicas=6'), 'deployment.apps/hello scaled\n');
     await becomes('deployment/hello', '{.status.readyReplicas}', '6');
     assert.equal((await podNames()).length, 6);
@@ -223,7 +223,7 @@ function verbs({ path }: KubectlBinary): void {
     await kubectl('delete', 'pod', 'once', 'unknown');
   });
 
-  test('a container that dies is started again, with its back-off counted', async () => {
+  test('a crashing container is restarted, and get pod shows its restart count', async () => {
     await kubectl('run', 'dies', `--image=${toolsImage}`, '--command', '--', 'sh', '-c', 'sleep 0.2; exit 1');
     await eventually('the container has restarted', async () => {
       assert.match(await kubectl('get', 'pod', 'dies', '--no-headers'), /dies +\d\/1 +(Error|CrashLoopBackOff|Running) +[1-9]/);

@@ -7,7 +7,7 @@ export interface Acknowledged {
   readonly name: string;
   readonly uid: string;
   readonly resourceVersion: string;
-  /** performance.now() of the answer. */
+  /** The `performance.now()` time at which the response arrived. */
   readonly atMs: number;
 }
 
@@ -87,7 +87,8 @@ export class AcknowledgedWriter {
       } catch (error) {
         if (signal.aborted) return;
         this.failures.push(errorMessage(error));
-        // Unknown outcome: the next write has another name, so nothing is written twice. A refused connection must not spin.
+        // Pause, so that a refused connection causes no busy loop. The failed write may have been applied, so
+        // the next one uses a new name.
         await new Promise((resolve) => setTimeout(resolve, 10));
       }
     }

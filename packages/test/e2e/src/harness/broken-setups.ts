@@ -4,7 +4,7 @@ export interface BrokenSetup {
   readonly ask: string;
   readonly cause: RegExp;
   readonly objects?: readonly object[];
-  /** Running the printed command must remove the finding. */
+  /** If true, the test runs the fix command that `flotilla why` prints, and expects the problem to disappear. */
   readonly isFixable?: true;
 }
 
@@ -99,9 +99,12 @@ const memory = (amount: string) => podSpec({ resources: { requests: { memory: am
 const probe = { periodSeconds: 1, failureThreshold: 1 };
 const toDns = { ports: [{ port: 53, protocol: 'UDP' }] };
 
-/** These cases require the example application, and that the namespace "stuck" is being deleted. */
+/**
+ * The misconfigurations that `flotilla why` must diagnose. They require the example application, and that the
+ * namespace "stuck" is being deleted.
+ */
 export const brokenSetups: readonly BrokenSetup[] = [
-  // Scheduling
+  // Scheduling failures.
   {
     ask: 'big',
     cause: /^Pod big requests 6400 cpu, but the largest node has \d+m? /,
@@ -128,7 +131,7 @@ export const brokenSetups: readonly BrokenSetup[] = [
     cause: /^DaemonSet gpu runs nowhere: .* nodeSelector gpu=true/,
     objects: [workload('DaemonSet', 'gpu', podSpec({}, { nodeSelector: { gpu: 'true' } }))],
   },
-  // Storage
+  // Storage problems.
   { ask: 'pvc/rwx', cause: /^StorageClass "gp2" of PersistentVolumeClaim rwx does not exist/, objects: [claim('rwx', 'gp2')] },
   {
     ask: 'sts/db',
@@ -140,7 +143,7 @@ export const brokenSetups: readonly BrokenSetup[] = [
     cause: /^PersistentVolumeClaim "data" does not exist/,
     objects: [pod('noclaim', ...mounts({ persistentVolumeClaim: { claimName: 'data' } }))],
   },
-  // Configuration
+  // Configuration errors.
   {
     ask: 'nosecret',
     cause: /^Secret "db" does not exist in namespace default$/,
@@ -164,7 +167,7 @@ export const brokenSetups: readonly BrokenSetup[] = [
     cause: /^Container c of pod root cannot start: container's runAsUser breaks non-root policy/,
     objects: [pod('root', { securityContext: { runAsNonRoot: true, runAsUser: 0 } })],
   },
-  // Images
+  // Container image problems.
   {
     ask: 'nopull',
     cause: /^Image "127.0.0.1:1\/none:1" cannot be pulled: .*connection refused/,
@@ -180,7 +183,7 @@ export const brokenSetups: readonly BrokenSetup[] = [
     cause: /^"127.0.0.1:1\/MyApp" is not a valid image name/,
     objects: [pod('upper', { image: '127.0.0.1:1/MyApp' })],
   },
-  // Containers
+  // Container failures.
   {
     ask: 'crash',
     cause: /^Container c of pod crash exits with code 3: cannot connect to db:5432$/,
@@ -213,7 +216,7 @@ export const brokenSetups: readonly BrokenSetup[] = [
     cause: /^Container c of pod killed is restarted by its liveness probe: .*:82/,
     objects: [pod('killed', { livenessProbe: { ...probe, tcpSocket: { port: 82 } } })],
   },
-  // Workloads
+  // Problems with workload resources.
   {
     ask: 'cronjob/cj',
     cause: /^CronJob cj is suspended/,
@@ -256,7 +259,7 @@ export const brokenSetups: readonly BrokenSetup[] = [
       }),
     ],
   },
-  // Admission
+  // Admission failures.
   {
     ask: 'deploy/greedy -n quota',
     cause: /^ResourceQuota small is exceeded: requested: requests.memory=200Mi.*limited: requests.memory=100Mi/,
@@ -282,7 +285,7 @@ export const brokenSetups: readonly BrokenSetup[] = [
     cause: /^Admission webhook check.example.com blocks requests: its Service default\/checker does not exist/,
     objects: [workload('Deployment', 'app.hooked')],
   },
-  // Networking
+  // Networking problems.
   {
     ask: 'svc/wrongport',
     cause: /^Service wrongport forwards port 80 to targetPort 9999, but nothing listens there/,
@@ -349,7 +352,7 @@ export const brokenSetups: readonly BrokenSetup[] = [
     cause: /^NetworkPolicy default\/outer blocks egress .* on TCP port 8080$/,
     objects: [pod('outer'), policy('outer', 'outer', { policyTypes: ['Egress'], egress: [toDns, { ports: [{ port: 80 }] }] })],
   },
-  // The cases below take longest to become visible.
+  // These cases come last, because their symptoms take longest to appear.
   { ask: 'ns/stuck', cause: /^ConfigMap held cannot be deleted: no controller has removed its finalizer example.com\/backup$/ },
   {
     ask: 'orphan',
@@ -363,7 +366,10 @@ export const brokenSetups: readonly BrokenSetup[] = [
   },
 ];
 
-/** Needs memory cgroups, which only root has everywhere. */
+/**
+ * A pod that exceeds its memory limit. This case is separate, because it needs memory cgroups, which a
+ * non-root user may lack.
+ */
 export const outOfMemory: BrokenSetup = {
   ask: 'oom',
   cause: /^Container c of pod oom exceeds its memory limit of 60Mi$/,

@@ -35,11 +35,14 @@ export interface ClusterOptions {
   readonly bare?: boolean;
   /** Starts the dashboard, an extra process that few tests need. */
   readonly dashboard?: boolean;
-  /** `controller-manager:--node-monitor-grace-period=6s` */
+  /** Extra component flags, each as `component:flag`, such as `controller-manager:--node-monitor-grace-period=6s`. */
   readonly componentArgs?: readonly string[];
   /** Additional flags for `up`. */
   readonly upArgs?: readonly string[];
-  /** `namespaces`: hosts with networks of their own, whose pods run images. Without it, hosts are loopback addresses. */
+  /**
+   * `namespaces` gives each host a Linux network namespace, and pods run container images. If omitted, hosts
+   * are loopback addresses.
+   */
   readonly hosts?: 'namespaces';
   /** The user who runs the cluster; defaults to the test's user. */
   readonly user?: OrdinaryUser;
@@ -73,7 +76,7 @@ export class TestCluster {
   readonly #clients: ApiClient[] = [];
   #credentials: Promise<readonly string[]> | undefined;
 
-  /** Set in a view of a shared cluster. */
+  /** The Kubernetes namespace that this handle uses, if it came from `createNamespace` on a shared cluster. */
   readonly #namespace: string | undefined;
   #stopPrinting = (): void => {};
 
@@ -90,7 +93,7 @@ export class TestCluster {
   static async start(options: ClusterOptions = {}): Promise<TestCluster> {
     const stateDir = await mkdtemp(join(tmpdir(), 'flotilla-e2e-'));
     if (options.user !== undefined) await options.user.own(stateDir);
-    const octet = 100 + Math.floor(Math.random() * 30) * 4; // even, so that it can start a /15
+    const octet = 100 + Math.floor(Math.random() * 30) * 4; // the octet is even, so that it can start a /15 CIDR
     const ranges = { octet, apiPort: 16_000 + octet };
     const { code, stdout, stderr } = await runFlotilla(options.user, upArgs(stateDir, ranges, options));
     const cluster = new TestCluster(stateDir, ranges, options, stdout);
@@ -103,7 +106,11 @@ export class TestCluster {
     return cluster;
   }
 
-  /** @returns a view of the cluster whose kubeconfig selects a new namespace, and whose `wipe` deletes that namespace */
+  /**
+   * Creates a Kubernetes namespace.
+   * @returns a handle to the same cluster whose kubeconfig selects that namespace, and whose `wipe` deletes
+   * only that namespace
+   */
   async createNamespace(name: string): Promise<TestCluster> {
     const view = new TestCluster(this.stateDir, this.#ranges, this.#options, this.upOutput, name);
     const config = readFileSync(this.kubeconfig, 'utf8').replace(/^( +)user: \S+$/m, `$&\n$1namespace: ${name}`);
@@ -155,7 +162,7 @@ export class TestCluster {
         if (sick.length > 0) throw new Error(sick.map(({ name }) => name).join(', '));
       },
       90_000,
-    ); // a process that lost its lease exits, and restarts after a backoff
+    ); // The timeout is long, because a process that lost its leader Lease exits and restarts after a backoff.
   }
 
   /**
@@ -191,7 +198,10 @@ export class TestCluster {
     return { code: Number(text.slice(cut + 1)), body: text.slice(0, cut) };
   }
 
-  /** Flags that make curl trust the cluster and be its administrator. The files are written once: a curl may be reading them. */
+  /**
+   * The curl flags for the cluster's CA and the admin client certificate. Their files are written only once,
+   * because a running curl may be reading them.
+   */
   curlCredentials(): Promise<readonly string[]> {
     this.#credentials ??= this.#writeCredentials();
     return this.#credentials;
@@ -233,7 +243,7 @@ export class TestCluster {
     await eventually(`namespace ${name} is deleted`, isGone, 60_000);
   }
 
-  /** Stops the cluster and deletes its directory. A view deletes only its namespace. */
+  /** Stops the cluster and deletes its directory. On a handle from `createNamespace`, deletes only that namespace. */
   async wipe(): Promise<void> {
     const closeClients = () => Promise.all(this.#clients.map((client) => client.close()));
     if (this.#namespace !== undefined) return this.#deleteNamespace(this.#namespace).finally(closeClients);

@@ -10,7 +10,7 @@ export interface CommandOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly stdin?: string;
   readonly cwd?: string;
-  /** Killed after this long. */
+  /** The command is killed if it runs longer than this. */
   readonly timeoutMs?: number;
 }
 
@@ -44,7 +44,7 @@ export function run(program: string, args: readonly string[], options: CommandOp
       clearTimeout(timer);
       resolve({ code, stdout, stderr });
     });
-    child.stdin.on('error', () => {}); // a program that does not read its input closes it
+    child.stdin.on('error', () => {}); // ignore EPIPE from a program that does not read its input
     child.stdin.end(options.stdin ?? '');
   });
 }

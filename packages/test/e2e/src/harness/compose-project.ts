@@ -14,7 +14,8 @@ export class ComposeProject {
   readonly directory = mkdtempSync(join(tmpdir(), 'flotilla clone-'));
   readonly engine = new DockerEngine();
   readonly #options = {
-    // Compose's built-in builder supports `network: host`; with Bake, Compose has no way to pass `--allow=network.host`.
+    // Disable Bake, because the build uses `network: host` and Compose cannot pass `--allow=network.host` to
+    // Bake. Its built-in builder needs no such flag.
     env: { ...this.engine.env, BASE_IMAGE: baseImage, COMPOSE_BAKE: 'false' },
     cwd: this.directory,
     timeoutMs,
@@ -39,7 +40,7 @@ export class ComposeProject {
     await this.engine.start('test');
   }
 
-  /** A substitute for the public image. */
+  /** Imports a local replacement for the public busybox image. */
   async #importBusybox(): Promise<void> {
     const bin = join(this.directory, '.busybox/bin');
     cpSync(findProgram('busybox')!, join(bin, 'busybox'), { dereference: true });

@@ -26,9 +26,7 @@ const denyAll = {
   spec: { podSelector: { matchLabels: isolatedLabels }, policyTypes: ['Ingress', 'Egress'] },
 };
 
-/**
- * A script that tries to connect from its start for two seconds, and prints whether it got through.
- */
+/** A script that tries to connect to `ip` during its first two seconds, and prints whether it succeeded. */
 const connectScript = (ip: string) => `
   const { connect } = require('node:net');
   const end = Date.now() + 2000;

@@ -17,7 +17,7 @@ import { eventually, findProgram, onHostNetwork } from '@flotilla/testing';
 import { output } from './command.js';
 
 const stopMs = 60_000;
-/** dockerd and containerd create these regardless of their flags. */
+/** Host paths that dockerd and containerd create regardless of their flags, and that therefore need cleaning up. */
 const fixedPaths = ['/etc/docker/key.json', '/opt/containerd', '/run/docker'];
 
 /** A private Docker engine with its data in a temporary directory. */
@@ -59,7 +59,7 @@ export class DockerEngine {
     const [command, args] =
       network === 'host' ? onHostNetwork('dockerd', [...flags, '--iptables=false', '--ip-forward=false']) : ['dockerd', flags];
     const log = openSync(path('log'), 'a');
-    // The engine's mounts disappear with its mount namespace.
+    // Run dockerd in its own mount namespace, so that its mounts disappear when it exits.
     this.#daemon = spawn('unshare', ['--mount', command, ...args], { stdio: ['ignore', log, log] });
     closeSync(log);
     try {

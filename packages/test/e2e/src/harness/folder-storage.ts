@@ -10,7 +10,7 @@ const finalizer = 'external-attacher/folders';
 
 export const folderDriver = 'folders.example.com';
 
-/** The objects that the driver's manifest has. */
+/** The API objects that install the test CSI driver, such as its CSIDriver and StorageClass. */
 export const folderManifest: readonly object[] = [
   {
     apiVersion: 'storage.k8s.io/v1',
@@ -46,7 +46,8 @@ export class FolderStorage {
     mkdirSync(dataDir, { recursive: true });
     const kubelets = (await cluster.processes()).filter(({ component }) => component === 'kubelet');
     const drivers = kubelets.map(({ name, pid }) => {
-      // The kubelet must see the driver's mounts, as it does with a driver pod's bidirectional propagation.
+      // Run the CSI driver's commands in the kubelet's mount namespace, so that the kubelet sees its mounts,
+      // as it would with Bidirectional mount propagation.
       const run = (command: readonly string[]) => runHere(['nsenter', `--target=${pid}`, '--mount', '--pid', '--', ...command]);
       return new FolderDriver({
         name: folderDriver,

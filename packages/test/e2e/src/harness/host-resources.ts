@@ -14,7 +14,7 @@ export interface HostResources {
   readonly processes: number;
 }
 
-/** Requires root and a cluster whose hosts are namespaces. */
+/** Counts the host resources that the cluster holds. Requires root and a cluster whose hosts are Linux namespaces. */
 export async function countHostResources(cluster: TestCluster): Promise<HostResources> {
   const kubelets = (await cluster.processes()).filter(({ component }) => component === 'kubelet');
   const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);

@@ -6,7 +6,7 @@ import { findProgram } from '@flotilla/testing';
 /** One kubectl binary of this machine. */
 export interface KubectlBinary {
   readonly path: string;
-  /** `1.27`. */
+  /** The kubectl's major and minor version, such as `1.27`. */
   readonly version: string;
 }
 
@@ -32,7 +32,8 @@ export function kubectlBinaries(): readonly KubectlBinary[] {
     )
     .sort((a, b) => Number(a.version.slice(2)) - Number(b.version.slice(2)));
   const [first = 'kubectl'] = installed;
-  // A kubectl with versioned binaries next to it only dispatches to them, at the cost of a request.
+  // Prefer the newest versioned binary next to `kubectl`, because such a `kubectl` is only a dispatcher that
+  // costs an extra API request.
   const newest = versioned.findLast(({ path }) => dirname(path) === dirname(realpathSync(first))) ?? {
     path: first,
     version: `1.${kubectlMinor()}`,

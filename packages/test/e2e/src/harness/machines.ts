@@ -16,7 +16,7 @@ interface Machine {
   readonly holder: Holder;
 }
 
-/** The pause process that keeps a set of namespaces alive as their PID 1. */
+/** The pause process that keeps a set of Linux namespaces alive as their PID 1. */
 interface Holder {
   readonly launcher: ChildProcess;
   readonly pid: number;
@@ -47,7 +47,10 @@ export class TestMachines {
   readonly #bridge: Holder;
   readonly #machines: Map<string, Machine>;
   readonly #cgroup: string;
-  /** Mounted from outside, so that they outlive their machines. */
+  /**
+   * The mount points of the machines' small disks. They are mounted outside the machines' mount namespaces,
+   * so that they survive a reboot.
+   */
   readonly #disks: string[] = [];
   readonly #stopPrinting = printOnFailure(async () =>
     [...this.#machines.keys()]
@@ -97,7 +100,7 @@ export class TestMachines {
     const home = join(this.#folder, 'laptop');
     const passwd = join(home, 'passwd');
     mkdirSync(home, { recursive: true });
-    // ssh writes known_hosts to the home directory in /etc/passwd, regardless of HOME.
+    // Override root's home directory in /etc/passwd, because ssh writes known_hosts there regardless of HOME.
     writeFileSync(passwd, readFileSync('/etc/passwd', 'utf8').replace(/^(root:.*:)[^:]*(:[^:]*)$/m, `$1${home}$2`));
     const script = `mount --make-rprivate /; mount --bind ${passwd} /etc/passwd; exec "$@"`;
     const inBridge = [`--target=${this.#bridge.pid}`, '--net', '--', 'unshare', '--mount', 'sh', '-ec', script, 'sh'];
@@ -235,7 +238,7 @@ export class TestMachines {
     return ['nsenter', `--target=${this.#bridge.pid}`, '--net', '--'];
   }
 
-  /** Cuts the network first, so that no peer gets a RST. */
+  /** Simulates a power loss. The network is disconnected first, so that no peer receives a TCP RST. */
   async powerOff(name: string): Promise<void> {
     await this.connected(name, false);
     await kill(this.#find(name).holder);
@@ -285,10 +288,12 @@ async function boot(folder: string, bridge: Holder, name: string, address: strin
   const inBridge = ['nsenter', `--target=${bridge.pid}`, '--net', '--'];
   const mounts = `mount --bind ${folder}/${name}/lib /var/lib; mount --bind ${folder}/${name}/run /run`;
   const namespaces = ['--net', '--mount', '--uts', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
-  const logs = `mkdir -p ${folder}/${name}/log; mount --bind ${folder}/${name}/log /var/log`; // kubelets write /var/log/pods
-  const script = `hostname ${name}; ${mounts}; ${logs}; exec env --ignore-signal=CHLD sleep infinity`; // reaps orphans
+  // a private /var/log, because kubelets write /var/log/pods
+  const logs = `mkdir -p ${folder}/${name}/log; mount --bind ${folder}/${name}/log /var/log`;
+  // with SIGCHLD ignored, this PID 1 leaves no zombies
+  const script = `hostname ${name}; ${mounts}; ${logs}; exec env --ignore-signal=CHLD sleep infinity`;
   const holder = await hold([...inBridge, 'unshare', ...namespaces, 'sh', '-c', script]);
-  // The kernel removes the links of a powered-off machine asynchronously, so one may still exist.
+  // Delete any old veth link first, because the kernel removes those of a powered-off machine asynchronously.
   const link = `link add ${name} type veth peer name eth0 netns ${holder.pid}`;
   await shell(inBridge, `ip link del ${name} 2>/dev/null || true; ip ${link}; ip link set ${name} master br0 up`);
   const inMachine = ['nsenter', `--target=${holder.pid}`, '--net', '--'];

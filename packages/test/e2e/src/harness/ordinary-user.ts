@@ -11,7 +11,7 @@ export class OrdinaryUser {
   }
 
   static async make(name: string): Promise<OrdinaryUser> {
-    await run('userdel', ['--remove', name]); // left over from a killed test
+    await run('userdel', ['--remove', name]); // remove the account if a killed test left it behind
     await output('useradd', ['--create-home', '--shell', '/bin/sh', name]);
     const ranges = await output('sh', ['-c', `grep -c "^${name}:" /etc/subuid /etc/subgid || true`]);
     if (!/subuid:[1-9]/.test(ranges))

@@ -99,7 +99,7 @@ class Link {
       [this.#target, dialler],
     ] as const) {
       socket.setNoDelay(true);
-      socket.on('error', () => {}); // 'close' follows
+      socket.on('error', () => {}); // errors need no handling, because a 'close' event follows
       socket.on('close', () => other.destroy());
     }
     dialler.on('data', (chunk: Buffer) => this.#fromDialler(chunk));

@@ -47,7 +47,7 @@ async function queryOnFlow(): Promise<void> {
 
 async function fetchText(get: typeof httpsGet, options: object): Promise<string> {
   const request = get({ ...options, agent: false, signal: AbortSignal.timeout(timeoutMs) });
-  request.on('error', () => {}); // reported by `once`, or later by the response
+  request.on('error', () => {}); // prevent an uncaught error; the awaits below report the failure
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   const body = await text(response);
   if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}: ${body}`);
@@ -64,7 +64,10 @@ async function top(): Promise<void> {
   if (items.length === 0) throw new Error('no node has metrics');
 }
 
-/** Records from the first success on: until then the pod's own Service may not be set up. */
+/**
+ * Sends a request periodically and logs each result. Failures before the first success are omitted, because
+ * the pod's own Service may not be set up yet.
+ */
 function repeat(probe: string, periodMs: number, request: () => Promise<unknown>): void {
   let hasSucceeded = false;
   setInterval(async () => {

@@ -19,7 +19,7 @@ export const recordDelayMs = 2_500;
 export interface ProbeResult {
   readonly node: string;
   readonly probe: Probe;
-  /** Wall-clock time: all hosts of a test share one kernel. */
+  /** When the request started, in wall-clock time, which is comparable across hosts because they share one kernel. */
   readonly startedMs: number;
   readonly error?: string;
 }
@@ -74,7 +74,7 @@ function daemonSet(namespace: string, node: string, witness: string): object {
     name: 'client',
     image: 'flotilla/hello',
     command: ['node', '/agent/pod-client.mjs'],
-    // A BestEffort pod gets almost no CPU time on a busy machine, and would report that as timeouts.
+    // Request CPU, because a BestEffort pod gets almost none on a busy machine and would report false timeouts.
     resources: { requests: { cpu: '500m' } },
     env: [
       { name: 'NODE_NAME', value: node },

@@ -13,7 +13,7 @@ const configFile = join(checkout, 'packages/examples/prometheus/prometheus.yml')
 /** The values that the example configuration leaves for the user to fill in. */
 interface PrometheusOptions {
   readonly apiUrl: string;
-  /** The test cluster's addresses, by those of the default cluster that they replace. */
+  /** Maps each default address in the example Prometheus configuration to the test cluster's address. */
   readonly addresses: Readonly<Record<string, string>>;
   /** The contents of the files in the configuration's directory. */
   readonly files: Readonly<Record<'ca.crt' | 'token', string>>;

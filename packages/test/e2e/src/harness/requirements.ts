@@ -3,7 +3,7 @@ import { kubectlMinor } from './kubectl.js';
 
 const oldestMinor = 27;
 
-/** Debian 12 has 1.20, which lacks many commands and flags. */
+/** Requires a recent kubectl, because Debian 12's version 1.20 lacks many commands and flags. */
 export const recentKubectl: Requirement = feature(`kubectl 1.${oldestMinor} or newer`, () => kubectlMinor() >= oldestMinor);
 
 const isRoot = rootUser() === undefined;
@@ -14,11 +14,14 @@ const trial = [
   `mount -t overlay probe -o lowerdir=/mnt/lower,upperdir=/mnt/upper,workdir=/mnt/work${isRoot ? '' : ',userxattr'} /mnt`,
 ].join(' && ');
 const namespaces = [...(isRoot ? [] : ['--map-root-user']), '--net', '--pid', '--fork', '--mount-proc'];
-/** Independent of the product's own checks, so that a bug in them fails tests instead of skipping them. */
+/**
+ * Tests for kernel support without using Flotilla's own checks, so that a bug in those fails tests instead of
+ * skipping them.
+ */
 const kernel = probe('namespaces with bridges and overlayfs', 'unshare', ...namespaces, 'sh', '-c', trial);
 
-/** For `TestCluster.start({ hosts: 'namespaces' })`. */
+/** The programs and kernel features that `TestCluster.start({ hosts: 'namespaces' })` requires. */
 export const namespaceHosts: Requirement = () => program('ip', 'nft', 'runc')() ?? kernel();
 
-/** For `TestMachines`. */
+/** The privileges, programs and kernel features that `TestMachines` requires. */
 export const machineHosts: Requirement = () => privileged() ?? namespaceHosts() ?? recentKubectl();

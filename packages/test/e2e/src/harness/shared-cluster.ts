@@ -8,16 +8,15 @@ type Shape = keyof typeof nodeCounts;
 
 const clusters = new Map<Shape, Promise<TestCluster>>();
 
-/** For `useSharedCluster`. */
+/** The programs and kernel features that `useSharedCluster` requires. */
 export const sharedCluster: Requirement = () => program('busybox')() ?? namespaceHosts();
 
 /**
- * Creates a namespace in a cluster with one control plane, the default runtime, `toolsImage` and no metrics server.
- *
- * The runner gives the files that name the same shape one process, and they run one after another. A file may disturb the
- * cluster, but must restore it and delete the cluster-scoped objects that could affect others.
- *
- * @returns a view whose kubeconfig selects the namespace, and whose `wipe` deletes only the namespace
+ * Creates a Kubernetes namespace in a shared cluster with one control plane, the default runtime,
+ * `toolsImage` and no metrics server. Test files with the same `shape` (node count) run sequentially in one
+ * process. A file may disturb the cluster, but must restore it and delete the cluster-scoped objects that
+ * could affect others.
+ * @returns a handle whose kubeconfig selects the namespace, and whose `wipe` deletes only the namespace
  */
 export async function useSharedCluster(shape: Shape, namespace: string): Promise<TestCluster> {
   const cluster = clusters.get(shape) ?? start(nodeCounts[shape]);

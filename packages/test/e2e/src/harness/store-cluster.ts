@@ -18,7 +18,7 @@ export function etcdInstalled(): boolean {
 
 export interface StoreClusterOptions {
   readonly program?: StoreProgram;
-  /** 3 by default. */
+  /** The number of store members; 3 by default. */
   readonly members?: number;
   /** Mutual TLS on the client and peer ports. */
   readonly tls?: boolean;
@@ -41,7 +41,7 @@ export class StoreCluster {
   /** The CA that signs the certificate shared by clients and servers. */
   readonly ca: string | undefined;
   readonly caFile: string | undefined;
-  /** Set only with the `cuttable` option. */
+  /** The relays that simulate partitions between members; undefined without the `cuttable` option. */
   readonly network: PeerNetwork | undefined;
   readonly #agent: Agent;
 
@@ -119,7 +119,8 @@ export class StoreCluster {
     if (this.network === undefined) return;
     const { members } = await this.members[0]!.call('/v3/cluster/member/list', {});
     for (const { ID, name } of members as { ID: string; name: string }[]) {
-      this.network.name(BigInt(ID).toString(16), name); // etcd's MemberListResponse
+      // etcd's MemberListResponse has decimal IDs, but peers announce them in hexadecimal
+      this.network.name(BigInt(ID).toString(16), name);
     }
   }
 
@@ -161,7 +162,7 @@ export class StoreMember {
     this.#options = options;
   }
 
-  /** undefined while the member is not running. */
+  /** The member's process ID, or undefined while it is not running. */
   get pid(): number | undefined {
     return this.#running?.pid;
   }
@@ -207,7 +208,8 @@ export class StoreMember {
    */
   async call(path: string, body: object, timeoutMs = 5_000): Promise<Record<string, unknown>> {
     const text = await this.#request(path, 'POST', timeoutMs, JSON.stringify(body));
-    return JSON.parse(text) as Record<string, unknown>; // the gateway answers with objects
+    // The cast is safe, because etcd's JSON gateway always returns an object.
+    return JSON.parse(text) as Record<string, unknown>;
   }
 
   /** @throws Error unless the member reports healthy, which requires a leader */

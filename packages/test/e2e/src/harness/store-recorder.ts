@@ -8,11 +8,11 @@ import { eventually } from '@flotilla/testing';
 const clientCount = 8;
 const watcherCount = 3;
 const keys = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => Buffer.from(name));
-/** Written together with deletes, whose events carry no value that identifies the command. */
+/** A key that is written along with each delete, so that its value identifies the command. Delete events carry no value. */
 const markerKey = Buffer.from('marker');
 /** The range of all keys that the recorder writes. */
 const everything = { key: Buffer.from('a'), rangeEnd: Buffer.from('z') };
-/** Keeps the history short enough to be checked in seconds. */
+/** The pause between a client's calls, which keeps the recorded history short enough to check in seconds. */
 const pauseMs = 2;
 
 /**
