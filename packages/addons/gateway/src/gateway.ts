@@ -36,7 +36,7 @@ export class Gateway {
     this.#forwarder = new Forwarder(deps.clock);
   }
 
-  /** Never rejects. */
+  /** Routes one request and sends its response. Never rejects. */
   async serve(exchange: Exchange, entry: Entry): Promise<void> {
     const { request, response } = exchange;
     let owner: Owner | undefined;
@@ -108,9 +108,11 @@ export class Gateway {
       cutOff(exchange);
       return;
     }
-    for (const name of response.getHeaderNames()) if (!name.startsWith(':')) response.removeHeader(name); // a failed relay may have set headers
+    // Remove any headers that a failed attempt to proxy the request has set.
+    for (const name of response.getHeaderNames()) if (!name.startsWith(':')) response.removeHeader(name);
     const headers = { 'content-type': 'text/plain; charset=utf-8', ...(error instanceof LocalReply && error.headers) };
-    response.statusCode = code; // for the metrics: `writeHead` does nothing on a closed HTTP/2 stream
+    // Set the status explicitly for the metrics, because `writeHead` does nothing on a closed HTTP/2 stream.
+    response.statusCode = code;
     response.writeHead(code, headers);
     response.end(`${message}\n`);
     request.resume();

@@ -16,7 +16,7 @@ export interface IngressReporterDeps {
   readonly backends: Pick<Backends, 'find'>;
   readonly certificates: Pick<Certificates, 'problemOf'>;
   authProblemOf(auth: BasicAuth): string | undefined;
-  /** See `RoutingTable`. */
+  /** Describes the rules of the Ingress with this UID that are shadowed by an older Ingress or route. */
   conflictsOf(uid: string): readonly string[];
   /** The published addresses, which all Ingresses share. */
   addresses(): readonly string[];
@@ -33,7 +33,7 @@ export class IngressReporter {
     this.#deps = deps;
   }
 
-  /** Never rejects. */
+  /** Updates the status of the Ingresses and emits Events for their problems. Never rejects. */
   async report({ ingresses, unclaimed }: Pick<Configuration, 'ingresses' | 'unclaimed'>): Promise<void> {
     const uids = new Set([...ingresses.map(({ ingress }) => ingress), ...unclaimed].map(({ metadata }) => metadata.uid));
     for (const uid of this.#warned.keys()) if (!uids.has(uid)) this.#warned.delete(uid);
@@ -94,7 +94,7 @@ export class IngressReporter {
     try {
       await ingresses.updateStatus({ ...ingress, status });
     } catch (error) {
-      // The Ingress was updated or deleted, and that watch event triggers another report.
+      // Ignore the error if the Ingress was updated or deleted, because that watch event triggers another status update.
       if (!hasReason(error, 'Conflict', 'NotFound'))
         log.warn({ err: error, ingress: ingress.metadata.name }, 'failed to update Ingress status');
     }

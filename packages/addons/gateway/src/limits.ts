@@ -26,30 +26,39 @@ export const reportDelayMs = 500;
 export const retryMs = 5_000;
 /** How long startup waits for the Gateway API informers to sync. */
 export const firstListsMs = 3_000;
-/** Instructions in one compiled regular expression. */
+/** The maximum number of instructions in one compiled regular expression. */
 export const patternStepsMax = 500;
-/** Longer values match no Gateway API regular expression. */
+/** The maximum length of a path, header or query value that a Gateway API regular expression can match. */
 export const patternTextMax = 4_096;
-/** Instructions times characters, summed over all regular expressions that one request is matched against. */
+/**
+ * The regular expression budget of one request: instruction count multiplied by input length, summed over all
+ * expressions tried.
+ */
 export const matchCostMax = 500_000;
-/** Bounds the time to compile one Ingress. */
+/** The maximum number of regular expression paths in one Ingress, which bounds the time to compile it. */
 export const patternsPerIngressMax = 500;
 /** Password checks that may be queued per Secret; more get 429. */
 export const passwordChecksMax = 64;
-/** User name and password together; the cost of MD5-crypt grows with their length. */
+/**
+ * The maximum combined size of a basic authentication user name and password. The cost of MD5-crypt grows
+ * with the length.
+ */
 export const credentialBytesMax = 512;
 /** Event messages are truncated to this length. */
 export const eventMessageMax = 1_024;
-/** Buffered data per HTTP/2 connection to a pod. All clients share it, and Node resets new streams above its default of 10. */
+/**
+ * The buffer limit of an HTTP/2 connection to a pod, above which Node.js resets new streams. The default of
+ * 10 MB is too low, because all clients share the connection.
+ */
 export const sessionMegabytesMax = 256;
 
-/** Limits for asking a node about the client of a connection. */
+/** Limits for querying a node's service proxy for the original client IP of a masqueraded connection. */
 export const clientLookup = {
-  /** The most that a lookup delays a request. It allows for one lost SYN. */
+  /** The longest that a client IP lookup may delay a request. It allows for one lost SYN. */
   timeoutMs: 2_000,
-  /** After a failure, the node is not asked for this long. */
+  /** After a failed client IP lookup, that node is not queried again for this long. */
   retryMs: 1_000,
-  /** Below the proxy's keep-alive timeout of 90 s. */
+  /** The idle timeout of a connection to a node's service proxy. It is below that server's keep-alive timeout of 90 s. */
   idleMs: 60_000,
   socketsMax: 32,
   responseMax: 200,

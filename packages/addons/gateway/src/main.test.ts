@@ -179,7 +179,7 @@ test('proxies WebSocket connections', async () => {
   assert.match(String((await once(refused, 'error'))[0]), /404/);
 });
 
-test('an upgrade behind a pending request closes only its connection', async () => {
+test('an upgrade request pipelined after a pending request closes that connection, and the gateway keeps serving', async () => {
   const socket = connectTcp(8080, gateway.host).on('error', () => {});
   const request = 'GET / HTTP/1.1\r\nHost: chat.test\r\n';
   socket.resume().write(`${request}\r\n${request}Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n`);

@@ -8,7 +8,7 @@ export interface WantedServer {
   readonly port: number;
 }
 
-/** The servers of Gateways with their own address, which come and go with their listeners. */
+/** Starts and stops the HTTP servers of Gateways that have a dedicated address, as their listeners change. */
 export class OwnServers {
   readonly #start: (wanted: WantedServer) => Promise<StopServer>;
   readonly #running = new Map<number, { readonly id: string; readonly stop: StopServer }>();
@@ -24,13 +24,13 @@ export class OwnServers {
     return this.#running.size === 0;
   }
 
-  /** Why the entry with this ID is not served. */
+  /** Why the server for this `Entry.id` failed to start; undefined if it did not fail. */
   problemOf(id: string): string | undefined {
     return this.#problems.get(id);
   }
 
   /**
-   * Never rejects. Calls must not overlap.
+   * Starts and stops servers to match `wanted`. Never rejects. Calls must not overlap.
    * @returns false if a port could not be bound
    */
   async update(wanted: readonly WantedServer[]): Promise<boolean> {
@@ -55,7 +55,7 @@ export class OwnServers {
     await Promise.all(this.#draining);
   }
 
-  /** The port is free at once, while its connections drain. */
+  /** Stops the server on a port. The port is released immediately, and its connections drain in the background. */
   #stop(port: number): void {
     const draining = this.#running.get(port)?.stop();
     this.#running.delete(port);

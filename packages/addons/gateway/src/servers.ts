@@ -38,7 +38,7 @@ export interface ServerOptions {
 /** Stops accepting connections, and drains the requests in flight. */
 export type StopServer = () => Promise<void>;
 
-/** No limit on a whole request: `Relay` times out those that make no progress. */
+/** The HTTP/1.1 server's limits. `requestTimeout` is disabled, because `Relay` times out requests that make no progress. */
 const http1Limits = {
   maxHeaderSize: headBytesMax,
   requestTimeout: 0,
@@ -47,13 +47,14 @@ const http1Limits = {
 };
 
 /**
- * Serves one entry over HTTP/1.1 and HTTP/2.
+ * Starts a server for HTTP/1.1 and HTTP/2 on one port.
  * @throws ConfigError if the port is in use
  */
 export async function startServer(gateway: Gateway, options: ServerOptions): Promise<StopServer> {
   const { address, port, entry, clock } = options;
   const http2 = entry.scheme === 'https' ? createTlsServer(options) : createHttp2Server();
-  let server = http2 as unknown as Server; // with `allowHTTP1`, it has the events used here
+  // The cast is safe, because with `allowHTTP1` the HTTP/2 server emits the events used here.
+  let server = http2 as unknown as Server;
   const onRequest = (request: IncomingMessage, response: ServerResponse) => void gateway.serve({ request, response }, entry);
   server.on('request', onRequest);
   if (entry.scheme === 'http') {

@@ -56,7 +56,7 @@ test("an Ingress gets the addresses of the gateway's Service", () =>
     assert.deepEqual(status?.loadBalancer?.ingress, [{ ip: '203.0.113.1' }]);
   }));
 
-test('asks the forwarding node for the client once per HTTP/1.1 or HTTP/2 connection', async (t) => {
+test('queries the forwarding node for the original client IP once per HTTP/1.1 or HTTP/2 connection', async (t) => {
   lookups = 0;
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const createConnection = () => connect({ host: gateway.host, port: 8_080, localAddress: node });
@@ -69,14 +69,14 @@ test('asks the forwarding node for the client once per HTTP/1.1 or HTTP/2 connec
   assert.equal(lookups, 2);
 });
 
-test('a failed lookup blocks only the routes with source ranges', async () => {
+test('if the client IP lookup fails, only routes with a source range restriction reject the request', async () => {
   await gateway.ingress('guarded', 'web', { 'allowlist-source-range': `${client}, 127.0.0.0/8` });
   assert.equal((await gateway.get('guarded', '/', { localAddress: node })).code, 200);
   assert.equal((await gateway.get('guarded', '/', { localAddress: nodeWithoutProxy })).code, 403);
   assert.equal((await gateway.get('open', '/', { localAddress: nodeWithoutProxy })).text, nodeWithoutProxy);
 });
 
-test('lookups resume when the proxy is back', async (t) => {
+test("client IP lookups resume when the node's service proxy is reachable again", async (t) => {
   const proxy = createServer((_request, response) => response.end(client));
   t.after(() => proxy.close());
   await once(proxy.listen(nodeLoadBalancer.clientLookup.port, nodeWithoutProxy), 'listening');

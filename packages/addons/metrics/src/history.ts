@@ -19,10 +19,10 @@ class Level {
 
   add(atMs: number, cpu: number, memory: number): void {
     const slot = Math.floor(atMs / this.#stepMs);
-    if (slot < this.#slot) return; // a node's clock went back
+    if (slot < this.#slot) return; // Drop a sample for an earlier bucket, as after the system clock was set back.
     const { length } = this.#cpu;
     if (slot > this.#slot) {
-      // Buckets without samples stay empty.
+      // Reset the new bucket and any skipped ones to NaN, which means that they have no samples.
       for (let next = Math.max(this.#slot + 1, slot - length + 1); next <= slot; next++) {
         this.#cpu[next % length] = Number.NaN;
         this.#memory[next % length] = Number.NaN;
@@ -61,7 +61,7 @@ class Level {
 export class History {
   readonly #series = new Map<string, readonly Level[]>();
 
-  /** @param key `node`, or `namespace/pod/container` */
+  /** Records a usage sample. `key` is a node name, or `namespace/pod/container`. */
   add(key: string, atMs: number, cpu: number, memory: number): void {
     let levels = this.#series.get(key);
     if (levels === undefined) {

@@ -19,9 +19,9 @@ export interface Source {
   nodes(): Iterable<Node>;
   pods(): Iterable<Pod>;
   node(name: string): Usage | undefined;
-  /** @param key `namespace/pod/container` */
+  /** A container's current usage. `key` is `namespace/pod/container`. */
   container(node: string, key: string): Usage | undefined;
-  /** @param key a node, or `namespace/pod/container` */
+  /** The usage history of a node or container. `key` is a node name, or `namespace/pod/container`. */
   history(key: string): readonly Point[];
 }
 

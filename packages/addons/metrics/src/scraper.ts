@@ -41,7 +41,7 @@ export class Scraper {
     options.tls.onChange((next) => {
       const before = this.#agent;
       this.#agent = agentFor(next);
-      void before.close(); // waits for in-flight requests
+      void before.close(); // The old agent closes once its in-flight requests have finished.
     });
   }
 
@@ -64,13 +64,13 @@ export class Scraper {
     return usageBetween(scraped?.before?.node, scraped?.now.node);
   }
 
-  /** @returns undefined until the node has been scraped twice since the container started */
+  /** A container's current usage; undefined until its node has been scraped twice since the container started. */
   container(node: string, key: string): Usage | undefined {
     const scraped = this.#nodes.get(node);
     return usageBetween(scraped?.before?.containers.get(key), scraped?.now.containers.get(key));
   }
 
-  /** @param key a node, or `namespace/pod/container` */
+  /** The usage history of a node or container. `key` is a node name, or `namespace/pod/container`. */
   history(key: string): readonly Point[] {
     return this.#history.points(key, this.#options.clock.wallMs());
   }
@@ -108,7 +108,7 @@ export class Scraper {
       this.#remember(name, before?.node, now.node);
       for (const [key, reading] of now.containers) this.#remember(key, before?.containers.get(key), reading);
     } catch (error) {
-      this.#nodes.delete(name); // stale readings would be served as current
+      this.#nodes.delete(name); // Drop the node's last results, so that they are not served as current usage.
       this.#options.log.warn({ err: error, node: name }, 'failed to scrape node');
     }
   }

@@ -35,7 +35,7 @@ test('usage requires two readings at different times, without a counter reset be
   assert.equal(usageBetween(reading(1_000, 1), reading(1_000, 1)), undefined, 'no time has passed');
 });
 
-test('a reading requires both CPU time and memory', () => {
+test('readingsOf omits a container unless it has both a CPU time sample and a memory sample', () => {
   const labels = { namespace: 'n', pod: 'p', container: 'c' };
   const cpu = { name: 'container_cpu_usage_seconds_total', labels, value: 2, atMs: undefined };
   const memory = { ...cpu, name: 'container_memory_working_set_bytes', value: 1_024 };

@@ -22,7 +22,10 @@ export interface NodeReadings {
   readonly containers: ReadonlyMap<string, Reading>;
 }
 
-/** @param nowMs the time of samples that have no timestamp */
+/**
+ * Groups a kubelet's CPU and memory samples by node and container.
+ * @param nowMs the time to use for samples without a timestamp
+ */
 export function readingsOf(samples: readonly Sample[], nowMs: number): NodeReadings {
   const found = new Map<string, { atMs: number; cpuSeconds?: number; memoryBytes?: number }>();
   for (const { name, labels, value, atMs = nowMs } of samples) {
@@ -45,7 +48,8 @@ export function readingsOf(samples: readonly Sample[], nowMs: number): NodeReadi
 }
 
 /**
- * @returns cores; undefined until there are two readings, or if the counter was reset between them
+ * The mean CPU usage between two readings, in cores. Undefined until there are two, or if the counter was
+ * reset between them.
  */
 export function cpuBetween(before: Reading | undefined, now: Reading | undefined): number | undefined {
   if (before === undefined || now === undefined || now.atMs <= before.atMs || now.cpuSeconds < before.cpuSeconds)
@@ -53,7 +57,10 @@ export function cpuBetween(before: Reading | undefined, now: Reading | undefined
   return ((now.cpuSeconds - before.cpuSeconds) * 1_000) / (now.atMs - before.atMs);
 }
 
-/** @returns undefined as `cpuBetween` does */
+/**
+ * The CPU and memory usage for two consecutive readings. Undefined if one is missing, no time has passed, or
+ * the CPU counter was reset.
+ */
 export function usageBetween(before: Reading | undefined, now: Reading | undefined): Usage | undefined {
   const cpu = cpuBetween(before, now);
   if (before === undefined || now === undefined || cpu === undefined) return undefined;

@@ -23,7 +23,7 @@ import {
 
 export const controllerName = 'flotilla.local/gateway';
 
-/** The Gateway API objects from which a plan is computed. */
+/** The Gateway API objects from which routing rules and status are computed. */
 export interface GatewayObjects {
   readonly classes: readonly Persisted<GatewayClass>[];
   readonly gateways: readonly Persisted<Gateway>[];
@@ -35,7 +35,7 @@ export interface PlannedGateway {
   readonly gateway: Persisted<Gateway>;
   readonly placement: Placement;
   readonly listeners: readonly ValidatedListener[];
-  /** The ports of its own Service; none if it uses the shared address. */
+  /** The ports of the Gateway's dedicated Service; empty if the Gateway shares the Ingress address. */
   readonly entries: readonly Entry[];
   /** How many routes each listener has, by its name. */
   readonly attachedRoutes: ReadonlyMap<string, number>;
@@ -69,14 +69,14 @@ export interface PlanDeps extends PlacementDeps {
   readonly compile: CompilePattern;
 }
 
-/** Computes the plan. A pure function of its arguments. */
+/** Computes the routing rules, certificates and status data for the Gateway API objects. It has no side effects. */
 export function planGateways(objects: GatewayObjects, deps: PlanDeps): Plan {
   const planner = new Planner(new Grants(objects.grants), deps);
   const classes = objects.classes.filter(({ spec }) => spec?.controllerName === controllerName);
   const accepted = new Map(classes.filter((one) => classVerdict(one).isTrue).map((one) => [one.metadata.name, one]));
   const malformed = new Map<Persisted, string>();
   for (const grant of objects.grants) if (!isWellFormed(grant)) malformed.set(grant, 'from and to must be lists of objects');
-  // A CRD other than the Gateway API's own may accept anything.
+  // Record a malformed object and continue, because the installed CRD may lack the official schema and accept anything.
   const attempt = (object: Persisted, lists: readonly unknown[], add: () => void) => {
     try {
       if (!lists.every((one) => one === undefined || Array.isArray(one))) throw new TypeError('a list field has another type');

@@ -57,8 +57,9 @@ function mirrorOf({ percent, fraction }: MirrorFilter, destination: Destination)
 }
 
 /**
- * The shorter of the two timeouts, since a request goes to one pod.
- * @returns 0 if disabled; undefined if neither is set
+ * Returns the shorter of a rule's `request` and `backendRequest` timeouts. They cover the same time, because
+ * a request goes to one pod.
+ * @returns milliseconds; 0 if disabled; undefined if neither is set
  */
 function timeoutOf({ request, backendRequest }: RouteRule['timeouts'] = {}): number | undefined {
   const limits = [request, backendRequest].flatMap((text) => (text === undefined ? [] : durationMs(text)));

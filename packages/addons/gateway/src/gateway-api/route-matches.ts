@@ -12,7 +12,8 @@ const expression = 'RegularExpression';
 
 /** Whether the route uses regular expressions. */
 export function hasPatterns({ spec }: HTTPRoute): boolean {
-  return JSON.stringify(spec ?? {}).includes(`"${expression}"`); // works for a malformed route too
+  // Search the JSON text, because that also works for a malformed route.
+  return JSON.stringify(spec ?? {}).includes(`"${expression}"`);
 }
 
 /** @throws RouteProblem */

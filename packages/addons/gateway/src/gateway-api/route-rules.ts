@@ -6,7 +6,7 @@ import { covers } from './hostnames.js';
 import type { ValidatedListener } from './listeners.js';
 import type { HTTPRoute } from './types.js';
 
-/** A hostname on one entry, excluding `others`, which belong to more specific listeners. */
+/** A hostname served on one listening port. `others` are hostnames to exclude, because more specific listeners serve them. */
 interface Site {
   readonly server: string;
   readonly host: string;

@@ -31,7 +31,7 @@ export class ServiceWriter {
   }
 
   /**
-   * Never rejects.
+   * Reconciles the dedicated Service and EndpointSlice of each Gateway. Never rejects.
    * @returns false if a write has to be retried
    */
   async write({ gateways }: Plan, signal: AbortSignal): Promise<boolean> {
@@ -40,7 +40,7 @@ export class ServiceWriter {
       try {
         await this.#sync(planned, signal);
       } catch (error) {
-        // Another process was faster, and the watch event of its write triggers another round.
+        // Ignore conflicts: another gateway process wrote first, and the resulting watch event triggers another reconciliation.
         if (!hasReason(error, 'AlreadyExists', 'Conflict'))
           problems.set(planned.gateway.metadata.uid, `failed to write the Service: ${errorMessage(error)}`);
       }
@@ -56,7 +56,8 @@ export class ServiceWriter {
       await services.delete(current.metadata.name, { namespace: current.metadata.namespace ?? '', signal });
       return;
     }
-    // A Service needs a port. While no listener is valid, an existing one keeps its address.
+    // Skip the write if no listener is valid, because a Service needs a port. An existing Service stays, so
+    // that it keeps its address.
     if (entries.length === 0 || gateway.metadata.deletionTimestamp !== undefined) return;
     const ports = entries.map(({ port }) => port);
     const desired = desiredService(gateway, ports, current);

@@ -24,7 +24,7 @@ export interface StatusReporterDeps {
   readonly recorder: Pick<EventRecorder, 'warning'>;
   readonly backends: Pick<Backends, 'find'>;
   readonly kinds: Pick<GatewayKinds, 'classes' | 'gateways' | 'routes'>;
-  /** The shared address, as published. */
+  /** The addresses to publish in the status of Gateways that share the Ingress address. */
   addresses(): readonly string[];
   readonly ownAddresses: Pick<OwnAddresses, 'reachabilityOf'>;
 }
@@ -38,7 +38,7 @@ export class StatusReporter {
     this.#deps = deps;
   }
 
-  /** Never rejects. */
+  /** Updates the status of the GatewayClasses, Gateways and routes, and emits Events for malformed objects. Never rejects. */
   async report({ classes, gateways, routes, malformed }: Plan, signal: AbortSignal): Promise<void> {
     const { clock, kinds } = this.#deps;
     const now = timestamp(clock.wallMs());
@@ -78,7 +78,7 @@ export class StatusReporter {
     };
   }
 
-  /** Preserves the `status.parents` entries of other controllers. */
+  /** Computes a route's status, preserving the `status.parents` entries of other controllers. */
   #routeStatus(planned: PlannedRoute, { status, metadata }: HTTPRoute, now: string): HTTPRoute['status'] {
     const before = status?.parents ?? [];
     const ours = before.filter((one) => one.controllerName === controllerName);
@@ -92,7 +92,10 @@ export class StatusReporter {
     return { ...status, parents: [...before.filter((one) => one.controllerName !== controllerName), ...next] };
   }
 
-  /** Skips an object whose generation changed since planning; the next plan covers it. */
+  /**
+   * Writes an object's status, unless its generation has changed since the routing configuration was
+   * computed. The next computation covers such an object.
+   */
   async #write<T extends KubernetesObject & { readonly status?: object }>(
     { type, latest: latestOf }: Pick<OptionalKind<T>, 'type' | 'latest'>,
     planned: Persisted<T>,
@@ -112,7 +115,7 @@ export class StatusReporter {
     try {
       await this.#deps.client.resource(type).updateStatus({ ...latest, status }, { signal });
     } catch (error) {
-      // The object was updated or deleted, and that watch event triggers another report.
+      // Ignore the error if the object was updated or deleted, because that watch event triggers another status update.
       if (signal.aborted || hasReason(error, 'Conflict', 'NotFound')) return;
       this.#deps.log.warn({ err: error, kind: latest.kind, name: latest.metadata.name }, 'failed to update status');
     }

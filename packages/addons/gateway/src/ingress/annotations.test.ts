@@ -83,7 +83,7 @@ test('source ranges check the peer address, and a CIDR does not allow traffic ma
   assert.equal(await codeOf('any', '/', { auth: 'ann:secret' }), 200);
 });
 
-test('an unsupported or invalid access restriction closes the route', async () => {
+test('an Ingress with an unsupported or invalid access restriction rejects all requests', async () => {
   const cases: Record<string, string>[] = [
     { 'auth-url': 'http://auth.test' },
     { 'auth-tls-secret': 'default/ca' },
@@ -102,7 +102,7 @@ test('an unsupported or invalid access restriction closes the route', async () =
   }
 });
 
-test('no spelling of a restricted path falls through to an open rule', async () => {
+test('percent-encoding, extra slashes and dot segments cannot make a restricted path match an unrestricted rule', async () => {
   await Promise.all([
     gateway.ingress('site', 'web', { 'use-regex': 'true' }, { paths: ['/.*'] }),
     gateway.ingress('admin', 'web', { 'auth-url': 'http://auth.test' }, { host: 'site', paths: ['/admin'] }),

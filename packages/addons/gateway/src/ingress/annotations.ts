@@ -18,7 +18,7 @@ export interface Annotations {
   readonly isCanary: boolean;
   readonly proxy: ProxyOptions;
   readonly access: Access;
-  /** Access restrictions that cannot be enforced. Any of them closes the routes. */
+  /** Access restrictions that cannot be enforced. If there are any, all requests to the Ingress are rejected. */
   readonly unenforceable: readonly string[];
   readonly ignored: readonly string[];
 }
@@ -27,7 +27,10 @@ const prefix = 'nginx.ingress.kubernetes.io/';
 /** Annotations addressed to an ingress controller, as opposed to Helm, cert-manager and the like. */
 const controllerKey =
   /^(?:(?:[\w.-]+\.)?ingress\.kubernetes\.io|nginx\.(?:org|com)|haproxy\.(?:org|com)|haproxy-ingress\.github\.io|konghq\.com|projectcontour\.io)\/|^kubernetes\.io\/ingress\.allow-http$/;
-/** Names that restrict access, or can do so: snippets, middlewares and plugins are opaque. */
+/**
+ * Matches the names of annotations that restrict access. Snippets, middlewares and plugins are included,
+ * because their effect is unknown.
+ */
 const restrictionName =
   /^(?!limit-|enable-global-auth).*(?:auth|jwt|(?:white|black|allow|deny)-?list|inbound-cidrs|snippet|middlewares|plugins|modsecurity|owasp|satisfy|ssl-passthrough|proxy-ssl-(?:verify|secret)$)/;
 /** Annotation values that match the gateway's fixed behavior, and so need no warning. */
@@ -98,7 +101,10 @@ class Reader {
     this.#unread = new Map(Object.entries(annotations).filter(([key]) => controllerKey.test(key)));
   }
 
-  /** @returns undefined if the annotation is absent or invalid */
+  /**
+   * Parses an ingress-nginx annotation and marks it as used.
+   * @returns undefined if the annotation is absent or invalid
+   */
   take<T>(name: string, parse: (text: string) => T): T | undefined {
     const key = `${prefix}${name}`;
     const text = this.#unread.get(key);

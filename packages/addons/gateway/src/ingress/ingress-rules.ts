@@ -13,7 +13,7 @@ export interface CompiledIngress {
   readonly ingress: Persisted<Ingress>;
   readonly annotations: Annotations;
   readonly rules: readonly Rule[];
-  /** Why paths are not served. */
+  /** Error messages for the paths of this Ingress that are not served. */
   readonly problems: readonly string[];
 }
 
@@ -45,7 +45,8 @@ export function compileIngress(ingress: Persisted<Ingress>, compile: CompilePath
       if (++patterns > patternsPerIngressMax)
         throw new Error(`an Ingress may have at most ${patternsPerIngressMax} regular expressions`);
       const match = compile(path);
-      // Ranked among the prefixes by length, as in ingress-nginx.
+      // Use pathType `Prefix`, so that a regular expression is ranked among the prefix paths by its length,
+      // as in ingress-nginx.
       return {
         path,
         pathType: 'Prefix',
@@ -95,7 +96,10 @@ function changeOf({ upstreamHost: host, access: { basicAuth } }: Annotations): {
   return { change: { ...(host !== undefined && { host }), request, response: [] } };
 }
 
-/** As nginx's `rewrite`: the target replaces the whole path, and the client's query is appended unless the target ends in `?`. */
+/**
+ * Implements the `rewrite-target` annotation as nginx does: the target replaces the whole path, and the
+ * client's query is appended unless the target ends in `?`.
+ */
 function withRewrite(action: Action, target: string | undefined, match: ReturnType<CompilePathPattern>): Action {
   if (target === undefined) return action;
   const [targetPath = '', ...targetQuery] = target.replace(/\?$/, '').split('?');

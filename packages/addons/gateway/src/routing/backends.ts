@@ -10,7 +10,7 @@ const http2Protocols = ['kubernetes.io/h2c', 'h2c', 'grpc'];
 
 /** Resolves backends to endpoints from the Service and EndpointSlice informers. */
 export class Backends {
-  /** Cached by Service, then by port, until that Service or its EndpointSlices change. */
+  /** Resolved endpoints, cached by Service and then by port until that Service or its EndpointSlices change. */
   readonly #found = new Map<string, Map<string | number | undefined, Backend>>();
   readonly #services: Informer<Service>;
   readonly #slices: Informer<EndpointSlice>;
@@ -26,7 +26,7 @@ export class Backends {
     slices.addHandler({ added: onSlice, updated: (before, after) => [before, after].forEach(onSlice), deleted: onSlice });
   }
 
-  /** @returns the backend, or an error message */
+  /** Resolves a Service port to its ready endpoints, or returns an error message. */
   find(namespace: string, { service }: IngressBackend): Backend | string {
     if (service === undefined) return 'resource backends are not supported; use a Service';
     const key = joinKey(namespace, service.name);

@@ -3,7 +3,8 @@ import { patternStepsMax, patternTextMax } from '../limits.js';
 import { literalPrefix } from './paths.js';
 import type { MatchBudget } from './request-match.js';
 
-// RE2 matches in linear time. This module is loaded on demand, since few clusters need it.
+// Compiles the regular expressions of routes with RE2, which matches in linear time. This module is loaded on
+// demand, because few clusters need it.
 
 export type CompilePattern = (pattern: string) => (text: string, budget?: MatchBudget) => boolean;
 
@@ -11,7 +12,7 @@ export type CompilePattern = (pattern: string) => (text: string, budget?: MatchB
 export type CompilePathPattern = (pattern: string) => (path: string, budget?: MatchBudget) => readonly string[] | undefined;
 
 /**
- * For the Gateway API: the whole text must match.
+ * Compiles a Gateway API regular expression, which must match the whole text.
  * @throws Error
  */
 export const compilePattern: CompilePattern = (pattern) => {
@@ -25,7 +26,7 @@ export const compilePattern: CompilePattern = (pattern) => {
 };
 
 /**
- * For ingress-nginx paths: case-insensitive and anchored at the start.
+ * Compiles an ingress-nginx path expression, which is case-insensitive and anchored at the start.
  * @throws Error
  */
 export const compilePathPattern: CompilePathPattern = (pattern) => {

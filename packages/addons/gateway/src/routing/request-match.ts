@@ -4,7 +4,11 @@ import { matchCostMax } from '../limits.js';
 
 /** Limits the regular expression work for one request, however many rules there are. */
 export interface MatchBudget {
-  /** @throws LocalReply when it is used up. Skipping the rule instead could bypass its access restrictions. */
+  /**
+   * Deducts the cost of one regular expression match from the request's budget.
+   * @throws LocalReply if the budget is exhausted, because skipping the rule instead could bypass its access
+   * restrictions
+   */
   spend(cost: number): void;
 }
 
@@ -23,9 +27,9 @@ export interface RequestMatch {
 
 /** A request prepared for rule matching, with its regular expression budget. */
 export class Asked implements MatchBudget {
-  /** Without its port, in lower case. */
+  /** The request's host name in lower case, without the port. */
   readonly host: string;
-  /** Normalized, without its query. */
+  /** The normalized request path, without the query. */
   readonly path: string;
   /** The path that Ingress rules match; see `decodePath`. */
   readonly decodedPath: string;
@@ -58,7 +62,7 @@ export class Asked implements MatchBudget {
       if (value === undefined || !isValue(typeof value === 'string' ? value : value.join(', '), this)) return false;
     }
     for (const { name, isValue } of queryParams) {
-      const value = this.#queryOf().get(name); // the first value if repeated
+      const value = this.#queryOf().get(name); // Only the first value of a repeated query parameter is matched.
       if (value === null || !isValue(value, this)) return false;
     }
     return true;

@@ -8,14 +8,14 @@ import type { MatchBudget, RequestMatch } from './request-match.js';
 
 /** A port on which requests arrive. Each has its own routing table and certificates. */
 export interface Entry {
-  /** The two shared entries use their scheme as the ID. */
+  /** Identifies the listening port. The two ports that all Ingresses share have the IDs `http` and `https`. */
   readonly id: string;
   readonly scheme: 'http' | 'https';
   /** The port in the Gateway's listener. */
   readonly port: number;
 }
 
-/** The entries of all Ingresses, and of the Gateways that share their address. */
+/** The HTTP and HTTPS ports that serve all Ingresses, and the Gateways that share their address. */
 export const sharedEntries = {
   http: { id: 'http', scheme: 'http', port: 80 },
   https: { id: 'https', scheme: 'https', port: 443 },
@@ -43,7 +43,7 @@ export interface Destination {
   readonly backend: IngressBackend;
   /** Set if the reference or its rule is invalid or not permitted. */
   readonly refusal?: Missing;
-  /** Rejects ExternalName Services, which could be used to bypass ReferenceGrants. */
+  /** If true, an ExternalName Service is rejected as the backend, because it could be used to bypass ReferenceGrants. */
   readonly isInternal?: boolean;
   /** Changes to requests to this backend and to their responses. */
   readonly change?: Change;
@@ -69,7 +69,8 @@ export interface Action {
   readonly access?: Access | undefined;
   readonly proxy?: ProxyOptions;
   /**
-   * @param query with its question mark
+   * Rewrites the request URL.
+   * @param query the client's query string, including the `?`
    * @returns the path and query for the backend
    */
   readonly rewrite?: (decodedPath: string, query: string) => string;
@@ -89,13 +90,19 @@ export interface Rule {
   /** `rest` matches what no other rule does. A `Prefix` path has no trailing slash. */
   readonly pathType: 'Exact' | 'Pattern' | 'Prefix' | 'rest';
   readonly path: string;
-  /** Replaces the comparison with `path`; `pathType` then only ranks the rule. */
+  /**
+   * A custom path matcher. If set, it is used instead of comparing with `path`, and `pathType` only
+   * determines precedence.
+   */
   readonly isPath?: (path: string, budget?: MatchBudget) => boolean;
   /** Method, header and query parameter conditions. */
   readonly match?: RequestMatch;
   /** Marks a default backend, which is not reported as a conflict when it is shadowed. */
   readonly isLeftover?: boolean;
-  /** The ID of the entry that the rule applies to; undefined for both shared ones. */
+  /**
+   * The `Entry.id` of the listening port that the rule applies to; undefined for both the HTTP and HTTPS
+   * ports of Ingresses.
+   */
   readonly server?: string;
   readonly action: Action;
 }

@@ -6,7 +6,7 @@ const pathTypes: readonly Rule['pathType'][] = ['Exact', 'Pattern', 'Prefix', 'r
 
 /** Indexes rules by host, and finds the most specific one that matches a request. */
 export class RoutingTable {
-  /** By host. The key is '' for rules without a host, and `*.example.com` for a wildcard. */
+  /** The rules by host. The key is '' for rules without a host, and `*.example.com` for a wildcard. */
   readonly #hosts = new Map<string, Rule[]>();
   #hasWildcards = false;
   /** Conflict messages, by the UID of the object that lost. */

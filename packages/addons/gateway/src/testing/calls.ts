@@ -37,11 +37,11 @@ export interface Call {
 
 export function startCall(options: CallOptions): Call {
   const call = options.protocol === 'HTTP/2' ? http2Call(options) : http1Call(options);
-  call.response.catch(() => {}); // an aborted call has no response
+  call.response.catch(() => {}); // Avoid an unhandled rejection if the test aborts the request.
   return call;
 }
 
-/** @returns 'aborted' if the stream fails, or ends while `isComplete` is false */
+/** Reads a stream as text. Returns 'aborted' if it fails, or ends while `isComplete` is false. */
 export async function textOf(stream: Readable, isComplete: () => boolean): Promise<string> {
   const chunks = await stream.toArray().catch(() => undefined);
   return chunks !== undefined && isComplete() ? chunks.join('') : 'aborted';

@@ -15,17 +15,17 @@ type Open = (method: string, firstChunk?: string, headers?: OutgoingHttpHeaders)
 
 export interface Scenario {
   readonly name: string;
-  /** The HTTP version that the scenario needs on either side, if any. */
+  /** The HTTP version that the scenario requires of the client, if any. `pod` does the same for the pod. */
   readonly client?: 1 | 2;
   readonly pod?: 1 | 2;
   /** `limited` accepts bodies of 1 KiB; `impatient` has read and send timeouts of 1 s. */
   readonly route?: 'limited' | 'impatient';
-  /** @returns what both sides observed */
+  /** Runs the scenario, and returns what the client and the pod observed, for comparison with `expected`. */
   run(open: Open): Promise<unknown>;
   readonly expected: unknown;
 }
 
-/** Larger than the stream buffers and flow control windows. */
+/** A body that is larger than the stream buffers and the HTTP/2 flow control windows. */
 const large = '0123456789'.repeat(200_000);
 
 const bodyOf = ({ request }: PodSide) => textOf(request, () => !request.aborted);
@@ -96,7 +96,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'headers and each chunk arrive before the next is sent',
-    client: 1, // over HTTP/2, nginx delays the response headers
+    client: 1, // HTTP/1.1 only, because nginx delays the response headers over HTTP/2.
     pod: 1,
     async run(open) {
       const [call, pod] = await open('GET');

@@ -16,7 +16,10 @@ export interface CertificateClaim {
   readonly host: string;
   /** `namespace/name` of the Secret. */
   readonly secret: string;
-  /** See `Owner`. The oldest claim with a valid certificate wins. */
+  /**
+   * A sort key that starts with the creation time of the Ingress or Gateway. For each host, the oldest one
+   * with a valid certificate wins.
+   */
   readonly age: string;
 }
 
@@ -31,9 +34,9 @@ export function ingressCertificates(ingress: Persisted<Ingress>): readonly Certi
 /** The certificates that Ingresses and Gateways name, by host. */
 export class Certificates {
   readonly #secret: (key: string) => Persisted<Secret> | undefined;
-  /** By `namespace/name` of the Secret. */
+  /** Cached TLS contexts, by the `namespace/name` of their Secret. */
   readonly #made = new Map<string, Made>();
-  /** The Secrets claimed for each host, oldest claim first. */
+  /** The TLS Secrets configured for each host, starting with that of the oldest Ingress or Gateway. */
   #hosts: ReadonlyMap<string, ReadonlySet<string>> = new Map();
 
   constructor(secret: (key: string) => Persisted<Secret> | undefined) {
@@ -92,7 +95,7 @@ export class Certificates {
 /** Builds a TLS context, or returns OpenSSL's error. */
 function contextOrProblem({ data = {} }: Secret): Omit<Made, 'version'> {
   const read = (name: string) => Buffer.from(data[name] ?? '', 'base64');
-  // OpenSSL accepts empty values, and then fails every handshake.
+  // Reject an empty certificate or key here, because OpenSSL accepts it and then fails every handshake.
   if (read('tls.crt').length === 0 || read('tls.key').length === 0) return { problem: 'tls.crt or tls.key is empty' };
   try {
     return { context: createSecureContext({ cert: read('tls.crt'), key: read('tls.key') }) };

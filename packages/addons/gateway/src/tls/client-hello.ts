@@ -1,6 +1,6 @@
 const handshakeRecord = 22;
 const recordHeaderBytes = 5;
-/** After the handshake header, the version and the random bytes. */
+/** The session ID's offset in a ClientHello: after the handshake header, the version and the random bytes. */
 const sessionIdOffset = 38;
 const serverNameExtension = 0;
 
@@ -17,13 +17,13 @@ export function lacksServerName(start: Buffer): boolean | undefined {
   try {
     const end = 4 + hello.readUIntBE(1, 3);
     let at = sessionIdOffset;
-    // The session ID, the cipher suites and the compression methods.
+    // Skip the length-prefixed session ID, cipher suites and compression methods.
     for (const lengthBytes of [1, 2, 1]) at += lengthBytes + hello.readUIntBE(at, lengthBytes);
     for (at += 2; at < end; at += 4 + hello.readUInt16BE(at + 2))
       if (hello.readUInt16BE(at) === serverNameExtension) return false;
     return true;
   } catch (error) {
-    if (error instanceof RangeError) return false; // malformed, or continued in another record
+    if (error instanceof RangeError) return false; // The ClientHello is malformed, or continues in another TLS record.
     throw error;
   }
 }

@@ -34,7 +34,7 @@ test(
   },
 );
 
-test('waits for the whole first record, and leaves a malformed one to the TLS server', () => {
+test('SNI detection waits for the whole first TLS record, and leaves a malformed one to the TLS server', () => {
   assert.equal(lacksServerName(Buffer.of(22, 3)), undefined);
   assert.equal(lacksServerName(Buffer.of(22, 3, 1, 0, 2, 1)), undefined);
   assert.equal(lacksServerName(Buffer.of(22, 3, 1, 0, 2, 1, 0)), false);
