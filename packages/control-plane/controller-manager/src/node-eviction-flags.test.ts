@@ -22,7 +22,7 @@ test('the node eviction flags reach the settings', () => {
   assert.equal(nodeStartupGracePeriodMs, 120_000);
 });
 
-test('a rate that is not a number is rejected', () => {
+test('rejects a node eviction rate flag that is not a number', () => {
   for (const text of ['fast', ' ']) {
     assert.throws(() => settingsWith(`--node-eviction-rate=${text}`), /--node-eviction-rate must be a number/);
   }

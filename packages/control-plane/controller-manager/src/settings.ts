@@ -20,9 +20,9 @@ export interface ManagerSettings {
   readonly disabledControllers?: ReadonlySet<string>;
   readonly nodeMonitorPeriodMs: number;
   readonly nodeMonitorGracePeriodMs: number;
-  /** Undefined means Kubernetes' default. */
+  /** How long a new node may take to post its first status before it is marked Unknown. Defaults to Kubernetes' value. */
   readonly nodeStartupGracePeriodMs?: number;
-  /** Undefined means Kubernetes' defaults. */
+  /** The rate limits for evicting pods from unhealthy nodes. Defaults to Kubernetes' values. */
   readonly nodeEviction?: NodeEvictionSettings;
   /** Whether a node is known to be down, so that its grace period is skipped. For test clusters. */
   readonly isNodeLost?: (nodeName: string) => boolean;
@@ -35,7 +35,7 @@ export interface ManagerSettings {
   readonly loadBalancerAddresses?: readonly string[];
   /** Set if LoadBalancer Services use the nodes' addresses. Ports are written as `6443/TCP`. */
   readonly nodeLoadBalancer?: { readonly reservedPorts: readonly string[] } | undefined;
-  /** Undefined means Kubernetes' defaults. */
+  /** The settings of the HorizontalPodAutoscaler controller. Defaults to Kubernetes' values. */
   readonly autoscaling?: AutoscalingSettings;
   /** Hosts for which no kubelet serving certificate is approved automatically. */
   readonly reservedServingHosts?: readonly string[];

@@ -64,7 +64,7 @@ export class BackendGroup {
     for (const { name } of backends) this.#watched.get(name)?.checker.run();
   }
 
-  /** @param ca PEM */
+  /** Replaces the PEM CA bundle with which health checks verify the backends' certificates. */
   trust(ca: string): void {
     this.#ca = ca;
     for (const { checker } of this.#watched.values()) checker.trust(ca);

@@ -7,7 +7,7 @@ import { parseServerOptions, readTime, type ServerOptions } from './server-optio
 export interface ServerSpec {
   readonly address: Address;
   readonly options: ServerOptions;
-  /** Default: the check that the `--health-check-*` flags describe. */
+  /** This server's health check. Defaults to the one that the `--health-check-*` flags configure. */
   readonly check?: HealthCheck;
 }
 

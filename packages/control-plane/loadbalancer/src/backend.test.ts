@@ -23,10 +23,10 @@ for (const [title, checks, states] of [
   ['three consecutive failures mark a backend down', '+--+---', 'uuuuuud'],
   ['one success is enough for a backend that was never up', 'xx+', 'ddu'],
   ['a backend that went down needs two consecutive successes', '+---+-++', 'uuuddddu'],
-  ['a refused connection marks a backend down, but not dead', '+!', 'ud'],
+  ['one refused connection marks a backend down, but not dead (persistently unreachable)', '+!', 'ud'],
   ['three consecutive unreachable checks mark a backend dead', '+xxx', 'uuuD'],
-  ['a backend that responds with errors is down, but not dead', '+---x-', 'uuuddd'],
-  ['unreachable checks also mark an ejected backend dead', '+!xxx+', 'udddDd'],
+  ['a backend that responds with errors is down, but not dead (persistently unreachable)', '+---x-', 'uuuddd'],
+  ['a backend that was marked down by a failed client connection becomes dead after unreachable checks', '+!xxx+', 'udddDd'],
 ] as const) {
   test(title, () => {
     assert.equal(observe(backend(), checks), states);

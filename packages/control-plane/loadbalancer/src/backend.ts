@@ -10,7 +10,7 @@ export type BackendState = 'unknown' | 'up' | 'down';
  */
 export interface CheckResult {
   readonly outcome: 'ok' | 'unready' | 'unreachable';
-  /** Human-readable, such as `200 OK` or `connect ECONNREFUSED 127.11.2.1:6443`. */
+  /** A description of the health check result, such as `200 OK` or `connect ECONNREFUSED 127.11.2.1:6443`. */
   readonly detail: string;
   readonly latencyMs: number;
 }
@@ -33,7 +33,7 @@ export class Backend {
   #streak = 0;
   #unreachableStreak = 0;
   #everUp = false;
-  /** The backend has recovered from a failure, so its caches are cold and slow start applies. */
+  /** True once the backend has come back up after a failure. Slow start then applies, because its caches are cold. */
   #hasRecovered = false;
   #lastCheck: CheckResult | undefined;
   /** Cumulative counters. The byte counts cover only closed connections. */
@@ -46,7 +46,7 @@ export class Backend {
     this.#sinceMs = nowMs;
   }
 
-  /** `127.11.1.1:6443`, or `[::1]:6443`. */
+  /** The backend's address as `host:port`, such as `127.11.1.1:6443` or `[::1]:6443`. */
   get name(): string {
     return this.host.includes(':') ? `[${this.host}]:${this.port}` : `${this.host}:${this.port}`;
   }
@@ -90,7 +90,7 @@ export class Backend {
     return this.#everUp;
   }
 
-  /** Whether recent checks point to a state change or to `dead`, so the next should come sooner. */
+  /** Whether recent health checks are counting towards a `rise` or `fall` threshold. If so, the next check runs sooner. */
   get inTransition(): boolean {
     return this.#streak > 0 || (this.#unreachableStreak > 0 && !this.dead);
   }

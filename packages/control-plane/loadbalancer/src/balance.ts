@@ -4,7 +4,10 @@ import { ConfigError } from '@flotilla/process';
 export const balances = ['roundrobin', 'static-rr', 'leastconn', 'source', 'first'] as const;
 export type Balance = (typeof balances)[number];
 
-/** @throws ConfigError naming the flag or line */
+/**
+ * Parses the name of a load balancing algorithm.
+ * @throws ConfigError naming the flag or line
+ */
 export function readBalance(where: string, text: string): Balance {
   const found = balances.find((one) => one === text);
   if (found === undefined)

@@ -135,7 +135,7 @@ test('applies backpressure to the backend when the client does not read', async 
   socket.destroy();
 });
 
-test('resets connections to a dead backend, but not to an unready one', async (t) => {
+test('resets connections to a persistently unreachable backend, but not to one that responds as unready', async (t) => {
   const server = await startServer(t, (socket) => socket.write('watching'));
   const { port, backends, balancer } = await startBalancer(t, [server.port, server.port]);
   const backend = backends[0]!;

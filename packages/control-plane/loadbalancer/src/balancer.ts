@@ -63,7 +63,8 @@ export class Balancer {
     await listen(server, port, host);
     this.#servers.push(server);
     server.on('error', (error) => this.#deps.log.error({ err: error }, 'listener failed'));
-    return (server.address() as AddressInfo).port; // always an AddressInfo for a TCP server
+    // The cast is safe, because the address of a listening TCP server is always an AddressInfo.
+    return (server.address() as AddressInfo).port;
   }
 
   /** Stops accepting at once, lets connections finish for up to `drainMs`, then resets what is left. */
@@ -104,7 +105,9 @@ export class Balancer {
     this.totals.accepted++;
     this.#clients.add(client);
     client.setKeepAlive(true, keepAliveDelayMs);
-    const ignore = () => {}; // the client may disconnect while we dial; `close` cleans up
+    // Ignore client errors, such as a disconnect while the backend is being dialed. The `close` handler
+    // cleans up.
+    const ignore = () => {};
     client.on('error', ignore);
     client.once('close', () => {
       this.#clients.delete(client);
@@ -197,7 +200,10 @@ export class Balancer {
   }
 }
 
-/** Excludes local errors, such as running out of file descriptors or ports. */
+/**
+ * Whether a connect error counts against the backend. Local errors, such as running out of file descriptors
+ * or ports, do not.
+ */
 function isBackendsFault(error: unknown): boolean {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   return ['ECONNREFUSED', 'ECONNRESET', 'EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'ETIMEDOUT'].includes(code);

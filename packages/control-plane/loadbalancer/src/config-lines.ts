@@ -4,15 +4,18 @@ import { ConfigError } from '@flotilla/process';
 
 /** A line of haproxy.cfg or keepalived.conf that is not empty. */
 export interface Line {
-  /** `path:number` */
+  /** The line's location for error messages, as `path:lineNumber`. */
   readonly where: string;
   readonly words: readonly string[];
 }
 
-/** Receives a message that starts with the file and line. */
+/** Reports a configuration warning. The message starts with the file name and line number. */
 export type Warn = (message: string) => void;
 
-/** @throws ConfigError naming the flag */
+/**
+ * Reads the text file that a flag refers to.
+ * @throws ConfigError naming the flag
+ */
 export function readText(flag: string, path: string): string {
   try {
     return readFileSync(path, 'utf8');
@@ -22,8 +25,9 @@ export function readText(flag: string, path: string): string {
 }
 
 /**
- * Splits a file into lines, skipping empty ones. `\s` covers CR and the byte order mark.
- * @param token a sticky pattern whose group 1 is the next word; it matches a comment without that group
+ * Splits a configuration file into lines of words, skipping empty lines. Accepts CRLF and a byte order mark.
+ * @param token a sticky pattern that captures the next word in group 1, or matches a comment without
+ * capturing it
  * @throws ConfigError for an unbalanced quote
  */
 export function splitLines(text: string, path: string, token: RegExp, unquote: (word: string, where: string) => string): Line[] {

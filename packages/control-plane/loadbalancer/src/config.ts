@@ -52,10 +52,13 @@ export interface Config extends HaproxyConfig {
   readonly statsLogin: Login | undefined;
 }
 
-/** As in HAProxy without `timeout queue`, this is about as long as a connect may take. */
+/**
+ * The default time that a connection may stay queued. It is roughly a connect timeout, as in HAProxy without
+ * `timeout queue`.
+ */
 const queueTimeoutMsDefault = 5_000;
 
-/** The flags that each file replaces. */
+/** The flags that cannot be combined with `--haproxy-config` or `--keepalived-config`, because that file replaces them. */
 const replacedBy = {
   haproxyConfig: [
     ...['bindAddress', 'port', 'backends', 'backendFile', 'balance', 'defaultServer', 'timeoutQueue', 'maxConnections'],
@@ -116,7 +119,7 @@ function readVirtualIp(options: Options, warn: Warn): VirtualIpConfig | undefine
     return { ...config, secret: secret ?? config.secret };
   }
   if (address === undefined) return undefined;
-  // An advertisement carries the interval in 16 bits.
+  // Limit the interval to 60 s, because an advertisement encodes it as a 16-bit number of milliseconds.
   if (options.advertInt < 1 || options.advertInt > 60_000) throw new ConfigError('--advert-int must be between 1ms and 60s');
   return {
     addresses: [{ address, prefixLength: 32, ipOptions: [] }],

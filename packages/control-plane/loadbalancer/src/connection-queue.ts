@@ -1,7 +1,10 @@
 import type { Clock } from '@flotilla/base';
 
 interface Waiting {
-  /** @param served false if the wait timed out or the client disconnected */
+  /**
+   * Ends a connection's wait in the queue.
+   * @param served false if the wait timed out or the client disconnected
+   */
   readonly settle: (served: boolean) => void;
 }
 
@@ -19,9 +22,10 @@ export class ConnectionQueue {
   }
 
   /**
-   * Queues a connection.
+   * Queues a connection until a backend has capacity.
+   * @param left registers a callback for the client's disconnect
    * @param again queues at the front, for a connection that was dequeued but lost its slot
-   * @returns true if a slot may be free; false after `timeoutMs`, or when `left` calls back
+   * @returns true if a slot may be free; false after `timeoutMs` or a disconnect
    */
   wait(timeoutMs: number, left: (callback: () => void) => void, again: boolean): Promise<boolean> {
     return new Promise((resolve) => {

@@ -83,7 +83,7 @@ test('marks a stopped server dead after consecutive unreachable checks', async (
   assert.equal(backend.dead, true);
 });
 
-test('a certificate of another CA makes a backend unready, not dead', async (t) => {
+test('a backend with a certificate from an untrusted CA counts as unready, not unreachable', async (t) => {
   const { backend, checker, next } = await start(t, 'another CA');
   await next(() => checker.run());
   assert.equal(backend.state, 'down');

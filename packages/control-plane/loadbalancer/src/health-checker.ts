@@ -8,15 +8,18 @@ import { checkBodyBytesMax, startupChecks, transitionSpeedup } from './limits.js
 export interface HealthCheck {
   /** `tcp` connects, `tls` also completes a handshake, `none` always passes. Default: `https`. */
   readonly protocol?: 'none' | 'tcp' | 'tls' | 'http' | 'https';
-  /** Default: the backend's. */
+  /** The port for health checks. Defaults to the backend's port. */
   readonly port?: number | undefined;
-  /** Default: GET. */
+  /** The HTTP method for health checks. Defaults to GET. */
   readonly method?: string;
   /** The status codes that pass. Default: 2xx. */
   readonly statuses?: readonly (readonly [min: number, max: number])[];
   readonly path: string;
   readonly timeoutMs: number;
-  /** PEM. Without it the backends' certificates are not verified: the check carries no secret, and clients verify for themselves. */
+  /**
+   * The PEM CA bundle that verifies the backends' certificates. If unset, health checks skip verification,
+   * which is safe because they carry no secret and clients verify the server themselves.
+   */
   readonly ca: string | undefined;
 }
 
@@ -48,10 +51,7 @@ export class HealthChecker {
     this.#client = this.#connectTrusting(check.ca);
   }
 
-  /**
-   * Replaces the CA, starting with the next check.
-   * @param ca PEM
-   */
+  /** Replaces the PEM CA bundle that verifies the backend's certificate, starting with the next health check. */
   trust(ca: string): void {
     const before = this.#client;
     this.#client = this.#connectTrusting(ca);
@@ -108,7 +108,7 @@ export class HealthChecker {
     return this.#backend.state === 'down' ? downinterMs : interMs;
   }
 
-  /** Never rejects: a failure is a result. */
+  /** Performs one health check. A failure is returned as a result, never thrown. */
   async #probe(): Promise<CheckResult> {
     const startMs = this.#clock.monotonicMs();
     const result = (outcome: CheckResult['outcome'], detail: string): CheckResult => ({
@@ -129,7 +129,10 @@ export class HealthChecker {
     }
   }
 
-  /** @returns the detail text of a successful check */
+  /**
+   * Performs a TCP or TLS health check.
+   * @returns a description of the successful result
+   */
   #connect(protocol: 'tcp' | 'tls'): Promise<string> {
     const { ca, timeoutMs, port = this.#backend.port } = this.#check;
     const target = { host: this.#backend.host, port };
@@ -149,7 +152,7 @@ export class HealthChecker {
   }
 }
 
-/** A backend whose certificate does not verify is misconfigured, not dead. */
+/** Whether the error is a certificate verification failure, which makes the backend unready rather than unreachable. */
 function isCertificateProblem(error: unknown): boolean {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   return /CERT|SELF_SIGNED|ALTNAME|ISSUER|UNABLE_TO_VERIFY/.test(code);

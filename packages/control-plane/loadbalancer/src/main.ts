@@ -83,7 +83,7 @@ async function run(options: Options, context: DaemonContext, isGiven?: (option: 
   const { clock, log } = context;
   const config = readConfig(options, isGiven, (message) => log.warn({}, message));
   if (options.check === true) return log.info({}, 'the configuration is valid');
-  // The keepalived.conf in common HA guides tracks "killall -0 haproxy" or "pidof haproxy".
+  // Name the process "haproxy", because common keepalived.conf health scripts run "killall -0 haproxy" or "pidof haproxy".
   if (options.haproxyConfig !== undefined) process.title = 'haproxy';
   const check = { path: options.healthCheckPath, timeoutMs: options.healthCheckTimeout, ca: config.healthCheckCa };
   const proxies = new Proxies(config.proxies, check, context);

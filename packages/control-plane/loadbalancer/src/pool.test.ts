@@ -49,7 +49,7 @@ describe('load balancing algorithms', () => {
     assert.ok(count(1) > 10 && count(2) > 10 && count(3) > count(1) + count(2), [1, 2, 3].map(count).join());
   });
 
-  test('first: moves to the next backend at maxconn, and returns full when all are', () => {
+  test('"balance first" moves to the next backend at maxconn, and returns "full" once all backends are at maxconn', () => {
     const pool = new Pool([up(1, { maxconn: 2 }), up(2, { maxconn: 1 })], 'first');
     assert.deepEqual(picks(pool, 4, { held: true }), [1, 1, 2, 'full']);
   });

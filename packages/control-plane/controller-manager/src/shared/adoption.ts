@@ -12,7 +12,7 @@ export interface Claims<T> {
   readonly owned: readonly T[];
   /** Orphans that match the selector. */
   readonly adopt: readonly T[];
-  /** Controlled by the owner, but no longer matching: their labels or the selector changed. */
+  /** Objects that the owner controls but that no longer match its selector. Their owner reference must be removed. */
   readonly release: readonly T[];
 }
 
@@ -88,7 +88,10 @@ export async function applyClaims<T extends KubernetesObject>(
   return owned;
 }
 
-/** A live read of the owner. Objects adopted for a deleted owner would be garbage collected. */
+/**
+ * Confirms with the API server that the owner still exists, because objects adopted for a deleted owner would
+ * be garbage collected.
+ */
 async function ownerExists(owner: Persisted, owners: ResourceClient<KubernetesObject>, signal: AbortSignal): Promise<boolean> {
   const { name, namespace, uid } = owner.metadata;
   const live = await owners.get(name, { namespace, signal });

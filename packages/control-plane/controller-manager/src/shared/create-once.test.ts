@@ -28,7 +28,10 @@ async function useVirtualTime(): Promise<void> {
   cluster = FakeCluster.onVirtualTime();
 }
 
-/** @param faults what happens to each request in turn; later ones succeed */
+/**
+ * Calls `createOnce` with injected faults.
+ * @param faults the fault for each request in turn; later requests succeed
+ */
 function create(...faults: readonly ReturnType<FakeCluster['fault']>[]) {
   const left = [...faults];
   cluster.fault = () => left.shift();
@@ -50,7 +53,7 @@ test('a create that has certainly failed throws its error', async () => {
   await assert.rejects(create(timeout, forbidden), forbidden);
 });
 
-test('a lost response is resolved without permission to get the object', async () => {
+test('a create whose response was lost finds the stored object even without get permission', async () => {
   const stored = await configMaps().create(object);
   let creates = 0;
   cluster.fault = (line) => {

@@ -44,7 +44,7 @@ export async function createOnce<T extends KubernetesObject>(
         }),
       );
     } catch (error) {
-      // A retry that is rejected with 503 or 429 says nothing about the earlier attempt.
+      // Keep trying if a retry gets 503 or 429, because the earlier create request may still have succeeded.
       if (!isOutcomeUnknown(error) && !(isRetry && hasReason(error, 'ServiceUnavailable', 'TooManyRequests'))) throw error;
       if (hasReason(error, 'Timeout') && clock.monotonicMs() - startMs > timeoutRetriesMs) throw error;
       if (error instanceof DeadlineError) attemptMs = Math.min(2 * attemptMs, longestAttemptMs);
@@ -55,7 +55,10 @@ export async function createOnce<T extends KubernetesObject>(
   }
 }
 
-/** The API server responds with Timeout when the store may still commit a write, such as during an election. */
+/**
+ * Whether the write may have succeeded despite this error. That includes a Timeout response, after which the
+ * store may still commit the write, such as during an election.
+ */
 function isOutcomeUnknown(error: unknown): boolean {
   return error instanceof ConnectionError || error instanceof DeadlineError || hasReason(error, 'Timeout');
 }
@@ -67,7 +70,7 @@ async function ours<T extends KubernetesObject>(
   signal: AbortSignal,
 ): Promise<Persisted<T>> {
   const { name = '', namespace } = object.metadata;
-  // The roles of the Job, DaemonSet and ReplicaSet controllers allow listing pods, but not getting them.
+  // List by name instead of using get, because the Job, DaemonSet and ReplicaSet controllers' roles do not allow getting pods.
   const { items } = await resource.list({ namespace, fieldSelector: `metadata.name=${name}`, signal });
   const [existing] = items;
   if (existing === undefined || controllerOf(existing)?.uid !== controllerOf(object)?.uid) throw error;

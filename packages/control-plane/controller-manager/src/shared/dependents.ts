@@ -2,8 +2,8 @@ import type { KubernetesObject, Persisted } from '@flotilla/api';
 import { type ObjectReader, ownerUidIndex } from '@flotilla/client';
 
 /**
- * The cached objects that name a namespaced owner. An object in another namespace is never its
- * dependent, although a copied or forged owner reference may have its UID.
+ * Returns the cached objects with an owner reference to this namespaced owner. Objects in other namespaces
+ * are excluded, even if a copied or forged reference has the owner's UID.
  */
 export function dependentsOf<T extends KubernetesObject>(owner: Persisted, objects: ObjectReader<T>): readonly Persisted<T>[] {
   const { uid, namespace } = owner.metadata;

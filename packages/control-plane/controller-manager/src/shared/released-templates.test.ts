@@ -71,7 +71,7 @@ const stored: PodTemplateSpec = {
 };
 
 for (const kind of [kinds.deployments, kinds.statefulSets, kinds.daemonSets]) {
-  test(`an upgrade changes neither the template of a ${kind.kind} nor its hash, so nothing rolls`, () => {
+  test(`an upgrade changes neither the template of a ${kind.kind} nor its hash, so no rollout starts`, () => {
     const definition = kind as unknown as Definition; // the cast widens the kind's type
     const { object } = decodeObject(definition, { metadata: { name: 'web' }, spec: { template: structuredClone(stored) } });
     applyDefaults(definition, object);

@@ -57,7 +57,8 @@ function dataOf(template: PodTemplateSpec): unknown {
 }
 
 export function templateOf({ data }: ControllerRevision): PodTemplateSpec {
-  const { spec } = data as { readonly spec: { readonly template: PodTemplateSpec & { readonly $patch: string } } }; // written by `dataOf`
+  // The cast assumes the revision data format that `dataOf` writes.
+  const { spec } = data as { readonly spec: { readonly template: PodTemplateSpec & { readonly $patch: string } } };
   const { $patch: _directive, ...template } = spec.template;
   return template;
 }
@@ -76,12 +77,13 @@ function isEquivalent(revision: Revision, template: PodTemplateSpec): boolean {
 }
 
 function normalized(template: PodTemplateSpec): Draft<PodTemplateSpec> {
-  const draft = withoutNulls(template) as Draft<PodTemplateSpec>; // a deep copy
+  // The cast to a mutable draft is safe, because `withoutNulls` returns a deep copy.
+  const draft = withoutNulls(template) as Draft<PodTemplateSpec>;
   defaultPodTemplate(draft);
   return draft;
 }
 
-/** Kubernetes before 1.34 wrote `creationTimestamp: null` into revisions. */
+/** Returns a deep copy without null fields, because Kubernetes before 1.34 wrote `creationTimestamp: null` into revisions. */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (typeof value !== 'object' || value === null) return value;

@@ -132,12 +132,12 @@ export class ServedResources {
 }
 
 /**
- * The verbs that decide whether a resource is watched. A terminating CRD loses others, and
- * restarting its watch then would miss the deletions of its objects.
+ * The only verbs whose change restarts a resource's watch. A terminating CRD loses other verbs, and
+ * restarting its watch at that point would miss the deletions of its objects.
  */
 const watchVerbs = ['get', 'list', 'watch', 'delete'];
 
-/** A change in any of these fields counts as a different resource. */
+/** The key that identifies a resource across discovery refreshes. If it changes, the resource is treated as a new one. */
 function identity({ group, version, plural, kind, namespaced, verbs }: ServedResource): string {
   return [group, version, plural, kind, namespaced, ...watchVerbs.filter((verb) => verbs.includes(verb))].join('/');
 }
@@ -149,6 +149,6 @@ function groupVersionOf({ group, version }: ServedResource): string {
 function conditionsText(object: KubernetesObject): string {
   const { status } = object as {
     readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
-  }; // CRDs and APIServices both have this shape
+  }; // the cast is safe, because CRDs and APIServices both have `status.conditions`
   return (status?.conditions ?? []).map(({ type, status: value }) => `${type}=${value}`).join();
 }

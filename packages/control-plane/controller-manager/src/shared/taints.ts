@@ -5,7 +5,7 @@ export const unreachableTaint = 'node.kubernetes.io/unreachable';
 export const unschedulableTaint = 'node.kubernetes.io/unschedulable';
 export const outOfServiceTaint = 'node.kubernetes.io/out-of-service';
 
-/** Taints that follow from a node's other conditions. */
+/** The taint key for each node condition other than Ready. */
 export const conditionTaints: readonly { readonly condition: string; readonly key: string }[] = [
   { condition: 'MemoryPressure', key: 'node.kubernetes.io/memory-pressure' },
   { condition: 'DiskPressure', key: 'node.kubernetes.io/disk-pressure' },

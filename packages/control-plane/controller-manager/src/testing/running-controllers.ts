@@ -14,7 +14,10 @@ export interface RunningControllers {
 
 interface Options {
   readonly settings?: Partial<ManagerSettings>;
-  /** For controllers that wait for files or cryptography, which virtual time would outrun. */
+  /**
+   * If true, uses the real clock. Needed for controllers that await file I/O or cryptography, for which
+   * virtual time does not wait.
+   */
   readonly realTime?: boolean;
   /** Creates objects before the controllers start. */
   prepare?(cluster: FakeCluster): void;

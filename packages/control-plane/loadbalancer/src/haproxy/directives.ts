@@ -28,7 +28,7 @@ export interface Settings {
   readonly connectTimeoutMs?: number;
   readonly queueTimeoutMs?: number;
   readonly checkTimeoutMs?: number;
-  /** As in HAProxy, the last `option` that selects a check wins. */
+  /** The health check type, from `option tcp-check`, `ssl-hello-chk` or `httpchk`. As in HAProxy, the last one wins. */
   readonly check: 'tcp' | 'hello' | 'http';
   readonly checkMethod: string;
   readonly checkPath: string;
@@ -59,7 +59,7 @@ interface Directive {
   readonly sections: readonly Section['kind'][];
   /** The minimum and maximum number of arguments. */
   readonly args: readonly [min: number, max: number];
-  /** @param line holds the directive's arguments */
+  /** Parses the directive's arguments in `line`, and returns the settings that it changes. */
   read(line: Line, before: Settings): Partial<Settings>;
 }
 
@@ -93,7 +93,7 @@ const directives: Readonly<Record<string, Directive>> = {
   'timeout connect': single(proxies, (text, where) => ({ connectTimeoutMs: readTime(where, 'timeout connect', text, 1) })),
   'timeout queue': single(proxies, (text, where) => ({ queueTimeoutMs: readTime(where, 'timeout queue', text, 1) })),
   'timeout check': single(proxies, (text, where) => ({ checkTimeoutMs: readTime(where, 'timeout check', text, 1) })),
-  // These options request behavior that is always on.
+  // Accept the next five directives as no-ops, because the behavior that they request is always on.
   'option redispatch': flag(proxies),
   'option tcpka': flag(proxies),
   'option clitcpka': flag(proxies),
@@ -127,7 +127,10 @@ const directives: Readonly<Record<string, Directive>> = {
   'monitor-uri': single(['defaults', ...front], (text, where) => ({ monitorUri: readPath(where, text) })),
 };
 
-/** @throws ConfigError naming the line of a directive that is unsupported, misplaced or malformed */
+/**
+ * Applies a section's directives to the inherited settings.
+ * @throws ConfigError naming the line of a directive that is unsupported, misplaced or malformed
+ */
 export function readSettings({ kind, lines }: Section, inherited: Settings, warn: Warn): Settings {
   let settings = inherited;
   for (const { where, words } of lines) {

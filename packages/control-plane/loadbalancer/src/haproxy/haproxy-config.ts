@@ -55,7 +55,10 @@ function readSections(all: readonly Section[], warn: Warn): { readonly global: S
   return { global, sections };
 }
 
-/** @returns undefined for a section that only serves statistics or a monitor URI */
+/**
+ * Finds the section whose servers receive a frontend's connections.
+ * @returns undefined if the frontend only serves statistics or a monitor URI
+ */
 function backendOf(frontend: Proxy, backends: readonly Proxy[]): Proxy | undefined {
   const { where, name, settings } = frontend;
   if (settings.binds.length === 0) throw new ConfigError(`${where}: "${name}" has no bind line`);

@@ -27,7 +27,10 @@ function unquote(word: string, where: string): string {
   );
 }
 
-/** @throws ConfigError naming the line */
+/**
+ * Splits the text of a haproxy.cfg into its sections.
+ * @throws ConfigError naming the line
+ */
 export function splitSections(text: string, path: string): readonly Section[] {
   const sections: Section[] = [];
   for (const line of splitLines(text, path, token, unquote)) {

@@ -15,7 +15,10 @@ interface CheckOptions {
   port?: number;
 }
 
-/** @throws ConfigError naming the line */
+/**
+ * Parses a section's `server` lines, applying their `default-server` options.
+ * @throws ConfigError naming the line
+ */
 export function readServers(settings: Settings): readonly ServerSpec[] {
   return settings.servers.map(([defaults, { where, words }]) => {
     const [, address = '', ...own] = words;

@@ -54,7 +54,7 @@ export class BlockReader {
     return found && readInteger(found.where, name, found.value, min, max);
   }
 
-  /** @returns milliseconds */
+  /** Reads a directive whose argument is in seconds, and returns it in milliseconds. */
   seconds(name: string, max: number): number | undefined {
     const found = this.directive(name);
     if (found === undefined) return undefined;

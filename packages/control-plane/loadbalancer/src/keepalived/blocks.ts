@@ -18,7 +18,8 @@ export function parseBlocks(text: string, path: string): readonly Block[] {
     for (const word of tokens) {
       const siblings = open.at(-1)?.children ?? top;
       if (word === '{') {
-        const header = siblings.pop(); // the header may be on the previous line
+        // The brace opens a block for the preceding directive, which may be on the previous line.
+        const header = siblings.pop();
         if (header === undefined || header.children !== undefined) throw new ConfigError(`${where}: unexpected "{"`);
         const block = { ...header, children: [] };
         siblings.push(block);

@@ -94,7 +94,10 @@ function readInstance(block: Block, scripts: readonly ScriptConfig[], warn: Warn
   return config;
 }
 
-/** Every balancer starts as a backup, as in keepalived 2. There too, `state MASTER` overrides `nopreempt`. */
+/**
+ * Whether this host takes over from a master of lower priority. As in keepalived 2, `state MASTER` overrides
+ * `nopreempt`, although every host starts as a backup.
+ */
 function readPreempt(reader: BlockReader, warn: Warn): boolean {
   const state = reader.directive('state');
   if (state !== undefined && !['MASTER', 'BACKUP'].includes(state.value))

@@ -22,7 +22,7 @@ export interface PodOwnership<O extends KubernetesObject> {
   readonly selectorOf: SelectorOf<O>;
   /** An additional filter for pods that match the selector. By default, all pass. */
   accepts?(owner: Persisted<O>, pod: Persisted<Pod>): boolean;
-  /** The finalizer that its pods carry until they are released. */
+  /** A finalizer that is added to a pod when the owner adopts it, and removed when the owner releases it. */
   readonly finalizer?: string;
   /** Formats the event message for a pod; by default, `Created pod: web-1`. */
   eventOf?(verb: 'create' | 'delete', pod: string, owner: string, error?: string): string;
@@ -96,7 +96,8 @@ export class OwnedPods<O extends KubernetesObject> {
     const { errors } = await slowStart(pods.length, () =>
       this.#create(key, owner, defined(waiting.shift(), 'there is a pod for every call'), signal),
     );
-    for (const pod of waiting) this.#expectations.creationObserved(key, nameOf(pod)); // slow start skipped these creates
+    // Stop expecting the pods that slow start never tried to create.
+    for (const pod of waiting) this.#expectations.creationObserved(key, nameOf(pod));
     return errors[0];
   }
 
@@ -106,7 +107,7 @@ export class OwnedPods<O extends KubernetesObject> {
    */
   async delete(owner: Persisted<O>, pods: readonly Persisted<Pod>[], signal: AbortSignal): Promise<unknown> {
     const key = keyOf(owner);
-    // The cache may have seen a deletion since `pods` were read, and no second event would follow.
+    // Do not expect a deletion event for a pod that the cache already shows as terminating, because no second one would follow.
     const waited = pods.filter((pod) => (this.informer.get(keyOf(pod)) ?? pod).metadata.deletionTimestamp === undefined);
     this.#expectations.expectDeletions(
       key,
@@ -124,7 +125,7 @@ export class OwnedPods<O extends KubernetesObject> {
       this.#recorder.normal(owner, 'SuccessfulCreate', this.#eventText('create', name, owner));
     } catch (error) {
       this.#expectations.creationObserved(key, name);
-      if (isNamespaceTerminating(error)) return; // cannot succeed, and the owner will be deleted too
+      if (isNamespaceTerminating(error)) return; // do not retry: the owner is deleted with the namespace
       // No event for AlreadyExists: another pod holds the name until it is deleted.
       const needsEvent = !signal.aborted && !hasReason(error, 'AlreadyExists');
       if (needsEvent) this.#recorder.warning(owner, 'FailedCreate', this.#eventText('create', name, owner, error));

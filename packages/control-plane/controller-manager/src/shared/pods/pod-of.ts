@@ -18,7 +18,8 @@ export interface PodName {
 }
 
 /**
- * Generates `web-` plus five random characters. A long owner name is truncated, never the infix.
+ * Generates a pod name from the owner's name, `infix` and five random characters. Only the owner's name is
+ * truncated to fit.
  */
 export function randomPodName(owner: string, random: Random, infix = '-'): PodName {
   const generateName = `${namePrefix(owner, prefixMax - infix.length)}${infix}`;

@@ -65,7 +65,7 @@ function secondsSince(time: string | undefined, nowMs: number): number {
   return Math.max(0, nowMs - Date.parse(time ?? '')) / 1_000 || 0;
 }
 
-/** Ages within the same power of two rank as equal. */
+/** Buckets an age logarithmically, so that pods of similar age rank as equal. */
 function ageClass(seconds: number): number {
   return Math.floor(Math.log2(seconds + 1));
 }
