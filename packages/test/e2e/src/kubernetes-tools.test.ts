@@ -86,7 +86,7 @@ describe('third-party Kubernetes tools', () => {
     const back = await helm('rollback', 'a', '1', ...wait);
     assert.equal(back.code, 0, back.stderr);
     assert.equal(await cluster.kubectl(['get', 'configmap/a', '-o', 'jsonpath={.data.message}']), 'hello');
-    // Helm 4.2's default waiter sometimes gives up on a deletion before its timeout. The legacy one polls.
+    // Use `--wait=legacy`, which polls, because Helm 4.2's default waiter sometimes gives up on a deletion before its timeout.
     const gone = await helm('uninstall', 'a', '--cascade=foreground', '--wait=legacy', '--timeout=50s');
     assert.equal(gone.code, 0, gone.stderr);
     assert.equal(await cluster.kubectl(['get', 'deployments,replicasets,boats', '-o', 'name']), '');

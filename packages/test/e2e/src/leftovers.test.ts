@@ -6,7 +6,10 @@ import { namespaceHosts, recentKubectl } from './harness/requirements.js';
 
 const { after, before, test } = fileRequires(longRun, privileged, namespaceHosts, recentKubectl);
 
-/** The counts below are exact, so one leak fails the test. The release tier's further rounds look for rarer races. */
+/**
+ * How many batches of pods are created and deleted. Two are enough to show a leak, because resources are
+ * counted exactly; `scripts/test release` runs more to find rare races.
+ */
 const rounds = requires(releaseRun).skip ? 2 : 5;
 const podsPerRound = 100;
 let cluster: TestCluster;
@@ -19,7 +22,9 @@ before(
 );
 after(() => cluster?.wipe());
 
-test('hundreds of pods leave no process, mount, namespace, network link or file behind', { timeout: 600_000 }, async () => {
+test('hundreds of deleted pods leave no process, mount, Linux namespace, network link or file behind', {
+  timeout: 600_000,
+}, async () => {
   const kubectl = (...args: string[]) => cluster.kubectl(args, { timeoutMs: 130_000 });
   const round = async (count: number) => {
     await kubectl('create', 'deployment', 'many', '--image=flotilla/pause', `--replicas=${count}`);

@@ -146,32 +146,36 @@ describe('a cluster under an unusual path, umask 077, an HTTPS proxy and an inhe
     await runs(state, `${oneRun} init start`);
   });
 
-  test('restore terminates pods gracefully too', requires(program('etcdctl')), async () => {
+  test('flotilla restore terminates running pods gracefully', requires(program('etcdctl')), async () => {
     await withEnv(state, 'etcdctl snapshot save "$FLOTILLA_STATE_DIR/snapshot" && "$0" restore "$FLOTILLA_STATE_DIR/snapshot"');
     assert.equal(logIn(state), `${oneRun} ${oneRun}`);
   });
 
-  test('a copy runs beside its original under a name, with its own ports, context and volumes', requires(rootUser), async () => {
-    await cli(state, 'down');
-    const copy = join(top, 'copy');
-    const history = logIn(state);
-    await output('cp', ['-a', state, copy]);
-    await up(state);
-    const printed = await up(copy, '--name=second', '--component-arg=proxy:--proxy-mode=userspace');
-    assert.doesNotMatch(printed, /:6443/);
-    for (const directory of [state, copy]) await runs(directory, `${history} init start`);
-    const env = { KUBECONFIG: `${state}/kubeconfig:${copy}/kubeconfig` };
-    await output('kubectl', ['--context=flotilla-second', 'create', 'configmap', 'only-here'], { env });
-    assert.doesNotMatch(await output('kubectl', ['--context=flotilla', 'get', 'configmaps'], { env }), /only-here/);
-    assert.match(await withEnv(copy, '"$0" get configmaps'), /only-here/);
+  test(
+    'a copied state directory started with --name runs beside the original, with its own ports, context and volumes',
+    requires(rootUser),
+    async () => {
+      await cli(state, 'down');
+      const copy = join(top, 'copy');
+      const history = logIn(state);
+      await output('cp', ['-a', state, copy]);
+      await up(state);
+      const printed = await up(copy, '--name=second', '--component-arg=proxy:--proxy-mode=userspace');
+      assert.doesNotMatch(printed, /:6443/);
+      for (const directory of [state, copy]) await runs(directory, `${history} init start`);
+      const env = { KUBECONFIG: `${state}/kubeconfig:${copy}/kubeconfig` };
+      await output('kubectl', ['--context=flotilla-second', 'create', 'configmap', 'only-here'], { env });
+      assert.doesNotMatch(await output('kubectl', ['--context=flotilla', 'get', 'configmaps'], { env }), /only-here/);
+      assert.match(await withEnv(copy, '"$0" get configmaps'), /only-here/);
 
-    const warning = /Warning: Services use the userspace proxy.*\n {2}Cause: --proxy-mode=userspace is set.*\n {2}Fix: +remove/;
-    for (const text of [printed, (await cli(copy, 'status')).stderr, (await cli(copy, 'doctor')).stdout])
-      assert.match(text, warning);
-    assert.doesNotMatch(printed, /NetworkPolicies are not enforced/);
+      const warning = /Warning: Services use the userspace proxy.*\n {2}Cause: --proxy-mode=userspace is set.*\n {2}Fix: +remove/;
+      for (const text of [printed, (await cli(copy, 'status')).stderr, (await cli(copy, 'doctor')).stdout])
+        assert.match(text, warning);
+      assert.doesNotMatch(printed, /NetworkPolicies are not enforced/);
 
-    assert.equal((await cli(copy, 'down', '--force')).code, 0);
-    assert.doesNotMatch(logIn(copy).slice(history.length), /preStop|flushed/);
-    assert.equal(logIn(state), `${history} init start`);
-  });
+      assert.equal((await cli(copy, 'down', '--force')).code, 0);
+      assert.doesNotMatch(logIn(copy).slice(history.length), /preStop|flushed/);
+      assert.equal(logIn(state), `${history} init start`);
+    },
+  );
 });

@@ -16,8 +16,8 @@ const balancedIp = '10.77.0.101';
 const controlPlanes = ['cp1', 'cp2', 'cp3'] as const;
 const writesResumeMsMax = 5_000;
 /**
- * A reachable machine whose API server is unhealthy keeps the virtual IP until it detects the
- * failure.
+ * The limit for writes to resume when a reachable machine's API server becomes unhealthy. It is longer,
+ * because that machine keeps the virtual IP until it detects the failure.
  */
 const unhealthyResumeMsMax = 10_000;
 
@@ -129,7 +129,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     assert.match(late.stderr, /certificate is not yet valid; is the clock of this machine right\?/);
   });
 
-  test('if the leader cannot send and a node is cut off, writes continue and pods are rescheduled', async () => {
+  test('if the store leader cannot send packets and a node is partitioned, writes continue and pods are rescheduled', async () => {
     writeFileSync(join(folder, 'pod.yaml'), pod(folder));
     await kubectl('apply', '-f', join(folder, 'pod.yaml'));
     await kubectl('rollout', 'status', 'deployment/keeper', '--timeout=60s');
@@ -151,7 +151,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
     recordDuration('writes resume when the leader cannot send', resumedMs, writesResumeMsMax);
   });
 
-  test('if the leader cannot receive, writes continue', async () => {
+  test('if the store leader cannot receive packets, writes continue', async () => {
     const leader = await leaderWithAddress();
     const cutAtMs = Date.now();
     await machines.cutOneWay(leader, 'received');
@@ -253,7 +253,7 @@ controllerManager: { extraArgs: [{ name: node-monitor-grace-period, value: 15s }
         });
   });
 
-  test('nothing acknowledged was lost', async () => {
+  test('every acknowledged write is still present after all the faults', async () => {
     await writer.stop();
     const names = (await kubectl('get', 'configmaps', '-o=name')).split('\n').map((line) => line.replace('configmap/', ''));
     assert.deepEqual(writer.lost(new Set(names)), []);

@@ -84,7 +84,7 @@ describe('a cluster of machines, from the installed package', () => {
     const curl = (machine: string, url: string, ...flags: readonly string[]) =>
       machines.run(machine, ['curl', '-sSk', '-o', '/dev/null', '-w', '%{http_code}', ...flags, url]);
 
-    test("neither of a node's identities reads other nodes' pods or the cluster's Secrets", async () => {
+    test("neither a node's kubelet nor its proxy can read other nodes' pods or the cluster's Secrets", async () => {
       const run = (identity: string, ...args: readonly string[]) =>
         machines.run('n1', ['kubectl', `--kubeconfig=${pki}/${identity}-n1.conf`, 'get', ...args]);
       for (const [identity, user] of Object.entries({ kubelet: 'system:node:n1', proxy: 'flotilla:proxy:n1' }))
@@ -99,7 +99,7 @@ describe('a cluster of machines, from the installed package', () => {
       assert.doesNotMatch(stdout, /"image"/);
     });
 
-    test("the store accepts no certificate of the cluster's CA", async () => {
+    test('the store rejects client certificates signed by the Kubernetes CA', async () => {
       const asStore = ['--cert', `${pki}/store-peer-cp1.crt`, '--key', `${pki}/store-peer-cp1.key`];
       for (const port of [2379, 2380]) {
         const url = `https://${machines.address('cp1')}:${port}/version`;
@@ -113,7 +113,7 @@ describe('a cluster of machines, from the installed package', () => {
       assert.deepEqual([(await curl('n1', url)).stdout, (await curl('n1', url, ...asNode)).stdout], ['401', '403']);
     });
 
-    test("a node's request for the virtual IP is denied", async () => {
+    test("a node's CSR for a serving certificate that names the virtual IP is denied", async () => {
       const script = `
         request=$(openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout /dev/null \\
           -subj /O=system:nodes/CN=system:node:n1 -addext subjectAltName=IP:${virtualIp} | base64 -w0)
@@ -171,7 +171,7 @@ describe('a cluster of machines, from the installed package', () => {
     await machines.output('cp1', 'flotilla', 'start', 'loadbalancer');
   });
 
-  test('an Ingress answers on port 80 of a node without a gateway, which keeps the client address', async () => {
+  test("an Ingress responds on port 80 of a node that runs no gateway, and the client's source IP is preserved", async () => {
     const allowlist = `nginx.ingress.kubernetes.io/allowlist-source-range=${machines.address('cp2')}`;
     await kubectl('create', 'ingress', 'edge', '--rule=edge/*=hello:80', `--annotation=${allowlist}`);
     const curl = ['curl', '-fsS', '--max-time', '5', '-H', 'host: edge', machines.address('n1')];

@@ -167,7 +167,7 @@ test('a node with containerd and a bridge network runs a Deployment, with logs, 
     assert.equal(await kubectl('exec deployment/web -- cat /index.html'), 'hello\n'),
   );
 
-  // Started last: the bridge now holds a part of clusterCIDR, as it does after a restart.
+  // Start the proxy last, to test that it works when the bridge already has a part of clusterCIDR, as after a restart.
   await start('node-0', 'proxy', 'flotilla proxy --config=proxy.yaml');
   await kubectl('expose deployment web --port=80 --type=NodePort');
   const url = `http://${machines.address('node-0')}:${await kubectl('get service web -o jsonpath={.spec.ports[0].nodePort}')}`;
@@ -181,7 +181,7 @@ test('a second API server applies webhooks, admission settings, --runtime-config
   const webhook = createServer(async (request, response) => {
     const { spec } = (await json(request)) as {
       spec: { token?: string; user?: string; resourceAttributes?: { resource: string } };
-    }; // a TokenReview or a SubjectAccessReview
+    }; // The cast is safe, because the API server sends this webhook only TokenReviews and SubjectAccessReviews.
     const allowed = spec.user === 'ann' && spec.resourceAttributes?.resource === 'pods';
     response.end(JSON.stringify({ status: { authenticated: spec.token === 'good', user: { username: 'ann' }, allowed } }));
   });

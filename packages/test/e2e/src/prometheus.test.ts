@@ -24,7 +24,8 @@ before(async () => {
     apiUrl: cluster.apiUrl,
     addresses: {
       '127.0.0.1:6443': front,
-      '127.0.0.1:8404': front.replace(/\d+$/, (port) => String(Number(port) + 1_000)), // the address that the harness chose
+      // the test harness puts the load balancer's statistics on the API port + 1000
+      '127.0.0.1:8404': front.replace(/\d+$/, (port) => String(Number(port) + 1_000)),
       '127.10.': prefixOf(cluster.nodeAddress(1)),
       '127.11.': prefixOf(apiServer),
     },

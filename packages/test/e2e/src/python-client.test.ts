@@ -21,7 +21,7 @@ for (const [script, what] of [
   ['python_dynamic', 'server-side apply, patches, pages, custom resources, objects from YAML'],
   ['python_pods', 'exec, attach, port-forward, logs, a client inside a pod, an election'],
 ] as const) {
-  test(`Debian's Python client: ${what}`, async () => {
+  test(`Debian's Python client works for: ${what}`, async () => {
     await output('/usr/bin/python3', [join(checkout, `packages/test/e2e/scripts/${script}.py`), cluster.kubeconfig]);
   });
 }

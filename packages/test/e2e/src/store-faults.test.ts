@@ -83,7 +83,7 @@ test('stays consistent with an isolated leader and with one-way partitions', (t)
   }));
 
 interface Cut {
-  /** Whether the others have to elect another leader. */
+  /** True if this partition forces the other members to elect a new leader. */
   readonly deposes: boolean;
   cut(network: PeerNetwork, leader: string, one: string, other: string): void;
 }
@@ -105,7 +105,7 @@ test('stays consistent under random combined faults', (t) =>
     for (let round = 0; round < 3; round++) {
       const leader = await cluster.leader();
       const other = anyOf(cluster.members.filter((member) => member !== leader));
-      // At most one member is out at a time, as seen from the other two, so that writes go on.
+      // Disrupt only one member at a time, so that the other two keep a quorum and writes continue.
       const victim = anyOf([leader, other]);
       network.isolate(victim.name);
       victim.signal('SIGSTOP');

@@ -15,12 +15,14 @@ describe('flotilla/testing in the installed package', requires(longRun), () => {
   const temporary = () => join(project, 'tmp');
 
   before(async () => {
-    project = mkdtempSync('/tmp/flotilla-operator-'); // the runner's TMPDIR is private to its user
+    // use /tmp, because the non-root user cannot access the test runner's TMPDIR
+    project = mkdtempSync('/tmp/flotilla-operator-');
     cpSync(join(checkout, 'packages/examples/operator'), project, { recursive: true });
     writeFileSync(join(project, 'package.json'), '{"type":"module"}');
     const tarball = await pack(checkout, project);
     await output('npm', ['install', '--offline', '--no-audit', '--no-fund', tarball], { cwd: project, timeoutMs });
-    rmSync(join(project, 'node_modules/flotilla/packages/cli/bundle/native'), { recursive: true }); // no native addon is needed
+    // delete the native addons, to prove that flotilla/testing does not need them
+    rmSync(join(project, 'node_modules/flotilla/packages/cli/bundle/native'), { recursive: true });
     mkdirSync(temporary());
     chmodSync(project, 0o755);
     chmodSync(temporary(), 0o777);
@@ -61,7 +63,7 @@ describe('flotilla/testing in the installed package', requires(longRun), () => {
     assert.deepEqual(invalid, { code: 1, stdout: '', stderr: "Error: nodes must be an integer from 0 to 100, not 'two'\n" });
   });
 
-  test('the types need no other package', async () => {
+  test('the type declarations compile without any other package', async () => {
     const source = [
       "import { startCluster, type TestCluster } from 'flotilla/testing';",
       'const cluster: TestCluster = await startCluster({ nodes: 2 });',

@@ -56,7 +56,8 @@ test('the trace with the UID of a pod covers its startup and links to the traces
       expectedSpans,
       told.join('\n'),
     );
-    // The store also receives requests that are not about the pod.
+    // Each expected span must occur only once, except etcd spans, because the store also receives requests
+    // that are not about the pod.
     for (const [first, ...more] of tellings) if (first?.[0].startsWith('etcd') === false) assert.deepEqual(more, []);
     assert.equal(new Set(spans.map(({ spanId }) => spanId)).size, spans.length);
     const ids = new Set(['', ...spans.map(({ spanId }) => spanId)]);

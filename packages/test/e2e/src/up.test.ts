@@ -81,7 +81,7 @@ describe('flotilla up, status, env, down', () => {
   test('the example responds from all three pods on every node port', () =>
     allPodsRespondAt([1, 2, 3].map((n) => `${cluster.nodeAddress(n)}:30080`)));
 
-  // On loopback hosts the proxy itself listens on the Service's port, 80.
+  // Requires root, because in a cluster on loopback addresses the proxy itself must bind the Service's port, 80.
   test('the example responds from all three pods on its cluster IP', requires(rootUser), async () => {
     await allPodsRespondAt([await cluster.kubectl(['get', 'service', 'hello', '-o', 'jsonpath={.spec.clusterIP}'])]);
   });
@@ -174,7 +174,7 @@ describe('flotilla up, status, env, down', () => {
     assert.equal((await cluster.flotilla('delete', 'widget', 'one')).stdout, 'widget.example.com "one" deleted\n');
   });
 
-  test('sign-in warns that its link leads nowhere in a cluster without a dashboard', async () => {
+  test('flotilla sign-in warns that its link will not work if the cluster has no dashboard', async () => {
     assert.match((await cluster.flotilla('sign-in')).stderr, /^Warning: this cluster runs no dashboard/);
   });
 

@@ -78,7 +78,7 @@ describe('flotilla why', () => {
   test('a healthy cluster has no findings', () =>
     soon('no findings', async () => assert.equal(await why(''), 'No problems found.\n')));
 
-  test('all broken setups are applied together', async () => {
+  test('the misconfigured objects for the following tests are created in one cluster', async () => {
     await apply([...gatewayDefinitions, ...guards]);
     await cluster.kubectl(['wait', '--for=condition=Established', 'crd', '--all', '--timeout=100s'], { timeoutMs: waitMs });
     await cluster.kubectl(['delete', 'namespace', 'stuck', '--wait=false']);
@@ -89,10 +89,10 @@ describe('flotilla why', () => {
     await apply([...brokenSetups, outOfMemory].flatMap(({ objects = [] }) => objects));
   });
 
-  for (const setup of brokenSetups) test(`why ${setup.ask}`, () => opensWithCause(setup));
-  test('why oom', requires(privileged), () => opensWithCause(outOfMemory));
+  for (const setup of brokenSetups) test(`why ${setup.ask} prints the root cause first`, () => opensWithCause(setup));
+  test('why names the exceeded memory limit of an OOM-killed container', requires(privileged), () => opensWithCause(outOfMemory));
 
-  test('the cluster report has one finding per root cause, with the whole chain', () =>
+  test('the cluster-wide report lists each root cause once, with the chain of affected objects', () =>
     soon('the report is complete', async () => {
       const { findings } = await report('');
       const chains = findings
@@ -125,7 +125,7 @@ describe('flotilla why', () => {
     }
   });
 
-  test('a cordoned node is the cause for a pod that waits', async () => {
+  test('a cordoned node is reported as the cause of a Pending pod', async () => {
     await cluster.kubectl(['cordon', 'node-1']);
     await cluster.kubectl(['run', 'late', '--image=flotilla/pause']);
     await opensWithCause({ ask: 'late', cause: /^Node node-1 is cordoned/ });

@@ -6,7 +6,7 @@ export type DatabaseChange =
   | { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array }
   | { readonly type: 'del'; readonly key: Uint8Array };
 
-/** `from` ≤ key < `to` */
+/** A half-open key range: `from` ≤ key < `to`. */
 interface KeyRange {
   readonly from: Uint8Array;
   readonly to: Uint8Array;
@@ -14,7 +14,7 @@ interface KeyRange {
 
 type Contents = Map<string, Uint8Array>;
 
-/** Small, so that reads span several pages. */
+/** The number of entries per page. It is small, so that reads span several pages. */
 const pageEntries = 7;
 
 /**
@@ -49,7 +49,7 @@ export class SimDatabase {
     }
   }
 
-  /** Durable when it returns. */
+  /** Writes a batch atomically, and resolves once it is durable. */
   async write(changes: readonly DatabaseChange[]): Promise<void> {
     let upTo = 0;
     let bytes = 0;
@@ -104,7 +104,7 @@ export class SimDatabase {
     const candidates = [...this.#synced].filter(([key, value]) => value.length > 0 && this.#contents.get(key) === value);
     if (candidates.length === 0) return undefined;
     const [key, value] = pick(random, candidates);
-    const damaged = Uint8Array.from(value); // a Buffer's own slice would share memory
+    const damaged = Uint8Array.from(value); // copy explicitly, because Buffer's slice would share memory with the original
     const at = randomInt(random, 0, value.length);
     damaged[at] = defined(value[at], 'within the value') ^ (1 << randomInt(random, 0, 8));
     this.#synced.set(key, damaged);

@@ -12,7 +12,10 @@ const tickMs = 250;
 const udpPorts = { allowed: 9_001, denied: 9_002 };
 
 const roles: Readonly<Record<string, () => void>> = {
-  /** `PUT /ID` is acknowledged once the ID is on disk; `GET` lists them. */
+  /**
+   * A server that stores IDs on a volume, to detect lost writes. `PUT /ID` is acknowledged once the ID is on
+   * disk; `GET` lists all IDs.
+   */
   ledger() {
     createServer(({ method, url = '/' }, response) => {
       try {
@@ -32,7 +35,10 @@ const roles: Readonly<Record<string, () => void>> = {
     for (const [name, port] of Object.entries(udpPorts))
       createSocket('udp4', (sender) => appendFileSync(`/witness/${name}`, `${new Date().toISOString()} ${sender}\n`)).bind(port);
   },
-  /** Sends to both ports of the vault, directly and through its Service, each time as a new flow. */
+  /**
+   * Tests the NetworkPolicy: sends UDP packets to the `vault` pod's allowed and denied ports, directly and
+   * through its Service, each from a new socket.
+   */
   sender() {
     setInterval(() => {
       const podIp = existsSync('/witness/vault-ip') ? readFileSync('/witness/vault-ip', 'utf8') : '';

@@ -5,7 +5,10 @@ import { namespace, webHost } from './objects.js';
 import { hosts, nodes } from './soak-cluster.js';
 import type { Workload } from './workload.js';
 
-/** @returns one line per violation. Missing evidence is a violation too. */
+/**
+ * Checks one invariant of the soak test.
+ * @returns one line per violation. It is also a violation if the pods recorded nothing to check.
+ */
 export type Check = (workload: Workload) => Promise<readonly string[]>;
 
 const ingressNodePort = 30_081;
@@ -26,7 +29,10 @@ export const lostWrites: Check = async (workload) => {
   return problems;
 };
 
-/** Successive instances of a pod write their heartbeats one after the other; concurrent ones interleave. */
+/**
+ * Detects two instances of one pod running at the same time, which shows as interleaved lines in the pod's
+ * heartbeat file.
+ */
 export const duplicateIdentities: Check = async (workload) => {
   const files = readdirSync(workload.cluster.witness).filter((name) => name.startsWith('heartbeats-'));
   if (files.length === 0) return ['no pod sent heartbeats'];
@@ -41,7 +47,10 @@ export const deniedPackets: Check = async (workload) => [
   ...(evidence(workload, 'allowed').length === 0 ? ['no allowed packet arrived'] : []),
 ];
 
-/** Checks the API's view first, and real requests and processes once that is right. */
+/**
+ * Reports what has not converged. Checks the API objects first and, only if those are as expected, real
+ * requests and processes.
+ */
 export const notConverged: Check = async (workload) => {
   const { cluster, version, ledgers } = workload;
   const problems = await unsettledObjects(workload);
@@ -65,7 +74,7 @@ async function unsettledObjects({ client, version }: Workload): Promise<string[]
   const { items: machines } = await client.resource(resourceTypes.nodes).list();
   const { items: jobs } = await client.resource(resourceTypes.jobs).list({ namespace });
   const { items: pods } = await client.resource(resourceTypes.pods).list({ namespace });
-  // Finished and evicted pods stay in the API, as in Kubernetes.
+  // Ignore finished and evicted pods, which stay in the API, as in Kubernetes.
   const active = pods.filter(
     ({ metadata, status }) => metadata.deletionTimestamp !== undefined || !['Succeeded', 'Failed'].includes(status?.phase ?? ''),
   );
@@ -82,10 +91,10 @@ async function unsettledObjects({ client, version }: Workload): Promise<string[]
   ];
 }
 
-/** Shell commands that print nothing on a node without pods. */
+/** Shell commands that list leaked pod resources, by type. On a clean node without pods they print nothing. */
 const leftovers = {
-  // Excludes shims: if containerd is killed while it starts one, it loses track of it, and CRI
-  // cannot reach it.
+  // containerd shims do not count as leaks: if containerd is killed while starting one, it loses track of it,
+  // and the kubelet cannot remove it through CRI.
   process: "ps -N -p 1 -o args= | grep -E '[s]oak-agent|[p]od-client|^(/bin/)?sleep (3|infinity)$'",
   directory: 'find /var/lib/flotilla/data/kubelet/pods /var/lib/flotilla/data/kubelet/volumes -mindepth 1 -maxdepth 1',
   mount: "findmnt -lno TARGET | grep -E '^/var/lib/flotilla/.*/(pods|containers|sandboxes)/|^/run/netns/cni-'",

@@ -6,7 +6,7 @@ export interface Fault {
   readonly hosts: readonly HostName[];
   readonly seconds: number;
   inject(cluster: SoakCluster): Promise<unknown>;
-  /** Absent where the cluster must recover unaided. */
+  /** Reverts the fault. Omitted for faults from which the cluster must recover on its own. */
   undo?(cluster: SoakCluster): Promise<unknown>;
 }
 
@@ -14,7 +14,7 @@ function pick<T>(random: Random, choices: readonly T[]): T {
   return defined(choices[randomInt(random, 0, choices.length)], 'there is a choice');
 }
 
-/** Picks nodes, which run the pods, as often as control planes. */
+/** Picks a random host for a fault. A worker node, where the pods run, is as likely as a control plane. */
 function pickHost(random: Random): HostName {
   return pick<HostName>(random, random.next() < 0.5 ? nodes : controlPlanes);
 }
@@ -31,7 +31,7 @@ function pickProcess(random: Random): readonly [HostName, string] {
   ];
 }
 
-/** Mostly brief; sometimes longer than the 50 s after which a node counts as unreachable. */
+/** Picks a fault's duration: usually brief, but sometimes longer than the 50 s after which a node counts as unreachable. */
 function pickSeconds(random: Random): number {
   return random.next() < 0.25 ? randomInt(random, 60, 80) : randomInt(random, 5, 20);
 }
@@ -99,13 +99,14 @@ const faultKinds: readonly ((random: Random) => Fault)[] = [
       inject: ({ machines }) => machines.reboot(host),
       async undo(cluster) {
         if (host === 'containerd') await cluster.machines.startContainerd(host);
-        await cluster.shell(host, 'flotilla start && until flotilla lab undo; do sleep 1; done'); // until the supervisor responds
+        // the loop waits until the supervisor responds
+        await cluster.shell(host, 'flotilla start && until flotilla lab undo; do sleep 1; done');
       },
     };
   },
 ];
 
-/** An endless sequence that depends only on the seed. Each round has every kind of fault once. */
+/** An endless sequence of faults that depends only on the seed. Every kind of fault occurs once before any repeats. */
 export function* faultSequence(random: Random): Generator<Fault> {
   for (;;) {
     const remaining = [...faultKinds];

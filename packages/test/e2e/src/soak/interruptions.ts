@@ -42,7 +42,7 @@ export function longInterruptions(limitMs: number): Check {
   };
 }
 
-/** Every client pod's latest requests succeeded. */
+/** Reports the client pods whose latest requests did not all succeed. */
 export const clientsFailing: Check = async ({ cluster }) =>
   unsteadyProbes(readResults(cluster.witness, nodes, Date.now() - 10_000), nodes, 3);
 

@@ -41,7 +41,8 @@ const { seed, minutes, isolated } = command.parse().opts<{ seed: number; minutes
 if (!isolated) {
   const { skip } = requires(machineHosts, program('containerd'));
   if (skip !== false) command.error(`The soak test ${skip}; "scripts/test all" installs its tools.`, { exitCode: 2 });
-  // No route leads out of these namespaces, and every process and mount in them ends with this one.
+  // Re-run this program in new Linux network, PID and mount namespaces, so that it cannot reach other hosts
+  // and leaves no processes or mounts behind.
   const namespaces = ['--net', '--pid', '--kill-child', '--mount-proc', 'sh', '-c', 'ip link set lo up && "$@"; exit $?', 'sh'];
   process.exit(spawnSync('unshare', [...namespaces, ...process.argv, '--isolated'], { stdio: 'inherit' }).status ?? 1);
 }

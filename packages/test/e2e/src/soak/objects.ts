@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
 export const namespace = 'soak';
-/** The node port of each ledger, by ordinal. */
+/** The node port of each `ledger` pod, which stores written IDs on its volume, by StatefulSet ordinal. */
 export const ledgerPorts = [30_100, 30_101] as const;
 export const webHost = 'web.soak.test';
 
@@ -11,7 +11,7 @@ function object(apiVersion: string, kind: string, name: string, spec: object): o
 
 /**
  * The selector and pod template of one role of `agent.ts`.
- * @param witness the directory on the machines
+ * @param witness the shared host directory in which pods record what the checks read
  */
 function workload(role: string, witness: string): object {
   const field = (name: string, fieldPath: string) => ({ name, valueFrom: { fieldRef: { fieldPath } } });
@@ -30,7 +30,7 @@ function workload(role: string, witness: string): object {
       { name: 'agent', configMap: { name: 'agent' } },
       { name: 'witness', hostPath: { path: witness } },
     ],
-    // Short, so that a long partition evicts pods.
+    // Keep the toleration short, so that a long partition evicts pods.
     tolerations: [{ key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 5 }],
   };
   return { selector: { matchLabels: { role } }, template: { metadata: { labels: { role } }, spec } };

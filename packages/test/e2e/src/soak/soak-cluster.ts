@@ -9,7 +9,7 @@ import { output } from '../harness/command.js';
 import { TestMachines } from '../harness/machines.js';
 
 export const controlPlanes = ['cp1', 'cp2', 'cp3'] as const;
-/** Named after their container runtimes. */
+/** The worker nodes, each named after its container runtime. */
 export const nodes = ['builtin', 'containerd'] as const;
 export const hosts = [...controlPlanes, ...nodes];
 export type HostName = (typeof hosts)[number];
@@ -19,7 +19,10 @@ const diskMebibytes = 1_024;
 /** Three control planes and two nodes, without a virtual IP, each with a small disk. */
 export class SoakCluster {
   readonly machines: TestMachines;
-  /** Where pods record evidence. */
+  /**
+   * A directory shared by all machines, in which pods record heartbeats, received packets and request results
+   * for the checks.
+   */
   readonly witness = mkdtempSync(join(tmpdir(), 'flotilla-soak-'));
   readonly #kubeconfig = join(this.witness, 'kubeconfig');
 
@@ -27,7 +30,7 @@ export class SoakCluster {
     this.machines = machines;
   }
 
-  /** This process must be in a network namespace of its own. */
+  /** Creates the machines and the cluster. The calling process must be in its own network namespace. */
   static async start(): Promise<SoakCluster> {
     const cluster = new SoakCluster(await TestMachines.start(...hosts));
     await cluster.#form().catch(async (error: unknown) => {
@@ -59,7 +62,7 @@ export class SoakCluster {
     return new ApiClient({ connection, clock: systemClock, random: systemRandom, log: silentLogger });
   }
 
-  /** Retries on each API server in turn, so the command must be idempotent. */
+  /** Runs kubectl. It retries on each API server in turn, so the command must be idempotent. */
   kubectl(args: readonly string[], stdin = ''): Promise<string> {
     let attempt = 0;
     const flags = () => [

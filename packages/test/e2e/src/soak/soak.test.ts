@@ -10,7 +10,7 @@ import { Workload } from './workload.js';
 
 const { after, before, describe, test } = fileRequires(longRun, machineHosts, isolatedNetwork, program('containerd'));
 
-/** Only detects hangs. `pnpm soak` checks the real limit on interruptions. */
+/** A generous limit on request interruptions, which only detects hangs. `pnpm soak` checks the real limit. */
 const hangMs = 120_000;
 
 describe('a short soak test passes, and each check detects an injected violation', () => {
@@ -56,7 +56,7 @@ describe('a short soak test passes, and each check detects an injected violation
     await reports(lostWrites, /the API lost ConfigMap w-\d+\nledger-0 lost /);
   });
 
-  test('a second copy of a pod is caught', async () => {
+  test('two instances of one pod running concurrently are detected', async () => {
     await kubectl(
       'exec',
       'ledger-1',
@@ -68,7 +68,7 @@ describe('a short soak test passes, and each check detects an injected violation
     await reports(duplicateIdentities, /^ledger-1 ran twice/);
   });
 
-  test('a denied packet that passes is caught', async () => {
+  test('a packet that arrives although the NetworkPolicy denies it is detected', async () => {
     await kubectl('delete', 'networkpolicy', 'vault', '--ignore-not-found');
     await reports(deniedPackets, /a denied packet passed/);
   });

@@ -8,13 +8,22 @@ import { namespace, soakObjects } from './objects.js';
 import { nodes } from './soak-cluster.js';
 import type { Workload } from './workload.js';
 
-/** A node keeps its disk-pressure taint for five minutes, and the backoff of a DaemonSet whose pods it rejected can add as much. */
+/**
+ * How long the cluster may take to converge. A node keeps its disk-pressure taint for five minutes, and the
+ * backoff of a DaemonSet whose pods it rejected can add as much.
+ */
 const convergenceMs = 12 * 60_000;
-/** Kubelets collect garbage once a minute. */
+/**
+ * How long cleanup may take before leftovers count as leaks. It allows for kubelets collecting garbage only
+ * once a minute.
+ */
 const cleanupMs = 3 * 60_000;
 const pollMs = 2_000;
 
-/** @returns the violations that remain at the deadline */
+/**
+ * Repeats a check until it passes or `withinMs` elapses.
+ * @returns the violations that remain at the deadline
+ */
 async function settle(check: Check, workload: Workload, withinMs: number): Promise<readonly string[]> {
   const deadlineMs = performance.now() + withinMs;
   for (;;) {
@@ -46,7 +55,7 @@ export async function soak(
   const atStart = await converge(workload);
   if (atStart.length > 0) return atStart;
   const random = seededRandom(seed);
-  // Counted from the plan, so that a seed injects the same faults on a slow machine.
+  // Count planned fault durations instead of elapsed time, so that a seed injects the same faults on a slow machine.
   let remainingSeconds = minutes * 60;
   workload.start();
   try {

@@ -19,7 +19,10 @@ export interface InjectedFault {
   readonly undoneMs: number;
 }
 
-/** The cluster's users: they write to the API and to the ledgers, roll out versions and start Jobs, and record what was acknowledged. */
+/**
+ * Simulates the cluster's users: writes to the API and to pods' volumes, rolls out versions, starts Jobs, and
+ * records what was acknowledged.
+ */
 export class Workload {
   readonly cluster: SoakCluster;
   readonly client: ApiClient;
@@ -69,7 +72,7 @@ export class Workload {
       signal: AbortSignal.timeout(requestTimeoutMs),
       ...options,
     });
-    outgoing.on('error', () => {}); // reported by `once`, or later by the response
+    outgoing.on('error', () => {}); // prevent an uncaught error; awaiting the response and its body reports the failure
     const [response] = (await once(outgoing.end(), 'response')) as [IncomingMessage];
     const body = await text(response);
     if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}: ${body}`);

@@ -14,7 +14,10 @@ export function releaseInHistory(release: string): Requirement {
   return probe(`commit ${release}`, 'git', '-C', checkout, 'cat-file', '-e', release);
 }
 
-/** @param create fills a new directory, which enters the cache only when it is complete */
+/**
+ * Returns a cached artifact directory, building it if necessary.
+ * @param create fills a new directory, which enters the cache only when it is complete
+ */
 async function cached(name: string, create: (directory: string) => Promise<unknown>): Promise<string> {
   const path = join(cache, name);
   const partial = join(cache, `${name}.partial`);
@@ -52,7 +55,7 @@ export async function pack(source: string, directory: string): Promise<string> {
 export async function releasedPackage(release: string): Promise<string> {
   const built = await cached(release, async (directory) => {
     const source = join(directory, 'source');
-    // The user's real home directory has the npm settings.
+    // Build with root's real home directory, which has the npm settings.
     const script =
       'git clone --quiet --no-checkout "$0" "$1" && cd "$1" && git checkout --quiet "$2" && HOME=~root scripts/build';
     await output(...onHostNetwork('sh', ['-c', script, checkout, source, release]), { timeoutMs });

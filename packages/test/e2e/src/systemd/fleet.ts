@@ -32,7 +32,7 @@ export class Fleet {
     await pack(checkout, this.#directory);
     await output('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', this.#sshKey]);
     const { name, address } = bridge;
-    // Without a MAC address of its own, a bridge changes it when hosts come and go.
+    // Give the bridge a fixed MAC address. Otherwise its address changes when hosts are added or removed.
     await output('ip', ['-batch', '-'], {
       stdin: `link add ${name} address 52:54:00:00:00:01 up type bridge\naddress add ${address}/24 dev ${name}\n`,
     });
@@ -77,7 +77,7 @@ export class Fleet {
     });
   }
 
-  /** Also deletes their disks, so that a later host can have the same name. */
+  /** Removes all hosts and deletes their disks, so that later hosts can reuse their names. */
   async removeHosts(): Promise<void> {
     for (const host of this.#hosts.splice(0)) {
       await host.cutPower();

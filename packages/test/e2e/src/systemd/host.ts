@@ -10,7 +10,10 @@ import { type CommandResult, output, run } from '../harness/command.js';
 /** `container`: systemd-nspawn, at native speed on this kernel. `vm`: QEMU emulation, with a kernel, page cache and cgroup v2 of its own. */
 export type HostKind = 'container' | 'vm';
 
-/** An npm package, installed with this machine's Node.js; or a release directory, only copied to /root/release. */
+/**
+ * How a test host gets Flotilla: an npm package, installed with this machine's Node.js, or a release
+ * directory, which is only copied to /root/release.
+ */
 export type Software = string | { readonly release: string };
 
 export interface HostSettings {
@@ -25,7 +28,10 @@ export interface HostSettings {
 }
 
 export const bridge = { name: 'machines0', network: '10.78.0', address: '10.78.0.1' } as const;
-/** Emulation is some 20 times slower than the machine, which may be busy too. */
+/**
+ * The timeout for operations on a test host. It is long, because QEMU emulation is about 20 times slower than
+ * this machine, which may also be busy.
+ */
 export const slowMs = 10 * 60_000;
 
 /** A machine that boots systemd and is reached by SSH. */
@@ -74,7 +80,10 @@ export class SystemdHost {
     });
   }
 
-  /** Installs a package into the root directory, which a container sees at once. A VM's disk is a copy of it. */
+  /**
+   * Installs a package into the host's root file system directory. A container sees it immediately; a VM does
+   * not, because its disk is a copy of that directory.
+   */
   async install(tarball: string): Promise<void> {
     const flags = ['--global', `--prefix=${this.#root}/usr/local`, '--offline', '--no-audit', '--no-fund'];
     await output('npm', ['install', ...flags, tarball], { timeoutMs: slowMs });
@@ -121,12 +130,12 @@ export class SystemdHost {
   }
 
   async shutDown(): Promise<void> {
-    await this.run('systemctl poweroff'); // the connection may break first
+    await this.run('systemctl poweroff'); // ignore the exit code, because SSH may disconnect before the command returns
     await eventually(`${this.name} is off`, () => assert.ok(!this.#isOn), slowMs);
     await this.cutPower();
   }
 
-  /** A VM loses whatever its kernel has not written to the disk. */
+  /** Simulates a power cut. A VM loses whatever its kernel has not written to the disk. */
   async cutPower(): Promise<void> {
     if (this.#machine !== undefined && this.#isOn) {
       this.#machine.kill('SIGKILL');
@@ -135,14 +144,18 @@ export class SystemdHost {
     const cgroup = this.#cgroup;
     if (cgroup === undefined || !existsSync(cgroup)) return;
     await eventually('its processes are gone', () => output('find', [cgroup, '-depth', '-type', 'd', '-delete']));
-    await run('ip', ['link', 'delete', `vb-${this.name}`]); // the kernel may not have removed it yet
+    // delete the host's veth link, which the kernel may not have removed yet
+    await run('ip', ['link', 'delete', `vb-${this.name}`]);
   }
 
   get #isOn(): boolean {
     return this.#machine?.exitCode === null && this.#machine.signalCode === null;
   }
 
-  /** With a private /run and a cgroup that it sees as the root, nspawn needs no systemd on this machine. */
+  /**
+   * Builds the systemd-nspawn command. It gets a private /run and its own cgroup namespace, so that this
+   * machine need not run systemd.
+   */
   async #nspawn(): Promise<readonly string[]> {
     const unified = (await output('findmnt', ['--noheadings', '--first-only', '--output=TARGET', '--types=cgroup2'])).trim();
     const own = /^0::(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1] ?? '/';

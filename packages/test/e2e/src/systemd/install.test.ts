@@ -15,7 +15,7 @@ const { after, before, describe, test } = fileRequires(
   program('readelf', 'curl', 'openssl'),
 );
 
-/** Addresses that the test's own network translates to the hosts', as a cloud does. */
+/** The hosts' public IP addresses, which the test network maps to their private ones by NAT, as a cloud does. */
 const external = ['203.0.113.11', '203.0.113.12', '203.0.113.13'] as const;
 const echoClient = "require('http').createServer((q, r) => r.end(q.headers['x-real-ip'] ?? 'direct')).listen(8080)";
 const settle = <T>(what: string, attempt: () => Promise<T>) => eventually(what, attempt, 180_000, 1_000);
@@ -89,7 +89,7 @@ describe('three bare hosts and a release archive', () => {
       await settle(`${object} has the addresses`, async () => assert.equal(await addressesOf(object), external.join(' ')));
   });
 
-  test('a Service that wants the port of the gateway or of sshd gets an event, and takes neither', async () => {
+  test('a Service that requests a port used by the gateway or sshd gets an event instead of the port', async () => {
     const causes = { 443: /used by Service kube-system\/gateway/, 22: /n2: port 22\/TCP is not served/ };
     for (const [port, cause] of Object.entries(causes)) {
       await fleet.kubectl('expose', 'pod/web', `--name=p${port}`, `--port=${port}`, '--target-port=8080', '--type=LoadBalancer');
@@ -136,7 +136,7 @@ describe('three bare hosts and a release archive', () => {
     await settle('it serves the site', async () => assert.equal(await site(external[2]), bridge.address));
   });
 
-  test('a cluster without the setting keeps port 443 closed until it opts in', async () => {
+  test('with --node-load-balancer=false, port 443 stays closed until init is rerun with it enabled', async () => {
     const init = (flag = '') => hosts[0].output(`flotilla init --node-external-ip ${external[0]} ${flag}`);
     await init('--node-load-balancer=false');
     await init();

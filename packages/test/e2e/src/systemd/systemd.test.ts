@@ -23,7 +23,7 @@ describe('machines with systemd', () => {
   after(() => fleet?.end());
 
   for (const [release, ...tier] of [['4241dfd'], ['916e5b5', releaseRun]] as const) {
-    const name = `three control planes and a node of ${release}, without a virtual IP`;
+    const name = `upgrading three control planes and a node without a virtual IP from commit ${release}`;
     describe(name, requires(...tier, releaseInHistory(release)), () => upgradedCluster(release));
   }
 
@@ -70,7 +70,7 @@ describe('machines with systemd', () => {
       assert.equal(await copies(), 1);
     });
 
-    test("the upgrade takes the proxy's permissions away from the node", async () => {
+    test("after the upgrade, the node's own identity no longer has the proxy's permissions", async () => {
       const list = (path: string) =>
         fleet.kubectl('get', `--raw=${path}`, `--as=system:node:${node.name}`, '--as-group=system:nodes');
       for (const path of ['/api/v1/pods', '/api/v1/nodes'])
@@ -147,7 +147,7 @@ describe('machines with systemd', () => {
       const [controlPlane, vm] = await Promise.all([fleet.add('container', 'cp'), fleet.add('vm', 'vm')]);
       await controlPlane.output('flotilla init');
       await fleet.administerThrough(controlPlane);
-      // Nothing reaches the disk from here on unless Flotilla syncs it.
+      // Disable periodic writeback, so that from here on only data that Flotilla syncs survives the power cut.
       await vm.output('sync; sysctl vm.dirty_writeback_centisecs=0; mount -o remount,noauto_da_alloc /');
       await vm.output(await controlPlane.output(joinCommand));
       await fleet.kubectl('create', 'configmap', 'settings', '--from-literal=key=value');
@@ -169,7 +169,9 @@ describe('machines with systemd', () => {
         );
       };
       await seesItsFiles();
-      await vm.output('touch /committed && sync /committed'); // commits the journal: files keep their names, and lose unsynced content
+      // commit the file system's journal, so that after the power cut files exist but lack their unsynced
+      // content
+      await vm.output('touch /committed && sync /committed');
       await vm.cutPower();
       await vm.boot();
       await seesItsFiles();

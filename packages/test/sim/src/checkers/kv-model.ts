@@ -37,7 +37,7 @@ const leaseTtlSecondsMin = 2;
  * share bugs. It supports only what the workload uses: no sorting, filters or nested transactions.
  */
 export class KvModel {
-  /** Index: revision. Revisions 0 and 1 are empty. */
+  /** The key-value contents at each revision, indexed by revision. Revisions 0 and 1 are empty. */
   readonly #states: Contents[] = [new Map(), new Map()];
   readonly #events: (readonly WatchEvent[])[] = [[], []];
   readonly #leases = new Map<bigint, ModelLease>();

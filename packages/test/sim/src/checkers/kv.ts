@@ -134,7 +134,8 @@ function commandEffect(history: CommittedHistory, operation: KvOperation, comman
     position !== undefined,
     () => `serializability: ${describe(operation)} was answered ${given} instead of ${expected()}`,
   );
-  if (positions.length > 1) return undefined; // identical commands: the position is ambiguous
+  // identical commands make the log position ambiguous, so skip the real-time order check
+  if (positions.length > 1) return undefined;
   return { operation, revision: position.revision, wrote: position.revision > position.revisionBefore };
 }
 
@@ -150,7 +151,10 @@ function expectSame(operation: KvOperation, given: unknown, expected: () => unkn
   );
 }
 
-/** The workload reads only revisions that exist or are compacted by the time of the response. */
+/**
+ * Checks that a read's error is legitimate. The workload reads only revisions that have been committed, so
+ * the revision must be compacted, or a serializable read must have reached a lagging member.
+ */
 function checkReadError(history: CommittedHistory, operation: KvOperation, outcome: { error: string }): void {
   const { request } = operation;
   const wanted = 'range' in request ? (request.range.revision ?? 0) : 0;

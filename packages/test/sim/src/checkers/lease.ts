@@ -18,7 +18,7 @@ export interface LeaseLimits {
 interface Span {
   readonly ttlMs: number;
   renewals: number;
-  /** When its last grant or renewal was first applied anywhere. */
+  /** When any member first applied the lease's latest grant or renewal. */
   sinceMs: number;
 }
 

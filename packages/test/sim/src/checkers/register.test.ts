@@ -23,8 +23,8 @@ const read = (value: string | undefined, calledMs: number, returnedMs: number): 
 const cases: readonly (readonly [string, readonly Operation[], boolean])[] = [
   ['accepts a read that sees a completed write', [write('a', 0, 1), read('a', 2, 3)], true],
   ['rejects a read that misses a completed write', [write('a', 0, 1), read(undefined, 2, 3)], false],
-  ['a read during a write may miss it', [write('a', 0, 5), read(undefined, 2, 3)], true],
-  ['a read during a write may see it', [write('a', 0, 5), read('a', 2, 3)], true],
+  ['accepts a read that misses a concurrent write', [write('a', 0, 5), read(undefined, 2, 3)], true],
+  ['accepts a read that sees a concurrent write', [write('a', 0, 5), read('a', 2, 3)], true],
   ['rejects a read that is older than an earlier read', [write('a', 0, 9), read('a', 1, 2), read(undefined, 3, 4)], false],
   ['rejects a read of an overwritten value', [write('a', 0, 1), write('b', 2, 3), read('a', 4, 5)], false],
   ['concurrent writes may come in either order', [write('a', 0, 9), write('b', 1, 8), read('b', 10, 11)], true],

@@ -15,7 +15,7 @@ export interface WatchRecord {
 /** One watch on one member. Each later session resumes where the previous one ended. */
 export interface WatchSessionRecord {
   readonly member: string;
-  /** The first revision that it is to deliver. */
+  /** The first revision that this watch session should deliver. */
   readonly startRevision: number;
   readonly responses: readonly WatchResponseRecord[];
 }
