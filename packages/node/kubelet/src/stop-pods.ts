@@ -16,9 +16,10 @@ export async function stopPods(
   folder: string,
   { clock, remove = false }: { readonly clock: Clock; readonly remove?: boolean },
 ): Promise<number> {
-  const rootDir = realPath(folder); // the kubelet also uses the resolved path
+  const rootDir = realPath(folder); // Resolve symlinks, to get the same root directory path as the kubelet used.
   const stopped = await stopAllContainers(rootDir, { clock, remove });
-  for (const name of ['pods', 'plugins']) await unmountBelow(join(rootDir, name)); // so that the directory can be moved or deleted
+  // Unmount all volumes, so that the root directory can be moved or deleted.
+  for (const name of ['pods', 'plugins']) await unmountBelow(join(rootDir, name));
   if (remove)
     await new PodLogs(rootDir, standardPodLogsDir).removeByUid(
       (await readdir(join(rootDir, 'pods')).catch(ignoreCodes('ENOENT'))) ?? [],

@@ -55,13 +55,13 @@ test('sets observedGeneration on every kubelet-owned condition', () => {
   for (const { type, observedGeneration } of conditions) assert.equal(observedGeneration, 3, type);
 });
 
-test('a terminated pod has no waiting container, and its status is stable', () => {
+test('a terminated pod reports no waiting container, and computing its status again changes nothing', () => {
   const once = statusOf({ phase: 'Pending' }, { phase: 'Failed', reason: 'Evicted' });
   assert.equal(once.containerStatuses?.[0]?.state?.terminated?.reason, 'ContainerStatusUnknown');
   assert.deepEqual(statusOf(once, { phase: 'Failed' }), once);
 });
 
-test('a stopped sandbox without an IP leaves the last known one, because the API rejects an empty IP', () => {
+test('the status keeps the last known pod IP when a stopped sandbox reports none, because the API rejects an empty IP', () => {
   const sandbox: PodSandbox = {
     id: '1',
     podUid: '',

@@ -14,12 +14,15 @@ export interface PodStatusInput extends ContainerStatusInput {
   /** When the kubelet first saw the pod. Used unless `status.startTime` is already set. */
   readonly startTimeMs: number;
   readonly nowMs: number;
-  /** The pod's containers have stopped and will not restart. */
+  /** True if the pod's containers have stopped and will not restart. */
   readonly terminated: boolean;
-  /** The outcome of a terminated pod. Undefined for a deleted one, whose exit codes decide. */
+  /**
+   * The final phase and reason of a terminated pod. Undefined for a deleted pod, whose phase follows from its
+   * containers' exit codes.
+   */
   readonly finished: Finish | undefined;
   readonly resizes: readonly ResizeCondition[];
-  /** The spec as of the last complete resize. */
+  /** The pod spec as of the last in-place resize that was fully applied. */
   readonly actuatedSpec: PodSpec;
 }
 
@@ -35,7 +38,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
   const { pod, runtime, hostIp } = input;
   const old = pod.status ?? {};
   if (hasNeverStarted(input)) return summaryOf(input, 'Failed');
-  // The condition stays True when init containers run again, or are deleted.
+  // The `Initialized` condition stays True when init containers run again or are removed from the runtime.
   const wasInitialized = old.conditions?.some(({ type, status }) => type === 'Initialized' && status === 'True') === true;
   const initialized = wasInitialized || isInitialized(pod, runtime, input.isStarted);
   let containerStatuses = pod.spec.containers.map((container) => containerStatusOf(input, container, old.containerStatuses));
@@ -57,12 +60,12 @@ export function podStatus(input: PodStatusInput): PodStatus {
   });
   const phase = phaseOf(input, initialized, containerStatuses, initContainerStatuses);
   if (input.terminated) {
-    // Containers that the pod had not reached keep waiting, which shows where it stopped.
+    // In a terminated pod, containers whose turn to start never came stay waiting, which shows how far initialization got.
     const reached = Math.max(0, initContainerStatuses.findLastIndex(hasRun));
     initContainerStatuses = initContainerStatuses.map((status, index) => (index <= reached ? asTerminated(status) : status));
     if (initialized) containerStatuses = containerStatuses.map(asTerminated);
   }
-  // containerd reports no IP for a stopped sandbox.
+  // Fall back to the last known pod IP, because containerd reports none for a stopped sandbox.
   const podIp = runtime.sandbox?.ip || (pod.spec.hostNetwork === true ? hostIp : old.podIP);
   const conditions = podConditions({
     pod,
@@ -90,7 +93,7 @@ export function podStatus(input: PodStatusInput): PodStatus {
   };
 }
 
-/** The fields that every status has. A reason and a message last as long as their phase. */
+/** Computes the fields that every pod status has. `reason` and `message` are kept until the phase changes. */
 function summaryOf({ pod, finished, startTimeMs }: PodStatusInput, phase: Required<PodStatus>['phase']): PodStatus {
   const old = pod.status ?? {};
   const { generation } = pod.metadata;
@@ -105,7 +108,10 @@ function summaryOf({ pod, finished, startTimeMs }: PodStatusInput, phase: Requir
   };
 }
 
-/** A rejected pod gets no container statuses, or clients would show `ContainerCreating` forever. */
+/**
+ * Whether the pod failed before it started, as when the kubelet rejected it. Such a pod gets no container
+ * statuses, or clients would show `ContainerCreating` forever.
+ */
 function hasNeverStarted({ pod, runtime, finished }: PodStatusInput): boolean {
   if (finished?.refused === true) return true;
   return recordedFinish(pod)?.phase === 'Failed' && pod.status?.containerStatuses === undefined && runtime.sandbox === undefined;
@@ -134,7 +140,7 @@ function asTerminated(status: ApiContainerStatus): ApiContainerStatus {
   return status.state?.terminated === undefined ? { ...status, state: { terminated: unknownEnd } } : status;
 }
 
-/** Kubernetes lists all but init containers by name. */
+/** Sorts container statuses by name, as Kubernetes does for all but init containers. */
 function byName(statuses: readonly ApiContainerStatus[]): readonly ApiContainerStatus[] {
   return statuses.toSorted((a, b) => compareText(a.name, b.name));
 }

@@ -19,7 +19,7 @@ test('the status patch replaces pod and host IPs instead of merging them', () =>
   assert.deepEqual(patched(addresses(2), addresses(7)), addresses(7));
 });
 
-test("the status patch removes stale fields and keeps other writers' conditions", () => {
+test('the status patch removes fields that the new status lacks, and keeps conditions set by other components', () => {
   const mine = { type: 'Ready', status: 'False', reason: 'ContainersNotReady' };
   const others = { type: 'example.com/checked', status: 'True' };
   const old: PodStatus = { reason: 'Evicted', conditions: [mine, others], podIP: '10.244.0.2', podIPs: [{ ip: '10.244.0.2' }] };

@@ -26,13 +26,19 @@ interface Entry {
   /** The UID of the API object that the status is written to. */
   apiUid: string | undefined;
   wanted: PodStatus;
-  /** `ownStatusText` of `wanted`. */
+  /** The kubelet-owned fields of the desired status as canonical JSON, for detecting changes. */
   wantedText: string;
-  /** `ownStatusText` of what the API is known to have; undefined during and after a failed write. */
+  /**
+   * The kubelet-owned status fields that the API server is known to have, as canonical JSON. Undefined during
+   * a write and after a failed one.
+   */
   stored: string | undefined;
-  /** The `resourceVersion` at which the API had `stored`. */
+  /** The pod's `resourceVersion` when the API server had the status that the `stored` field records. */
   storedVersion: number;
-  /** Resize conditions that were sent, and so may be stored although the watch does not show them. */
+  /**
+   * The types of the resize conditions sent so far. The API server may have them even if the watched pod does
+   * not show them yet.
+   */
   readonly sentConditions: Set<string>;
   writing: Promise<void> | undefined;
   cancelRetry: Cancel | undefined;
@@ -75,12 +81,13 @@ export class StatusWriter {
     entry.pod = pod;
     entry.wanted = wanted;
     if (entry.apiUid !== apiUid) {
-      entry.stored = undefined; // a new mirror pod has no status yet
+      entry.stored = undefined; // Force a write, because a new mirror pod has no status yet.
       entry.storedVersion = -1;
     }
     entry.apiUid = apiUid;
     entry.wantedText = ownStatusText(wanted);
-    // Another writer may have changed the kubelet's fields; they are then written again.
+    // Take the stored status from a newer version of the pod, so that kubelet-owned fields that another
+    // client changed are written again.
     const version = Number(pod.metadata.resourceVersion ?? 0);
     if (version > entry.storedVersion && entry.writing === undefined && entry.failures === 0) {
       entry.stored = ownStatusText(pod.status ?? {});
@@ -112,7 +119,8 @@ export class StatusWriter {
     const entry = this.#entries.get(uid);
     if (entry === undefined) return true;
     this.#write(uid, entry);
-    while (entry.writing !== undefined) await entry.writing; // an older status may be written first
+    // Loop, because the write in progress may carry an older status and be followed by another.
+    while (entry.writing !== undefined) await entry.writing;
     return isSent(entry);
   }
 
@@ -148,7 +156,9 @@ export class StatusWriter {
     const { pod, apiUid: uid, wanted, wantedText } = entry;
     const { namespace, name = '' } = pod.metadata;
     for (const { type } of wanted.conditions ?? []) if (passingConditionTypes.includes(type)) entry.sentConditions.add(type);
-    entry.stored = undefined; // a write that fails may still have been applied
+    // The stored status is unknown until this write succeeds, because a failed write may still have been
+    // applied.
+    entry.stored = undefined;
     try {
       // The UID keeps the patch from applying to a newer pod of the same name.
       const answer = await this.#options.pods.patchStatus(
@@ -163,7 +173,8 @@ export class StatusWriter {
       return 'now';
     } catch (error) {
       if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) {
-        if (entry.apiUid === uid) entry.stored = wantedText; // deleted or replaced, so do not retry
+        // The pod was deleted or replaced, so mark the status as stored to prevent retries.
+        if (entry.apiUid === uid) entry.stored = wantedText;
         return 'now';
       }
       this.#options.log.warn({ err: error, pod: `${namespace}/${name}` }, 'failed to patch the status of a pod');
@@ -176,7 +187,10 @@ function isSent(entry: Entry): boolean {
   return entry.stored === entry.wantedText;
 }
 
-/** The local status, with the API's conditions of other writers and the API's terminal phase. */
+/**
+ * Merges other components' changes into the kubelet's desired status: their conditions, and a terminal phase
+ * that the API server already has.
+ */
 function withOthersChanges({ wanted, apiUid }: Entry, pod: Pod): PodStatus {
   const { phase, reason, message, conditions: stored = [] } = pod.status ?? {};
   const own = (wanted.conditions ?? []).filter(isKubeletCondition);

@@ -89,7 +89,7 @@ export class FolderDriver {
     const { rootDir, name } = this.#options;
     await mkdir(join(rootDir, 'plugins', name), { recursive: true });
     await mkdir(join(rootDir, 'plugins_registry'), { recursive: true });
-    // Node.js 20 truncates a socket path to 107 bytes, so bind through a short one.
+    // Node.js 20 truncates a socket path to 107 bytes, so open the directory and bind through its short `/proc/self/fd` path.
     this.#root = await open(rootDir);
     const shortRoot = `/proc/self/fd/${this.#root.fd}`;
     await this.#driver.listen(this.#socketIn(shortRoot));
@@ -147,7 +147,8 @@ export class FolderDriver {
     if (this.#options.run === undefined) await unlink(path).catch(ignoreMissing);
     else {
       await this.#unmount(path);
-      await this.#options.run(['rmdir', path]).catch(() => {}); // the directory may never have been created
+      // Ignore a failure, because the directory may never have been created.
+      await this.#options.run(['rmdir', path]).catch(() => {});
     }
   }
 

@@ -42,7 +42,10 @@ export async function runHollowNode(options: HollowNodeOptions, signal: AbortSig
   }
 }
 
-/** @param members `KubeletConfiguration` fields */
+/**
+ * Builds the configuration of a kubelet that runs on a fake container runtime.
+ * @param members `KubeletConfiguration` fields
+ */
 export function hollowConfig(
   { name, address, tls, folder }: Pick<HollowNodeOptions, 'name' | 'address' | 'tls' | 'folder'>,
   members: Readonly<Record<string, unknown>> = {},

@@ -173,7 +173,7 @@ export class HollowRuntime implements ContainerRuntime {
 
   async close(): Promise<void> {}
 
-  /** The current state, for checks that must not wait. */
+  /** The current sandboxes and containers by ID, for checks that need synchronous access. */
   get state(): {
     readonly sandboxes: ReadonlyMap<string, PodSandbox>;
     readonly containers: ReadonlyMap<string, ContainerStatus>;

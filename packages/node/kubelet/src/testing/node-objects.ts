@@ -37,7 +37,8 @@ export function nodeObjects(api: FakeCluster): NodeObjects {
         const pod = api.storage.find(kinds.pods, 'default', name);
         return pod !== undefined && condition(pod) && pod;
       };
-      return (await eventually(`pod ${name}: ${condition}`, matching, 60_000, 10)) as Pod; // `false` is retried
+      // The cast is safe, because `eventually` retries while the result is `false`.
+      return (await eventually(`pod ${name}: ${condition}`, matching, 60_000, 10)) as Pod;
     },
   };
 }
@@ -72,11 +73,11 @@ export function requestDeletion({ api }: NodeObjects, pod: Pod, deletionGracePer
 /** The last version of the pod that the API stored. */
 export function lastOf({ api }: NodeObjects, { metadata: { uid } }: Pod): Pod {
   const states = api.storage.eventsAfter(0).filter(({ object }) => object.metadata.uid === uid);
-  return states.at(-1)?.object as Pod; // the UID identifies a Pod
+  return states.at(-1)?.object as Pod; // The cast is safe, because the object was found by a pod's UID.
 }
 
 export async function eventOf({ api }: NodeObjects, reason: string): Promise<Event> {
   const find = () => api.storage.list(kinds.events).find((event) => event.reason === reason);
   await until(() => find() !== undefined);
-  return find() as Event; // found by the wait above
+  return find() as Event; // The cast is safe, because the wait above has found the event.
 }

@@ -12,7 +12,10 @@ const container = `args command env envFrom image imagePullPolicy lifecycle live
   restartPolicy securityContext startupProbe stdin stdinOnce terminationMessagePath terminationMessagePolicy tty volumeDevices volumeMounts
   workingDir`;
 
-/** Every field that a PodSpec can reach, by model; names are separated by whitespace. */
+/**
+ * How Flotilla handles each field of PodSpec and its nested types, by API type name. Each string is a
+ * whitespace-separated list of field names.
+ */
 export const podFieldClasses: Readonly<Record<string, Partial<Record<FieldClass, string>>>> = {
   PodSpec: {
     applied: `activeDeadlineSeconds containers dnsConfig dnsPolicy enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID
@@ -38,7 +41,7 @@ export const podFieldClasses: Readonly<Record<string, Partial<Record<FieldClass,
     stops: 'appArmorProfile seccompProfile',
     warns: 'seLinuxOptions windowsOptions',
   },
-  // The API server requires each of `claims` to name an entry of spec.resourceClaims.
+  // `claims` counts as a control plane field, because the API server requires each to name an entry of spec.resourceClaims.
   ResourceRequirements: { applied: 'requests', warns: 'limits', controlPlane: 'claims' },
   VolumeMount: { applied: 'mountPath mountPropagation name readOnly subPath subPathExpr', stops: 'recursiveReadOnly' },
   Volume: {

@@ -27,9 +27,9 @@ const killedExitCode = 137;
  * fails, and prints its name.
  */
 export class ScriptedRuntime extends HollowRuntime {
-  /** Container IDs. */
+  /** The IDs of the containers in which the fake exec command `healthy` fails. */
   readonly unhealthy = new Set<string>();
-  /** Such as `start main`, `exec main true` and `SIGTERM main`, oldest first. */
+  /** A log of container operations, oldest first, such as `start main`, `exec main true` and `SIGTERM main`. */
   readonly history: string[] = [];
   /** Called before a container starts. */
   onStart: (container: ContainerStatus) => void = () => {};
@@ -121,7 +121,7 @@ export class ScriptedRuntime extends HollowRuntime {
     for (const id of this.state.sandboxes.keys()) void super.stopPodSandbox(id);
   }
 
-  /** Addresses are reused after 253 sandboxes. */
+  /** Allocates the next pod IP from the node's pod CIDR. Addresses are reused after 253 sandboxes. */
   protected override nextAddress(): string {
     if (this.#podCidr === undefined) throw new RuntimeError('the node has no pod CIDR');
     return this.#podCidr.replace(/\d+\/\d+$/, String(2 + (this.#addresses++ % 253)));

@@ -13,9 +13,9 @@ import { podUid, specHashOf } from '../pod-model/pod-state.js';
 /** The part of a container runtime that pod workers call, controlled step by step by a test. */
 export class StubRuntime {
   readonly name = 'scripted';
-  /** Calls that change something, such as `start main`. */
+  /** A log of the mutating runtime calls, such as `start main` for starting the container `main`. */
   readonly calls: string[] = [];
-  /** Calls that fail: a method (`stop`) or a whole call (`stop main`). */
+  /** The runtime calls that should fail: a method for all containers (`stop`), or for one container (`stop main`). */
   readonly failing = new Set<string>();
   /** Exit codes on SIGTERM by container name; 143 by default. `ignore` waits for SIGKILL. */
   readonly onSigterm = new Map<string, number | 'ignore'>();

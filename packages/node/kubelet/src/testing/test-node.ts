@@ -61,7 +61,8 @@ export async function testNode(
     for (const stop of stops) await stop();
     await api.stop();
     await stopPods(rootDir, { clock: systemClock });
-    await rm(rootDir, { recursive: true, force: true, maxRetries: 10 }); // the last pod may still be terminating
+    // Retry the removal, because the last pod may still be terminating.
+    await rm(rootDir, { recursive: true, force: true, maxRetries: 10 });
   });
   let kubelet: Kubelet | undefined;
   const node: TestNode = {
@@ -148,7 +149,8 @@ export async function testNode(
 /** Handles SubjectAccessReviews: allows `system:masters` and denies everyone else. */
 function review(request: string, body: unknown): object | undefined {
   if (request !== 'POST /apis/authorization.k8s.io/v1/subjectaccessreviews') return undefined;
-  const { spec } = body as { spec: { groups?: readonly string[] } }; // sent by the kubelet under test
+  // The cast is safe, because the kubelet under test sends this SubjectAccessReview.
+  const { spec } = body as { spec: { groups?: readonly string[] } };
   return { spec, status: { allowed: spec.groups?.includes('system:masters') ?? false } };
 }
 

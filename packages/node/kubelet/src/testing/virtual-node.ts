@@ -73,7 +73,7 @@ export async function virtualNode(t: TestContext, configuration: Readonly<Record
   };
 }
 
-/** A container for a virtual node. By default it runs until SIGTERM. */
+/** Builds a container spec whose behavior on the fake runtime follows `script`. By default it runs until SIGTERM. */
 export function scripted(name: string, script: Script = {}, more: Partial<Container> = {}): Container {
   return { name, image: 'example.org/app:1', command: scriptCommand(script), ...more };
 }

@@ -22,11 +22,11 @@ const random = { next: () => 0.5 };
 export class WorkerRig {
   readonly clock = new ManualClock();
   readonly runtime = new StubRuntime(this.clock);
-  /** By name, which is also the UID. */
+  /** The pods in the fake API, by name. A pod's name is also its UID. */
   readonly pods = new Map<string, Pod>();
   /** Every version of a pod that the kubelet wrote. */
   readonly written: Pod[] = [];
-  /** Event reasons. */
+  /** The `reason` of each event that the pod workers recorded. */
   readonly events: string[] = [];
   /** IDs of the containers whose liveness probe has failed. */
   readonly unhealthy = new Set<string>();
@@ -39,7 +39,7 @@ export class WorkerRig {
     spec: {},
     status: { allocatable: { cpu: '4', pods: '9' } },
   };
-  /** The node's labels in the API, which the kubelet's cache lacks. */
+  /** Node labels that a direct API read returns, but that the kubelet's cached Node does not have yet. */
   freshLabels: Record<string, string> = {};
   isWatching = true;
   workers: PodWorkers;
@@ -53,7 +53,10 @@ export class WorkerRig {
     this.runtime.onChange = (uid) => this.workers.wake(uid);
   }
 
-  /** @param app fields of the container `main` */
+  /**
+   * Creates a pod, by default with one container named `main`, and lets the pod workers run.
+   * @param app fields of that container
+   */
   add(name: string, spec: Partial<PodSpec> = {}, app: Partial<Container> = {}): Promise<void> {
     const containers = [{ name: 'main', image: 'a', ...app }];
     return this.put({
@@ -69,7 +72,10 @@ export class WorkerRig {
     return this.run();
   }
 
-  /** @param app changes to the first app container */
+  /**
+   * Updates a pod's spec, increments its generation and lets the pod workers run.
+   * @param app changes to the first app container
+   */
   change(name: string, app: Partial<Container>, spec: Partial<PodSpec> = {}): Promise<void> {
     const pod = this.pod(name);
     const containers = pod.spec.containers.map((one, index) => (index === 0 ? { ...one, ...app } : one));
@@ -90,7 +96,10 @@ export class WorkerRig {
     return this.run(10);
   }
 
-  /** @param meanwhile runs while no kubelet does */
+  /**
+   * Simulates a kubelet restart.
+   * @param meanwhile runs after the old kubelet stops and before the new one starts
+   */
   async restartKubelet(meanwhile: () => unknown = () => {}): Promise<void> {
     this.#kubelet.abort();
     this.#kubelet = new AbortController();
@@ -139,7 +148,8 @@ export class WorkerRig {
   #patch(name: string, patch: object): Pod {
     this.runtime.call('patch', name);
     const old = this.pod(name);
-    const pod = applyPatch(kinds.pods, patchTypes.strategic, old, patch) as unknown as Pod; // patching a Pod yields a Pod
+    // The cast is safe, because patching a Pod yields a Pod.
+    const pod = applyPatch(kinds.pods, patchTypes.strategic, old, patch) as unknown as Pod;
     for (const container of containersOf(pod.spec)) {
       const endIn = ({ status }: Pod) =>
         [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].find(
@@ -167,7 +177,7 @@ export class WorkerRig {
       }
       return [];
     };
-    // The casts omit members that pod workers do not use.
+    // The casts below are safe, because pod workers use only the members that these fakes provide.
     const pods = {
       patchStatus: async (name: string, patch: object) => this.#patch(name, patch),
     } as unknown as StatusWriterOptions['pods'];

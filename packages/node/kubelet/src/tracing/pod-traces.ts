@@ -20,7 +20,9 @@ export class PodTraces {
     const parent = this.#tracer.ofObject(pod.metadata.uid);
     if (parent === undefined) return work();
     const attributes = { ...attributesOf(pod), 'k8s.pod.update_type': updateType };
-    const isFirst = updateType === 'create' && pod.status?.startTime === undefined; // a startTime means a kubelet restart
+    // A pod that already has a `startTime` was synced before the kubelet restarted, so this is not its first
+    // sync.
+    const isFirst = updateType === 'create' && pod.status?.startTime === undefined;
     return this.#tracer.trace('syncPod', { parent, attributes, onlyWithSpansWithin: !isFirst }, work);
   }
 
@@ -53,7 +55,7 @@ function isReady(status: PodStatus | undefined): boolean {
   return status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
 }
 
-/** Uses the attribute names of Kubernetes' kubelet. */
+/** The span attributes that identify a pod, with the names that Kubernetes' kubelet uses. */
 function attributesOf({ metadata: { uid, namespace, name } }: Pod) {
   return { 'k8s.pod.uid': uid, 'k8s.pod': `${namespace}/${name}`, 'k8s.pod.name': name, 'k8s.namespace.name': namespace };
 }

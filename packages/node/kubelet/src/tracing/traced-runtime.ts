@@ -26,7 +26,8 @@ export function tracedRuntime(runtime: ContainerRuntime, tracer: Tracer): Contai
     get(target, member) {
       const value: unknown = Reflect.get(target, member, target);
       if (typeof value !== 'function') return value;
-      const [service, method] = methods[member as keyof ContainerRuntime] ?? []; // undefined for untraced methods
+      // The cast is safe: looking up an untraced method yields undefined.
+      const [service, method] = methods[member as keyof ContainerRuntime] ?? [];
       return (...args: unknown[]) => {
         const call = () => Reflect.apply(value, target, args);
         if (method === undefined || tracer.current === undefined) return call();
@@ -38,9 +39,9 @@ export function tracedRuntime(runtime: ContainerRuntime, tracer: Tracer): Contai
 }
 
 function subjectOf(method: string, args: readonly unknown[]): Attributes {
-  // The cast follows the runtime method's signature.
+  // The cast is safe, because `args` are the arguments of the runtime's `createContainer`.
   if (method === 'CreateContainer') return { 'k8s.container.name': (args[1] as ContainerConfig).name };
-  // The cast follows the runtime method's signature.
+  // The cast is safe, because `args` are the arguments of the runtime's `pullImage`.
   if (method === 'PullImage') return { 'container.image.name': (args[0] as ImageSpec).image };
   return {};
 }

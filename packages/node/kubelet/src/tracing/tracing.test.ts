@@ -29,7 +29,7 @@ test('traces mutating runtime calls within a pod sync, but not read-only ones', 
       podStatus: async () => ({ sandboxes: [], containers: [] }),
       createContainer: async () => 'c1',
       startContainer: async () => Promise.reject(new Error('no such program')),
-    } as unknown as ContainerRuntime, // no other methods are called
+    } as unknown as ContainerRuntime, // Safe, because the test calls no other runtime method.
     tracer,
   );
   const traces = new PodTraces(tracer);
@@ -88,7 +88,7 @@ test('records a waitUntilReady span each time a running pod becomes ready', () =
   assert.deepEqual(times().slice(1), [['waitUntilReady', 100]]);
 });
 
-test('creates no tracer without a tracing field, and rejects an invalid one by name', async () => {
+test('creates no tracer if the configuration omits tracing, and names the field in the error for an invalid setting', async () => {
   const tools = { clock: new ManualClock(), random: seededRandom(1), log: silentLogger };
   const open = (members: Readonly<Record<string, unknown>>) =>
     tracerOf({ settings: resolveConfiguration(kubeletConfiguration, members).settings, nodeName: 'node-1' }, tools);

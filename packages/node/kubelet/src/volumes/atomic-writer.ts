@@ -18,17 +18,18 @@ export async function writeAtomically(
   fsGroup?: number,
 ): Promise<void> {
   for (const { path } of given) checkPath(path);
-  const files = new Map(given.map((file) => [normalize(file.path), file])); // the last source of a path wins
+  // If several files have the same path, the last one wins.
+  const files = new Map(given.map((file) => [normalize(file.path), file]));
   await (await PinnedPath.open(dir)).use(async (volume) => {
     let current = await readlink(volume.at('..data')).catch(ignoreCodes('ENOENT', 'EINVAL'));
-    // A damaged version is replaced.
+    // Write a new versioned directory if the current one is missing, outdated or damaged.
     if (current === undefined || !(await hasFiles(volume, current, files).catch(ignoreDamage)))
       current = await writeVersion(volume, [...files.values()], version, fsGroup);
     const missing = new Set([...files.keys()].map((path) => path.split('/', 1)[0] ?? path));
     for (const entry of await readdir(volume.path, { withFileTypes: true })) {
       const { name } = entry;
       if (missing.delete(name) || name === '..data' || name === current) continue;
-      // Other entries are mount points of nested volumes.
+      // Remove only obsolete symlinks and versioned directories: any other entry is the mount point of a nested volume.
       if (entry.isSymbolicLink() || name.startsWith('..')) await removeEntry(volume, name);
     }
     for (const name of missing) await symlink(join('..data', name), volume.at(name));
@@ -50,7 +51,8 @@ async function writeVersion(
     await chmod(dir.path, 0o755);
     for (const file of files) await writeOne(dir, file);
   });
-  if (fsGroup !== undefined) await applyFsGroup(volume.path, fsGroup, { readOnly: true }); // before containers can see the files
+  // Apply `fsGroup` before the `..data` symlink makes the new files visible to containers.
+  if (fsGroup !== undefined) await applyFsGroup(volume.path, fsGroup, { readOnly: true });
   await removeEntry(volume, '..data_tmp');
   await symlink(name, volume.at('..data_tmp'));
   await rename(volume.at('..data_tmp'), volume.at('..data'));
@@ -69,8 +71,8 @@ async function writeOne(root: PinnedPath, { path, data, mode, owner }: VolumeFil
   const file = await dir.use((parent) => open(parent.at(basename(path)), 'wx', 0o600));
   try {
     await file.writeFile(data);
-    await file.chmod(mode); // regardless of the umask
-    // Where this process may not change owners, containers do not run as other users either.
+    await file.chmod(mode); // Set the mode explicitly, so that the umask does not affect it.
+    // Ignore a denied chown: a kubelet that cannot change owners does not run containers as other users either.
     if (owner !== undefined) await file.chown(owner, process.getgid?.() ?? 0).catch(ignoreCodes('EPERM', 'EINVAL'));
   } finally {
     await file.close();

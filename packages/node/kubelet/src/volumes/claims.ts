@@ -84,7 +84,7 @@ export class ClaimedVolumes {
     return found;
   }
 
-  /** The source that `sourceOf` has found, or the volume itself. */
+  /** Returns the volume with its PVC resolved, if `sourceOf` has cached that. Otherwise returns the volume unchanged. */
   known(pod: Pod, volume: Volume): SourcedVolume {
     return this.#found.get(podUid(pod))?.get(volume.name) ?? volume;
   }
@@ -131,8 +131,8 @@ export class ClaimedVolumes {
     if (spec.csi !== undefined)
       return { ...common, isBlock, persistent: { name: volumeName, spec, namespace, claimName: name ?? '' } };
     const { hostPath, nfs, mountOptions } = spec;
-    // A provisioned volume moves with the root directory. After a move or copy, the PV's path is
-    // stale or belongs to another cluster.
+    // Look for a volume of Flotilla's local provisioner under the kubelet's current root directory. After
+    // that directory is moved or copied, the path in the PV is outdated or belongs to another cluster.
     const path = join(this.#resources.rootDir, 'volumes', volumeName);
     const isProvisioned = metadata.annotations?.[volumeAnnotations.provisionedBy] === localProvisioner && existsSync(path);
     const local = isProvisioned ? { ...spec.local, path } : spec.local;

@@ -12,7 +12,10 @@ import { checkSubPath, pinSubPath, prepareSubPath, subPathTarget } from './sub-p
 export interface PreparedVolume {
   readonly path: string;
   readonly source: SourcedVolume;
-  /** Returns the additional mounts that belong inside a mount of the whole volume. */
+  /**
+   * Returns extra mounts to nest inside a mount of this volume without `subPath`, such as per-node
+   * directories under a hostPath of `/`.
+   */
   mountsBelow?(mount: Mount): Promise<readonly Mount[]>;
 }
 
@@ -32,7 +35,7 @@ export async function containerMounts(
   const mounts: Mount[] = [];
   const fromApi: Mount[] = [];
   const nested: { readonly outer: Mount; readonly inner: Mount }[] = [];
-  // One at a time: two subPaths may create the same directory.
+  // Prepare the mounts sequentially, because two subPaths may create the same directory.
   for (const [index, given] of (container.volumeMounts ?? []).entries()) {
     const { readOnly = false, recursiveReadOnly = 'Disabled', mountPropagation: mode } = given;
     const propagation = mode === 'HostToContainer' || mode === 'Bidirectional' ? mode : undefined;
@@ -57,7 +60,7 @@ export async function containerMounts(
     if (isFromApi(source) && subPath === '') fromApi.push(mount);
     if (subPath === '') for (const inner of (await mountsBelow?.(mount)) ?? []) nested.push({ outer: mount, inner });
   }
-  // The container's own volume mounts take precedence.
+  // Drop each automatically added nested mount whose path another of the container's `volumeMounts` covers.
   const uncovered = nested.filter(
     ({ outer, inner }) => !mounts.some((other) => other !== outer && covers(outer, other) && covers(other, inner)),
   );
@@ -84,7 +87,10 @@ function isFromApi({ configMap, secret, downwardAPI, projected }: SourcedVolume)
   return (configMap ?? secret ?? downwardAPI ?? projected) !== undefined;
 }
 
-/** The host's own files and storage that other nodes share keep their SELinux labels. */
+/**
+ * Whether the runtime should relabel the volume for SELinux. Host files and storage shared with other nodes
+ * keep their labels.
+ */
 function isRelabeled(volume: SourcedVolume): boolean {
   const isShared = volume.persistent?.spec.accessModes?.some((mode) => mode.endsWith('Many')) ?? false;
   return isFromApi(volume) || (volume.hostPath === undefined && volume.nfs === undefined && !isShared && !isReadOnly(volume));
@@ -99,12 +105,16 @@ function subPathOf({ subPath = '', subPathExpr = '' }: VolumeMount, env: readonl
   });
 }
 
-/** The runtime cannot create a mount point inside a read-only mount. */
+/**
+ * Creates the mount point for `inner` if it is nested in `outer`, because the runtime cannot create one
+ * inside a read-only mount.
+ */
 async function createMountPoint(outer: Mount, inner: Mount): Promise<void> {
   if (!inner.containerPath.startsWith(`${outer.containerPath}/`)) return;
   const path = relative(outer.containerPath, inner.containerPath);
   const top = await lstat(join(outer.hostPath, path.split('/', 1)[0] ?? '')).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
-  if (top?.isSymbolicLink()) return; // the volume already projects a key at this path
+  // No mount point is needed: a symlink means that the volume already projects a key at this path.
+  if (top?.isSymbolicLink()) return;
   const isDirectory = inner.image !== undefined || (await stat(inner.hostPath)).isDirectory();
   if (isDirectory) return (await pinSubPath(outer.hostPath, path)).close();
   const parent = await pinSubPath(outer.hostPath, dirname(path));

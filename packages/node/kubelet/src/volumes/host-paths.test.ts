@@ -8,7 +8,7 @@ import { HostPaths } from './host-paths.js';
 
 const rules = { private: ['/var/lib', '/run', '/opt/absent'], shared: ['/', '/var/lib/jenkins', '/var/run/docker.sock'] };
 
-test('maps private directories into the root directory, and leaves shared and other paths unchanged', async (t) => {
+test("redirects hostPaths in per-node directories to the kubelet's root directory, and leaves all other paths unchanged", async (t) => {
   const { dir } = await open(t);
   const paths = new HostPaths(dir, rules);
   for (const [path, expected] of [
@@ -24,19 +24,19 @@ test('maps private directories into the root directory, and leaves shared and ot
   assert.equal(await new HostPaths(dir).locateHostPath('/var/lib/csi'), '/var/lib/csi');
 });
 
-test('does not redirect provisioned volumes when the root directory is below a private directory', async () => {
+test("does not redirect a provisioned volume's path when the kubelet's root directory is inside a per-node directory", async () => {
   const volume = '/var/lib/flotilla/data/kubelet-1/volumes/pvc-1';
   assert.equal(await new HostPaths('/var/lib/flotilla/data/kubelet-1', rules).locate(volume), volume);
 });
 
-test('a private directory exists for a hostPath of type Directory, although the machine lacks it', async (t) => {
+test('a hostPath of type Directory can use a per-node directory that does not exist on the host', async (t) => {
   const { dir, manager } = await open(t, {}, false, rules);
   const paths = await manager.prepare(podWith([{ name: 'v', hostPath: { path: '/opt/absent', type: 'Directory' } }]));
   assert.equal(paths.get('v'), join(dir, 'host/opt/absent'));
   assert.ok(!existsSync('/opt/absent'));
 });
 
-test("a mount of / shows the node's directories, unless it is bidirectional or another volume covers them", async (t) => {
+test('a hostPath mount of / includes the per-node directories, unless it is bidirectional or another volume covers them', async (t) => {
   const { dir, manager } = await open(t, {}, false, rules);
   const pod = podWith([
     { name: 'root', hostPath: { path: '/' } },

@@ -5,9 +5,9 @@ import type { Mount } from '@flotilla/runtimes';
 import { standardRootDir } from './csi/drivers.js';
 
 export interface HostPathRules {
-  /** Directories of which this node has its own version. */
+  /** Host directories that are redirected to this kubelet's root directory, so that each node on the machine has its own. */
   readonly private: readonly string[];
-  /** Exceptions, which stay the machine's. The longest matching path decides. */
+  /** Host paths that all nodes on the machine share, even inside a `private` directory. The longest matching path decides. */
   readonly shared: readonly string[];
 }
 
@@ -23,7 +23,7 @@ export class HostPaths {
     this.#shared = [rootDir, ...rules.shared].map(canonical);
   }
 
-  /** Returns where the node's own version of a path is stored. */
+  /** Returns the location under the kubelet's root directory that replaces a host path for this node. */
   privatePath(path: string): string {
     return join(this.#rootDir, 'host', path);
   }
@@ -35,7 +35,10 @@ export class HostPaths {
       : this.locate(path);
   }
 
-  /** Maps a node path to the machine's path. Private directories are created on first use. */
+  /**
+   * Maps a path in a volume source to the actual path on the host. Per-node directories are redirected to the
+   * kubelet's root directory, and created on first use.
+   */
   async locate(given: string): Promise<string> {
     const path = canonical(given);
     const directory = this.#privateDirectoryOf(path);
@@ -46,17 +49,18 @@ export class HostPaths {
   }
 
   /**
-   * Returns the mounts that show the node's directories inside the mount of a parent such as `/`.
+   * Returns the nested mounts that make this node's redirected directories visible inside a hostPath mount of
+   * a parent such as `/`.
    * @param parent the path in the `hostPath` volume
    */
   async mountsBelow(parent: string, mount: Mount): Promise<Mount[]> {
-    // Bidirectional mounts would propagate to the machine, and cover the directories for all nodes.
+    // Add no nested mounts to a bidirectional mount: they would propagate to the host, and hide its directories from all nodes.
     if (this.#private.length === 0 || mount.propagation === 'Bidirectional') return [];
     const top = canonical(parent);
     const mounts: Mount[] = [];
     for (const directory of new Set([...this.#private, standardRootDir])) {
       if (directory === top || !contains(top, directory) || this.#privateDirectoryOf(directory) === undefined) continue;
-      // The runtime would create a missing mount point on the machine.
+      // Skip a directory that the host lacks, because the runtime would create it there as a mount point.
       if (directory !== standardRootDir && !existsSync(directory)) continue;
       const containerPath = join(mount.containerPath, relative(top, directory));
       mounts.push({ ...mount, hostPath: await this.locateHostPath(directory), containerPath });

@@ -37,7 +37,7 @@ test("a PersistentVolume's gid annotation becomes a supplemental group", async (
   assert.deepEqual(manager.groupsOf(user('a')), [1234]);
 });
 
-test('a second pod does not change the modes in a volume that is in use', requires(rootUser), async (t) => {
+test('fsGroup is not applied again for a second pod while the volume is in use', requires(rootUser), async (t) => {
   const { manager, path } = await openLocal(t);
   await manager.prepare(user('a', 7));
   await chmod(path, 0o700);

@@ -46,8 +46,8 @@ async function isEmpty(device: string): Promise<boolean> {
 }
 
 /**
- * Fails only on uncorrected errors. Other failures are left for mount to report, and fsck skips a
- * device that is already mounted for another pod.
+ * Runs fsck on the device, and throws only if errors remain uncorrected. Other failures are left for mount to
+ * report. fsck skips a device that is already mounted for another pod.
  */
 async function repair(device: string): Promise<void> {
   const uncorrected = 4;

@@ -5,7 +5,7 @@ import { type EntryName, PinnedPath, walkTree } from '@flotilla/runtimes';
 
 const readBits = 0o440;
 const readWriteBits = 0o660;
-/** Search permission, and setgid so that new files inherit the group. */
+/** The mode bits that `fsGroup` adds to directories: execute permission, and setgid so that new files inherit the group. */
 const directoryBits = 0o2110;
 
 /**
@@ -16,7 +16,7 @@ const ignoreRefusal = ignoreCodes('EPERM', 'EROFS', 'ENOTSUP');
 
 export interface Ownership {
   readonly readOnly?: boolean;
-  /** `fsGroupChangePolicy` */
+  /** The pod's `fsGroupChangePolicy`: `Always` or `OnRootMismatch`. */
   readonly policy?: string | undefined;
 }
 
@@ -46,6 +46,8 @@ export async function applyFsGroup(volume: string, group: number, { readOnly = f
         visit: async (parent, name) => (await visit(parent, name).catch(ignoreCodes('ENOENT', 'ESTALE'))) ?? false,
       });
     }
-    await change(root, stats); // the root is last, so that its ownership marks a complete walk
+    // Change the volume's root last, because `OnRootMismatch` takes its ownership as proof that all files are
+    // done.
+    await change(root, stats);
   });
 }

@@ -114,7 +114,7 @@ function tokenReaders({ spec }: Pod): { readonly owner: number | undefined; read
   return { owner, isShared: owner === undefined && fsGroup === undefined };
 }
 
-/** Without `items`, every key becomes a file of its name. */
+/** Maps the keys of a ConfigMap or Secret to files. Without `items`, every key becomes a file of that name. */
 function select(data: ReadonlyMap<string, Buffer>, { name, items, optional, mode }: Selection, kind: string): VolumeFile[] {
   if (items === undefined || items.length === 0) return [...data].map(([path, bytes]) => ({ path, data: bytes, mode }));
   return items.flatMap(({ key, path, mode: own }) => {

@@ -22,7 +22,7 @@ export class AllocatableUpdater {
     this.#options = options;
   }
 
-  /** Starts the updates of a driver that has just been registered. */
+  /** Starts refreshing the volume limit of a newly registered CSI driver periodically. */
   follow(name: string): Cancel {
     const { clock } = this.#options;
     let updatedAtMs = clock.monotonicMs();
@@ -44,7 +44,7 @@ export class AllocatableUpdater {
     };
   }
 
-  /** Never rejects. */
+  /** Reads the driver's volume limit with `NodeGetInfo` and writes it to the CSINode. Logs a failure instead of rejecting. */
   async update(name: string): Promise<void> {
     const { drivers, nodeDrivers, log } = this.#options;
     try {
@@ -54,7 +54,7 @@ export class AllocatableUpdater {
     }
   }
 
-  /** @returns Infinity if the driver wants no updates */
+  /** @returns the interval between refreshes of the driver's volume limit; Infinity if it is not to be refreshed */
   async #periodMs(name: string): Promise<number> {
     const { csiDrivers, log } = this.#options;
     try {

@@ -25,7 +25,7 @@ export interface AttachmentsOptions {
  */
 export class Attachments {
   readonly #options: AttachmentsOptions;
-  /** Unique volume names, by target path. */
+  /** The attachable volumes in use: maps each CSI target path to the volume's name in `status.volumesInUse`. */
   readonly #used = new Map<string, string>();
   readonly #waitingSinceMs = new Map<string, number>();
 
@@ -84,7 +84,7 @@ export class Attachments {
   #attachment(facts: CsiVolumeInfo): Promise<VolumeAttachment | undefined> {
     const { attachments, nodeName } = this.#options;
     return attachments.get(attachmentName(facts, nodeName)).catch((error) => {
-      // The Node authorizer forbids reading an attachment that does not exist.
+      // Treat Forbidden as NotFound, because the Node authorizer forbids reading a VolumeAttachment that does not exist.
       if (hasReason(error, 'NotFound', 'Forbidden')) return undefined;
       throw error;
     });
@@ -95,7 +95,7 @@ export class Attachments {
     const sinceMs = this.#waitingSinceMs.get(path) ?? nowMs;
     this.#waitingSinceMs.set(path, sinceMs);
     if (nowMs - sinceMs < attachWaitMs) return new VolumePending(`volume ${specName} is not attached yet`);
-    this.#waitingSinceMs.delete(path); // report once, then restart the timeout
+    this.#waitingSinceMs.delete(path); // Restart the attach timeout, so that the error is reported once per timeout period.
     return new VolumeError(`volume ${specName} is not attached to this node: timed out waiting for the condition`);
   }
 }

@@ -69,7 +69,10 @@ export class CsiVolumes {
   readonly #options: CsiVolumesOptions;
   readonly #lock = new KeyedLock();
   readonly #retries: UnstageRetries;
-  /** By target path. After a kubelet restart, volumes are published again, which is idempotent. */
+  /**
+   * The published volumes, by target path. Kept only in memory: after a kubelet restart they are published
+   * again, which is idempotent.
+   */
   readonly #published = new Map<string, Published>();
 
   constructor(options: CsiVolumesOptions) {
@@ -121,7 +124,7 @@ export class CsiVolumes {
    */
   async tearDown(podDir: string): Promise<void> {
     const { attachments, drivers, pluginsDir } = this.#options;
-    // A driver that is down must not keep the volumes of others mounted.
+    // Tear down each volume independently, so that a driver that is down does not keep other drivers' volumes mounted.
     const removals = (await publishedIn(podDir)).map(({ data, targetPath }) =>
       this.#lock.run(uniqueNameOf(data), async () => {
         const driver = drivers.get(data.driverName);
@@ -139,7 +142,8 @@ export class CsiVolumes {
       }),
     );
     for (const result of await Promise.allSettled(removals)) if (result.status === 'rejected') throw result.reason;
-    for (const path of attachments.usedBelow(podDir)) await attachments.release(path); // in use but never mounted
+    // Also release the volumes that were added to `volumesInUse` but never mounted.
+    for (const path of attachments.usedBelow(podDir)) await attachments.release(path);
   }
 
   /** Volume statistics by pod UID. Omits drivers that fail or do not provide statistics. */
@@ -189,17 +193,19 @@ export class CsiVolumes {
     };
     const paths = driverPaths(pluginsDir, podDir, data);
     const mayBeStaged = (await publishedIn(podDir)).some(({ targetPath }) => targetPath === path);
-    // The scheduler checks this too, but a pod with `nodeName` bypasses it.
+    // Enforce ReadWriteOncePod here too, because a pod created with `nodeName` bypasses the scheduler's check.
     if (!mayBeStaged && facts.accessModes.includes('ReadWriteOncePod') && (await this.#hasOtherUsers(data, path)))
       throw new VolumeError('volume uses the ReadWriteOncePod access mode and is already in use by another pod');
-    // The CSIDriver may have waived attachment while the pod was waiting for it.
+    // Remove the volume from `volumesInUse`, in case the CSIDriver stopped requiring attachment while the pod
+    // was waiting for it.
     if (!isAttached && !mayBeStaged) await attachments.release(path);
     await writeVolumeData(path, data);
     try {
       await this.#stage(facts, paths.staging, driver, context, publishContext);
     } catch (error) {
-      // Nothing needs undoing, and a driver that rejects the volume might also reject its
-      // teardown, which would block the pod's deletion.
+      // If staging has definitely failed, forget the volume so that teardown skips it. Nothing needs undoing,
+      // and a driver that rejects the volume might also reject its teardown, which would block the pod's
+      // deletion.
       if (isFinalError(error) && !mayBeStaged) {
         await removeVolumeFolder(path);
         if (!(await this.#hasOtherUsers(data, path)))
@@ -285,11 +291,11 @@ export class CsiVolumes {
     const policy = told?.spec.fsGroupPolicy ?? 'ReadWriteOnceWithFSType';
     const isOwn = policy === 'File' || (policy !== 'None' && facts.fsType !== '' && hasOneWriter(facts.accessModes));
     if (fsGroup === undefined || !isOwn || facts.readOnly || !this.#options.canOwn) return;
-    if (await driver.can('VOLUME_MOUNT_GROUP')) return; // the driver applied fsGroup
+    if (await driver.can('VOLUME_MOUNT_GROUP')) return; // A driver with this capability applies `fsGroup` itself.
     await applyFsGroup(path, Number(fsGroup), { policy: fsGroupChangePolicy });
   }
 
-  /** The CSIDriver object is optional. Without it, Kubernetes' defaults apply. */
+  /** Returns the driver's CSIDriver object, or undefined if it has none. Kubernetes' defaults then apply. */
   async #told(driver: string): Promise<CSIDriver | undefined> {
     try {
       return await this.#options.csiDrivers.get(driver);
@@ -301,7 +307,7 @@ export class CsiVolumes {
 }
 
 async function removeStagingPath({ volumeMode }: VolumeData, staging: string): Promise<void> {
-  // For a device, the directory holds only the driver's own files.
+  // A block volume's staging directory holds only the driver's own files, so remove it only if it is empty.
   if (volumeMode === 'Block') await rmdir(staging).catch(ignoreCodes('ENOENT', 'ENOTEMPTY'));
   else await removeVolumeFolder(staging);
 }

@@ -45,7 +45,7 @@ class Storage {
     const storage = new Storage(rootDir, await FakeCluster.start(), options);
     t.after(async () => {
       for (const csi of storage.#open) csi.close();
-      await storage.driver.stop().catch(() => {}); // a test may have stopped it
+      await storage.driver.stop().catch(() => {}); // Ignore a failure: the test may have stopped the driver already.
       await storage.cluster.stop();
       await rm(rootDir, { recursive: true });
     });
@@ -210,7 +210,7 @@ test('stages and publishes a volume for each pod, and unstages it after the last
   });
   await csi.volumes.tearDown(storage.podDir(a));
   await csi.volumes.tearDown(storage.podDir(b));
-  await csi.volumes.tearDown(storage.podDir(b)); // nothing is left to do
+  await csi.volumes.tearDown(storage.podDir(b)); // A repeated teardown must not call the driver again.
   assert.deepEqual(storage.methods, ['stage', 'publish', 'stage', 'publish', 'unpublish', 'unpublish', 'unstage']);
   assert.deepEqual(await readdir(join(storage.podDir(b), 'volumes/kubernetes.io~csi')), []);
   assert.equal(await readFile(join(storage.rootDir, 'data/vol-data/file'), 'utf8'), 'written by a');
@@ -346,7 +346,7 @@ test('serviceAccountTokenInSecrets moves tokens from the volume context to the s
   assert.deepEqual(Reflect.get(request, 'volumeContext'), {});
 });
 
-test('nodeAllocatableUpdatePeriodSeconds refreshes the volume limit, and a pod above it is rejected', async (t) => {
+test("nodeAllocatableUpdatePeriodSeconds refreshes the node's volume limit, and a pod whose volume exceeds the limit is rejected", async (t) => {
   const storage = await Storage.start(t, { maxVolumes: 5 }, { nodeAllocatableUpdatePeriodSeconds: 10 });
   const client = storage.cluster.client();
   const limit = async () => (await client.resource(kinds.csiNodes).get(nodeName)).spec.drivers?.[0]?.allocatable?.count;
@@ -399,7 +399,7 @@ test('publishes a block volume per pod under volumeDevices, and tears it down af
   assert.deepEqual((await readdir(devices, { recursive: true })).sort(), ['publish', 'staging']);
 });
 
-test('unstages a volume after a failed stage only if an attempt may have succeeded', async (t) => {
+test('after NodeStageVolume fails, teardown unstages the volume only if one of the calls may have succeeded', async (t) => {
   const storage = await Storage.start(t);
   const csi = await storage.kubelet();
   const pod = podWith(await storage.claim('data'));
@@ -416,7 +416,7 @@ test('unstages a volume after a failed stage only if an attempt may have succeed
   assert.deepEqual(await callsAfter('Unavailable', 'NotFound'), ['unpublish', 'unstage']);
 });
 
-test("follows the claim's resize status, and reports failed expansions in it", async (t) => {
+test("expands a volume according to the PVC's allocatedResourceStatuses, and records failures in the PVC's status", async (t) => {
   const storage = await Storage.start(t, { capabilities: ['EXPAND_VOLUME'] });
   const client = storage.cluster.client();
   const claims = client.resource(kinds.persistentVolumeClaims);
@@ -443,7 +443,7 @@ test("follows the claim's resize status, and reports failed expansions in it", a
   assert.deepEqual(await step('NodeResizePending', 'OutOfRange'), ['2Gi', 'NodeResizeInfeasible', 'NodeResizeError']);
 });
 
-test('a failed unstage frees the pod, keeps the volume in use, and is retried after a restart', async (t) => {
+test('a failed unstage does not block pod teardown, keeps the volume in volumesInUse, and is retried after a kubelet restart', async (t) => {
   const storage = await Storage.start(t);
   const clock = new ManualClock();
   const before = await storage.kubelet(clock);
@@ -482,7 +482,7 @@ test('does not retry a failed unstage once another pod uses the volume', async (
   assert.deepEqual(storage.methods.slice(3), ['unstage', 'stage', 'publish', 'unpublish', 'unstage']);
 });
 
-test('a waiting volume leaves volumesInUse when a new CSIDriver waives attachment', async (t) => {
+test('a volume that waits for attachment leaves volumesInUse when a new CSIDriver does not require attachment', async (t) => {
   const storage = await Storage.start(t, {}, {});
   const csi = await storage.kubelet();
   const pod = podWith(await storage.claim('data'));

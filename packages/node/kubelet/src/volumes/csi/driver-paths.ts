@@ -8,7 +8,7 @@ export interface DriverPaths {
   readonly target: string;
 }
 
-/** Returns Kubernetes' paths, which drivers' manifests rely on. */
+/** Returns a volume's staging and target paths. They match Kubernetes' layout, which CSI drivers' manifests rely on. */
 export function driverPaths(pluginsDir: string, podDir: string, data: VolumeData): DriverPaths {
   const { volumeMode, specVolID = '' } = data;
   const target =

@@ -18,7 +18,7 @@ export interface ExpansionOptions {
 }
 
 const resizeConditions = ['FileSystemResizePending', 'Resizing', 'ControllerResizeError', 'NodeResizeError'];
-/** A retry with the same size would fail again. */
+/** The gRPC codes that mark a volume expansion as infeasible, because a retry with the same size would fail again. */
 const infeasibleCodes: readonly StatusCode[] = ['InvalidArgument', 'NotFound', 'OutOfRange'];
 
 /** The node's step of volume expansion: grows the file system after the PV has grown. */
@@ -29,7 +29,10 @@ export class Expansion {
     this.#options = options;
   }
 
-  /** Never rejects: the volume stays usable at its old size, and the next refresh retries. */
+  /**
+   * Expands the volume on this node if a resize is pending. Never rejects: after a failure the volume stays
+   * usable at its old size, and the next volume refresh retries.
+   */
   async expand(facts: CsiVolumeInfo, paths: DriverPaths, driver: CsiDriver, context: PayloadContext): Promise<void> {
     const { claims, volumes, log } = this.#options;
     try {
@@ -80,7 +83,8 @@ export class Expansion {
       lastTransitionTime: previous?.lastTransitionTime ?? timeText(this.#options.clock.wallMs()),
       message: `failed to expand pvc with ${error.message}`,
     };
-    // The resizer takes up a changed request only after the node has given up on the old one.
+    // If the requested size has changed, mark a repeatedly failing expansion as infeasible. The external
+    // resizer handles the new size only after the node has given up on the old one.
     const requested = claim.spec.resources?.requests?.['storage'] ?? size;
     const isSuperseded = previous !== undefined && quantityValue(requested) !== quantityValue(size);
     const isInfeasible = resizeStatus(claim) !== undefined && (isSuperseded || infeasibleCodes.includes(error.code));
@@ -90,7 +94,7 @@ export class Expansion {
     });
   }
 
-  /** Fails with a conflict if the resizer has changed the claim in the meantime. */
+  /** Patches the PVC's status. Fails with a conflict if the external resizer has changed the PVC since it was read. */
   #patch({ metadata }: PersistentVolumeClaim, status: object): Promise<PersistentVolumeClaim> {
     const { name = '', namespace, resourceVersion } = metadata;
     return this.#options.claims.patchStatus(name, { metadata: { resourceVersion }, status }, { namespace, type: 'merge' });
@@ -108,6 +112,8 @@ function pendingSize(volume: PersistentVolume, claim: PersistentVolumeClaim): st
   if (capacity === undefined || current === undefined || quantityValue(capacity) <= quantityValue(current)) return undefined;
   const allocated = claim.status?.allocatedResources?.['storage'];
   const status = resizeStatus(claim);
-  if (allocated === undefined && status === undefined) return capacity; // older resizers set neither field
+  // Older external resizers set neither `allocatedResources` nor `allocatedResourceStatuses`, so use the PV's
+  // capacity.
+  if (allocated === undefined && status === undefined) return capacity;
   return status === 'NodeResizePending' || status === 'NodeResizeInProgress' ? (allocated ?? capacity) : undefined;
 }

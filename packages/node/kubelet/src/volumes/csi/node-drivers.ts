@@ -85,7 +85,7 @@ export class NodeDrivers {
     });
     const { metadata } = await this.#nodes.get(this.#nodeName);
     const isOurs = known?.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid) === true;
-    // Left by an earlier Node of this name.
+    // Delete a CSINode that an earlier Node of the same name left behind.
     if (known !== undefined && !isOurs) await this.#csiNodes.delete(this.#nodeName);
     const drivers = change((isOurs ? known?.spec.drivers : undefined) ?? []);
     if (known !== undefined && isOurs) return this.#update(known, drivers);
@@ -98,7 +98,10 @@ export class NodeDrivers {
     });
   }
 
-  /** Only `allocatable` of an entry is mutable. For other changes it is removed and added again. */
+  /**
+   * Updates the CSINode's driver list. Only `allocatable` of an entry is mutable, so an entry with other
+   * changes is removed and added again.
+   */
   async #update(known: CSINode, drivers: readonly CSINodeDriver[]): Promise<void> {
     const before = known.spec.drivers ?? [];
     const fixed = ({ allocatable: _mutable, ...rest }: CSINodeDriver) => rest;

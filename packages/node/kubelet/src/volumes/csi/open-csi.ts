@@ -27,7 +27,7 @@ export interface CsiOptions {
 
 export interface Csi {
   readonly volumes: CsiVolumes;
-  /** For the node's status. */
+  /** Returns the value for the Node's `status.volumesInUse`. */
   volumesInUse(): readonly string[];
   /** Starts driver registration. Call it once the Node is registered. Never rejects. */
   start(): Promise<void>;
@@ -68,7 +68,9 @@ export function openCsi({ client, nodeName, rootDir, canOwn, clock, log, report,
     log,
     recordNodeEvent,
     async onExhausted(pod, driver) {
-      await updater.update(driver); // first, so that the pod's replacement goes to another node
+      // Refresh the node's volume limit before rejecting the pod, so that its replacement is scheduled to
+      // another node.
+      await updater.update(driver);
       rejectPod(pod);
     },
   });

@@ -17,7 +17,10 @@ export function podAttributes(pod: Pod, { lifecycle }: Pick<CsiVolumeInfo, 'life
   };
 }
 
-/** The entry with the tokens that the CSIDriver's `tokenRequests` request. */
+/**
+ * Returns the service account tokens that the CSIDriver's `tokenRequests` ask for, as an entry for the volume
+ * context or secrets.
+ */
 export async function podTokens(pod: Pod, driver: CSIDriver | undefined, token: PayloadContext['token']): Promise<Entries> {
   const { tokenRequests = [] } = driver?.spec ?? {};
   if (tokenRequests.length === 0) return {};

@@ -10,7 +10,7 @@ import type { NodeDrivers } from './node-drivers.js';
 import { node, registration } from './protocol.js';
 
 export interface RegistrarOptions {
-  /** Plugins create their sockets in its `plugins_registry` subdirectory. */
+  /** The kubelet's root directory. Plugins create their sockets in its `plugins_registry` subdirectory. */
   readonly rootDir: string;
   readonly drivers: CsiDrivers;
   readonly nodeDrivers: Pick<NodeDrivers, 'add' | 'remove'>;
@@ -46,7 +46,7 @@ export class Registrar {
     this.#registryDir = join(options.rootDir, 'plugins_registry');
   }
 
-  /** Scans the directory now, on every change and periodically. */
+  /** Scans `plugins_registry` for plugin sockets now, on every change and periodically. */
   async start(): Promise<void> {
     const { log } = this.#options;
     await mkdir(this.#registryDir, { recursive: true, mode: 0o755 });
@@ -63,7 +63,7 @@ export class Registrar {
     this.#cancel?.();
   }
 
-  /** Scans never overlap. An event during a scan triggers another. */
+  /** Scans `plugins_registry` for added and removed sockets. Scans never overlap: a call during a scan queues another. */
   look(): Promise<void> {
     this.#again = true;
     this.#looking ??= this.#lookWhileNeeded().finally(() => {
@@ -108,7 +108,7 @@ export class Registrar {
       const message = errorMessage(error);
       if (this.#refused.get(path) !== message) log.warn({ socket: path, error: message }, 'failed to register a plugin');
       this.#refused.set(path, message);
-      if (this.#registered.has(path)) return; // registered; only the notification failed
+      if (this.#registered.has(path)) return; // Keep the driver if it was registered and only NotifyRegistrationStatus failed.
       driver?.close();
       await plugin
         .call(registration.notifyRegistrationStatus, { error: message }, call)
@@ -126,7 +126,8 @@ export class Registrar {
     stopUpdates();
     drivers.delete(driver);
     log.info({ driver: driver.name }, 'CSI driver unregistered');
-    // As in Kubernetes, a restarting driver is also removed, and registers again shortly after.
+    // As in Kubernetes, remove the driver from the CSINode even if it is only restarting. It then registers
+    // again shortly after.
     await nodeDrivers.remove(driver.name).catch((error) => log.warn({ err: error }, 'failed to update the CSINode'));
   }
 }

@@ -21,7 +21,7 @@ interface UnstageRetriesOptions {
   readonly podsDir: string;
   readonly pluginsDir: string;
   readonly attachments: Attachments;
-  /** By unique volume name. Callers of `add` and `remove` must hold it. */
+  /** A lock per volume, keyed by its unique name. Callers of `UnstageRetries.add` and `remove` must hold it. */
   readonly lock: KeyedLock;
   readonly clock: Clock;
   readonly log: Logger;
@@ -35,9 +35,12 @@ interface UnstageRetriesOptions {
  */
 export class UnstageRetries {
   readonly #options: UnstageRetriesOptions;
-  /** Keeps the pending volumes across restarts. It has the layout of a pod's directory. */
+  /**
+   * The directory that records the volumes still to be unstaged, across kubelet restarts. It has the layout
+   * of a pod's directory.
+   */
   readonly #directory: string;
-  /** Has an entry for each pending volume, by `#pathOf`. */
+  /** The retry timer of each volume that is still to be unstaged, by the path of its record on disk. */
   readonly #timers = new Map<string, Cancel>();
   #isClosed = false;
 
@@ -90,7 +93,7 @@ export class UnstageRetries {
     const path = this.#pathOf(data);
     if (this.#isClosed || !this.#timers.has(path)) return;
     try {
-      // A pod that has staged the volume again unstages it in its own teardown.
+      // Skip unstaging if a pod uses the volume again: that pod's teardown will unstage it.
       const users = await publishedOnNode(this.#options.podsDir);
       if (!users.some((user) => this.#pathOf(user.data) === path)) await this.#options.unstage(data);
       await this.remove(data);

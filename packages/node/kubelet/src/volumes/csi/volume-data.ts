@@ -14,9 +14,9 @@ export interface VolumeData {
   readonly specVolID?: string;
   readonly nodeName?: string;
   readonly volumeLifecycleMode?: string;
-  /** Absent for a file system. A device is published outside the pod's directory. */
+  /** Set for a raw block volume, which is published outside the pod's directory. Absent for a file system volume. */
   readonly volumeMode?: 'Block';
-  /** Set only for attached volumes. */
+  /** The name of the VolumeAttachment. Set only for attached volumes. */
   readonly attachmentID?: string;
 }
 
@@ -48,11 +48,12 @@ export async function writeVolumeData(path: string, data: VolumeData): Promise<v
  */
 export async function removeVolumeFolder(path: string): Promise<void> {
   await rmdir(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return; // the driver removed it, as CSI requires
+    if (error.code === 'ENOENT') return; // The driver has already removed the mount point, as CSI requires.
     throw error;
   });
   await rm(join(dirname(path), fileName), { force: true });
-  await rmdir(dirname(path)).catch(ignoreCodes('ENOENT', 'ENOTEMPTY')); // without vol_data.json it is ignored anyway
+  // A non-empty volume directory may stay, because the kubelet ignores one without `vol_data.json`.
+  await rmdir(dirname(path)).catch(ignoreCodes('ENOENT', 'ENOTEMPTY'));
 }
 
 /**
@@ -83,7 +84,7 @@ async function readVolumeData(folder: string): Promise<VolumeData | undefined> {
   try {
     return JSON.parse(await readFile(join(folder, fileName), 'utf8')) as VolumeData;
   } catch (error) {
-    // The next set-up rewrites a damaged file.
+    // Treat a corrupt `vol_data.json` as missing. The next setup of the volume rewrites it.
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
