@@ -35,7 +35,10 @@ export class Pool {
     this.#credits.clear();
   }
 
-  /** @returns undefined if no untried backend is left; `full` if all candidates are at `maxconn` */
+  /**
+   * Picks a backend that has not been tried for this connection.
+   * @returns undefined if none is left; `full` if all candidates are at `maxconn`
+   */
   pick(tried: ReadonlySet<Backend>, asking: PickContext = { client: '', nowMs: 0 }): Backend | 'full' | undefined {
     for (const state of ['up', 'unknown', 'down'] as const) {
       for (const backup of [false, true]) {

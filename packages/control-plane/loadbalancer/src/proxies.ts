@@ -21,7 +21,7 @@ interface Running {
   readonly balancer: Balancer;
 }
 
-/** All proxies of one process. */
+/** Runs all proxies of the load balancer process. A proxy is a backend section and the listeners that forward to it. */
 export class Proxies {
   readonly #running: readonly Running[];
   readonly #log: Logger;
@@ -87,7 +87,7 @@ export class Proxies {
     }
   }
 
-  /** @param ca PEM */
+  /** Replaces the PEM CA bundle with which health checks verify the backends' certificates. */
   trust(ca: string): void {
     for (const { fleet } of this.#running) fleet.trust(ca);
   }

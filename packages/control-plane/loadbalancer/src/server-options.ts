@@ -64,7 +64,7 @@ export function parseServerOptions(where: string, words: readonly string[], base
   const changes: Partial<Record<Member, number | boolean>> = {};
   for (let i = 0; i < words.length; i++) {
     const word = words[i] ?? '';
-    if (word === 'check') continue; // checks are on by default
+    if (word === 'check') continue; // `check` has no effect, because health checks are on by default
     if (word === 'backup') {
       changes.backup = true;
       continue;
@@ -79,7 +79,8 @@ export function parseServerOptions(where: string, words: readonly string[], base
       throw new ConfigError(`${where}: unknown option "${word}", want ${known}`);
     }
   }
-  return { ...base, ...changes } as ServerOptions; // each field was given its own type above
+  // The cast is safe, because each option was parsed into the type of its field.
+  return { ...base, ...changes } as ServerOptions;
 }
 
 function readCount(where: string, name: string, text: string, min: number, max: number): number {
@@ -91,12 +92,12 @@ function readCount(where: string, name: string, text: string, min: number, max: 
   return value;
 }
 
-/** HAProxy's times are milliseconds where no unit is given. */
+/** Parses an HAProxy duration into milliseconds. A number without a unit is already in milliseconds. */
 export function readTime(where: string, name: string, text: string, minMs: number): number {
   try {
     const days = /^(\d+)d$/.exec(text)?.[1];
     const ms = /^\d+$/.test(text) ? Number(text) : parseDuration(days === undefined ? text : `${Number(days) * 24}h`);
-    if (ms >= minMs && ms < 2 ** 31) return ms; // the limit of HAProxy's timers and of Node.js's
+    if (ms >= minMs && ms < 2 ** 31) return ms; // timers in both HAProxy and Node.js must be below 2^31 ms
   } catch {
     // A malformed duration gets the ConfigError below.
   }

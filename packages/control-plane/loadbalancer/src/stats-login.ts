@@ -8,7 +8,7 @@ export interface Login {
 }
 
 /**
- * @param text `user:password`
+ * Parses `user:password` credentials for the stats page.
  * @throws ConfigError
  */
 export function readLogin(where: string, text: string): Login {

@@ -15,7 +15,7 @@ export interface StatsServerDeps {
   readonly checks: Readonly<Record<string, HealthCheck>>;
   readonly metrics: Metrics;
   readonly log: Logger;
-  /** Protects everything but the health endpoints. */
+  /** The basic authentication credentials that every path except the health endpoints requires. */
   readonly login?: Login | undefined;
 }
 

@@ -27,7 +27,7 @@ export interface Stats {
 }
 
 interface Proxy {
-  /** An optional prefix for each backend's address. */
+  /** The proxy's name. If not empty, it prefixes each backend's address in the stats. */
   readonly name: string;
   readonly balancer: Balancer;
   readonly backends: readonly Backend[];

@@ -36,7 +36,7 @@ export function apiEvict({ pods, events, clock, log, signal, retry, cancelBindin
     const message = `${preemptor.spec.schedulerName}: preempting to accommodate a higher priority pod`;
     const condition = disruptionTarget(victim, 'PreemptionByScheduler', message, clock.wallMs());
     try {
-      // The UID keeps the condition off a new pod with the same name.
+      // Include the UID, so that the patch cannot set DisruptionTarget on a new pod with the same name.
       const patch = { metadata: { uid }, status: { conditions: [condition] } };
       await pods.patchStatus(name, patch, { namespace, type: 'strategic', signal });
       await pods.delete(name, { namespace, preconditions: { uid }, signal });
@@ -52,7 +52,8 @@ export function apiEvict({ pods, events, clock, log, signal, retry, cancelBindin
   };
   const evictAll = async (victims: readonly Persisted<Pod>[], preemptor: Persisted<Pod>, nodeName: string) => {
     for (const victim of victims) {
-      // The preemptor needs all of them gone, so after one failure the others would end for nothing.
+      // Stop at the first failed eviction. The preemptor fits only if all victims are gone, so evicting the
+      // rest would not help.
       if (!(await evict(victim, preemptor, nodeName))) return;
     }
   };

@@ -58,7 +58,7 @@ test('a pod is requeued when its chosen volume turns out to be deleted', async (
   assert.equal(cluster.failures[0]?.nominated, '');
 });
 
-test('the wait for a volume ends when the node is deleted', async (t) => {
+test('a pod stops waiting for its volume to be bound when its chosen node is deleted', async (t) => {
   const cluster = setUp(t, ['a']);
   cluster.storage.setClaim('data', wants('local'));
   cluster.create(user('p', 'data'));
@@ -68,7 +68,7 @@ test('the wait for a volume ends when the node is deleted', async (t) => {
   assert.equal(cluster.failures[0]?.message, 'node "a" was deleted while the pod waited for it');
 });
 
-test('a waiting pod that is deleted but has a finalizer releases its node and its volume', async (t) => {
+test('a pod that is deleted during volume binding releases its node and volume, even if a finalizer keeps the pod', async (t) => {
   const cluster = setUp(t, ['a']);
   for (const name of ['first', 'second']) cluster.storage.setClaim(name, wants('local'));
   cluster.storage.setVolume('disk', volumeOn('a', 'local'));
@@ -110,7 +110,7 @@ test("a nominated pod's anti-affinity keeps pods of lower priority off its node"
   assert.deepEqual(cluster.evicted, ['victim']);
 });
 
-test('preemption clears the nominations of lower priority on that node', async (t) => {
+test('preemption on a node clears the nominations of lower-priority pods to that node', async (t) => {
   const cluster = setUp(t, ['a']);
   cluster.create(running('victim', 'a'), makePod('middle', { cpu: '4', spec: { priority: 5 } }));
   await cluster.settle();
@@ -226,7 +226,7 @@ test('nominating a node patches the pod, unless it is already nominated there', 
   assert.deepEqual(deps.patches, [{ metadata: { uid: pod.metadata.uid }, status: { nominatedNodeName: 'b' } }]);
 });
 
-test('a status patch is retried after a transient error, for an unchanged pod only', async () => {
+test("after a transient error, a status patch is retried with the pod's resourceVersion as a precondition", async () => {
   const deps = recordingDeps();
   const { patchStatus } = deps.pods;
   deps.pods.patchStatus = () => Promise.reject(new ConnectionError('https://api', false, new Error('refused')));
@@ -285,7 +285,7 @@ test('an empty allowedTopologies term matches no node', async (t) => {
   await eventually('the pod is rejected', () => cluster.failures[0]?.reason === 'Unschedulable');
 });
 
-test('the remaining victims are spared when one cannot be deleted', async (t) => {
+test('preemption stops evicting victims once one cannot be deleted', async (t) => {
   const deps = recordingDeps();
   evictIn(setUp(t, ['a']), deps)([running('first', 'a'), running('second', 'a')], nominee('a'), 'a');
   await setImmediate();

@@ -21,7 +21,10 @@ export interface NoFit {
   readonly error: FitError;
 }
 
-/** Finds the node for one pod at a time. Synchronous: see `Snapshot`. */
+/**
+ * Selects a node for one pod at a time. It runs synchronously, so that the cluster snapshot cannot change
+ * during a search.
+ */
 export class NodeFinder {
   readonly #framework: Framework;
   readonly #nominator: Nominator;
@@ -69,7 +72,7 @@ export class NodeFinder {
     return nodeNames?.has(node.name) === false ? preFilterRejection(narrowedBy) : this.#filter(state, pod, node, snapshot);
   }
 
-  /** Also counts the pods of equal or higher priority that are nominated to the node. */
+  /** Runs the Filter plugins on a node, taking into account the pods of equal or higher priority that are nominated to it. */
   #filter(state: CycleState, pod: PodInfo, node: NodeInfo, snapshot: Snapshot): NamedRejection | undefined {
     const promised = this.#nominator.on(node.name, pod);
     if (promised.length > 0) {
@@ -91,7 +94,7 @@ export class NodeFinder {
     return this.#framework.filter(state, pod, node);
   }
 
-  /** The node that preemption nominated is used as soon as the pod fits. */
+  /** Returns the pod's nominated node if the pod now fits there. That node is then used without searching the others. */
   #nominatedNode(state: CycleState, pod: PodInfo, snapshot: Snapshot): NodeInfo | undefined {
     const node = snapshot.get(pod.pod.status?.nominatedNodeName ?? '');
     return node !== undefined && this.#filter(state, pod, node, snapshot) === undefined ? node : undefined;

@@ -84,7 +84,7 @@ for (const [title, act, expected] of [
   });
 }
 
-test('a namespace update is forwarded for label changes but not for annotation changes', () => {
+test("the scheduler is notified of a Namespace's label changes, but not of its annotation changes", () => {
   const { told, namespaces } = setUp();
   const namespace = (meta: object): Persisted<Namespace> => ({
     apiVersion: 'v1',
@@ -98,7 +98,7 @@ test('a namespace update is forwarded for label changes but not for annotation c
   assert.deepEqual(told, ['namespacesChanged']);
 });
 
-test('a node update is forwarded for a new taint but not for a heartbeat', () => {
+test("the scheduler is notified of a node's new taint, but not of its heartbeat", () => {
   const { told, nodes } = setUp();
   const beat = (time: string) =>
     makeNode('n1', {

@@ -53,7 +53,7 @@ export function feed({ pods, nodes, namespaces }: Sources, scheduler: Inputs, sc
   nodes.addHandler({
     added: (node) => scheduler.nodeAppeared(node),
     updated(before, after) {
-      // Heartbeats change a timestamp every few seconds and do not affect scheduling.
+      // Ignore node updates that do not affect scheduling, such as heartbeats, which change a timestamp every few seconds.
       if (schedulingPart(before) !== schedulingPart(after)) scheduler.nodeChanged(before, after);
     },
     deleted: (node) => scheduler.nodeVanished(node),

@@ -4,7 +4,7 @@ import type { SchedulingQueue } from './queue/scheduling-queue.js';
 
 const searchBuckets = exponentialBuckets(0.001, 2, 15);
 const placedBuckets = exponentialBuckets(0.01, 2, 20);
-/** Pods with at least this many attempts share one label value. */
+/** The highest value of the `attempts` metric label. Pods that needed more scheduling attempts share it. */
 const attemptsLabelMax = 15;
 
 /** Uses kube-scheduler's metric names, so that existing dashboards work. */

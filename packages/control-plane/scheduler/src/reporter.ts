@@ -6,20 +6,23 @@ import { statusRetriesMs } from './limits.js';
 import type { SchedulerMetrics } from './metrics.js';
 import type { PodEvents } from './pod-events.js';
 
-/** What the scheduler reports, besides bindings. */
+/** Publishes scheduling results as events, pod status updates and metrics. */
 export interface Reporter {
   scheduled(pod: Persisted<Pod>, nodeName: string): void;
-  /** @param nominatedNodeName the node that preemption frees; '' clears the nomination */
+  /**
+   * Reports a failed scheduling attempt.
+   * @param nominatedNodeName the node on which preemption is making room; '' clears the nomination
+   */
   failed(pod: Persisted<Pod>, reason: 'Unschedulable' | 'SchedulerError', message: string, nominatedNodeName?: string): void;
   /** Tells autoscalers which node was chosen for a pod whose binding has to wait. Never rejects. */
   nominated(pod: Persisted<Pod>, nodeName: string): Promise<void>;
-  /** A pod of higher priority was nominated to this pod's nominated node, or its binding failed. */
+  /** Clears the pod's `nominatedNodeName`, because its binding failed or a higher-priority pod was nominated to that node. */
   nominationCleared(pod: Persisted<Pod>): void;
   /** Records the result and duration of a scheduling attempt. */
   attempted(result: 'scheduled' | 'unschedulable' | 'error', seconds: number): void;
   /** Records the duration of the node search for one pod. */
   searched(seconds: number): void;
-  /** A pod was bound, `seconds` after it was first queued. */
+  /** Records metrics for a bound pod: its number of scheduling attempts and the time since it was first queued. */
   placed(attempts: number, seconds: number): void;
 }
 
@@ -81,6 +84,7 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
 }
 
 /**
+ * Builds the patch for an unscheduled pod's PodScheduled condition and nominated node.
  * @param nominatedNodeName '' clears the nomination; undefined leaves it unchanged
  * @returns undefined if the pod's status is already up to date
  */

@@ -22,7 +22,7 @@ import { SchedulingQueue } from './queue/scheduling-queue.js';
 import type { Reporter } from './reporter.js';
 
 export interface SchedulerDeps {
-  /** By `schedulerName`. */
+  /** The factory for each scheduling profile's plugins, by `schedulerName`. */
   readonly profiles: Readonly<Record<string, (trial: Trial) => readonly ProfilePlugin[]>>;
   readonly reporter: Reporter;
   readonly clock: Clock;
@@ -30,7 +30,7 @@ export interface SchedulerDeps {
   readonly log: Logger;
   /** Yields to the event loop. */
   readonly yieldTurn: () => Promise<void>;
-  /** Absent: nothing is traced. */
+  /** Traces scheduling attempts. Undefined disables tracing. */
   readonly tracer?: Tracer | undefined;
 }
 
@@ -120,7 +120,7 @@ export class Scheduler {
   }
 
   podChanged(pod: Persisted<Pod>): void {
-    // A finalizer may keep a deleted pod around, but it will never run.
+    // Treat a terminating pod as deleted: a finalizer may keep the object, but the pod will never run.
     if (pod.metadata.deletionTimestamp !== undefined) this.podVanished(pod);
     else this.queue.update(pod);
   }
@@ -248,7 +248,7 @@ export class Scheduler {
     if (cancel !== undefined) this.#cancellable.set(info.uid, { nodeName, cancel, ended: binding });
   }
 
-  /** Never rejects. */
+  /** Runs the binding cycle of an assumed pod. Failures are handled here, so the promise never rejects. */
   async #bind(
     item: QueuedPod,
     state: CycleState,
@@ -282,7 +282,7 @@ export class Scheduler {
     }
   }
 
-  /** Starts the attempt's span in the trace of the pod's creation. */
+  /** Starts a span for the scheduling attempt, in the trace of the request that created the pod. */
   #spanOf({ info, attempts }: QueuedPod): Span | undefined {
     const { tracer } = this.#deps;
     const parent = tracer?.ofObject(info.uid);
@@ -298,7 +298,8 @@ export class Scheduler {
     this.#profileOf(info.pod).framework.unreserve(state, info, nodeName);
     const wasAssumed = this.cache.isAssumed(info.uid);
     this.cache.forget(info.uid);
-    // NotFound may refer to a volume or a claim. Only the informer says that the pod is gone.
+    // Do not drop the pod on a NotFound error, which may refer to a volume or a claim. Drop it only on
+    // shutdown, or once the informer has reported it as bound or deleted.
     if (signal.aborted) {
       this.queue.done(item);
       return;
@@ -310,7 +311,8 @@ export class Scheduler {
     }
     this.#deps.log.warn({ pod: info.key, node: nodeName, detail: message }, 'binding failed');
     this.queue.requeueAfterError(item);
-    // The informer may not show this attempt's nomination yet. Left set, it would select the same node again.
+    // Clear the nomination made for this binding even if the cached pod does not show it yet. Otherwise the
+    // retry would select the same node again.
     const { pod } = item.info;
     const wasNominated = state.read(waitsForOthers) === true;
     const current = wasNominated ? { ...pod, status: { ...pod.status, nominatedNodeName: nodeName } } : pod;

@@ -14,8 +14,9 @@ export interface Opened {
 }
 
 /**
- * Authenticates multicast packets among processes that share a secret. Replay protection needs no clocks and no stored state: each process
- * has a random session ID, and trusts another session only after that one has echoed this ID. From then on its counter must increase.
+ * Authenticates multicast packets among processes that share a secret. Replay protection needs no clocks and
+ * no stored state: each process has a random session ID, and trusts a peer only after the peer has echoed
+ * that ID in a handshake. From then on, the peer's packet counter must increase.
  */
 export class Authenticator {
   readonly #key: Buffer;
@@ -34,7 +35,10 @@ export class Authenticator {
     this.#address = address;
   }
 
-  /** Starts the handshakes early, so that the first payload is not lost to them. */
+  /**
+   * Builds the packet that prompts peers to start a handshake early, so that they do not discard the first
+   * payload as untrusted.
+   */
   hello(): Buffer {
     return this.#packet(kinds.hello, Buffer.alloc(0));
   }
@@ -43,7 +47,10 @@ export class Authenticator {
     return this.#packet(kinds.data, payload);
   }
 
-  /** @returns undefined unless the packet was signed with this key, by this sender */
+  /**
+   * Verifies a received packet, and returns its payload or a handshake reply.
+   * @returns undefined unless the sender signed the packet with the shared key
+   */
   open(packet: Buffer, sender: string): Opened | undefined {
     if (packet.length < payloadOffset + macLength) return undefined;
     const signed = packet.subarray(0, -macLength);

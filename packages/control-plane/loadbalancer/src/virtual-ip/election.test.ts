@@ -41,7 +41,7 @@ class Network {
   }
 }
 
-test('a host without the key cannot make the master release the virtual IP', () => {
+test('a host without the shared secret cannot make the master release the virtual IP', () => {
   for (const secret of [undefined, 'other']) {
     const network = new Network();
     network.start(1, 'key');
@@ -63,7 +63,7 @@ test('replayed packets from a dead master do not prevent failover, even after th
   assert.deepEqual(new Set(network.run(replay).slice(20)), new Set('1'));
 });
 
-test('rolling out the key host by host keeps exactly one master, in any order', () => {
+test('enabling the shared secret on one host at a time, in any order, keeps exactly one master', () => {
   for (const order of ['123', '132', '213', '231', '312', '321']) {
     const network = new Network();
     for (const host of [1, 2, 3]) network.start(host, undefined);

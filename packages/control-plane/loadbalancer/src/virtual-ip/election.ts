@@ -16,13 +16,13 @@ export interface ElectionEffects {
   distrusted(sender: string): void;
 }
 
-/** Above every configurable priority. */
+/** The priority advertised to balancers without the shared secret. It exceeds any configurable one, so that they yield. */
 const overridingPriority = 255;
 
 /**
- * Connects a `VirtualRouter` to the network. A balancer with a key ignores unauthenticated
- * advertisements. It still sends them, with an overriding priority, so that balancers without a key
- * yield to it and a mixed group has one master during a rolling upgrade.
+ * Connects a `VirtualRouter` to the network. A balancer with the shared secret ignores unauthenticated
+ * advertisements, but still sends its own with priority 255. Balancers without the secret therefore yield to
+ * it, and a mixed group has one master during a rolling upgrade.
  */
 export class Election {
   readonly router: VirtualRouter;

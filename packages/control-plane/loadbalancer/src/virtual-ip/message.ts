@@ -4,7 +4,7 @@ import type { Advertisement } from './router.js';
  * A VRRP-like advertisement. It is sent over UDP to avoid raw sockets, so only Flotilla reads it.
  */
 export interface Message extends Advertisement {
-  /** Several virtual routers may share a network. */
+  /** The virtual router ID, which distinguishes virtual routers on the same network. */
   readonly routerId: number;
   readonly virtualAddress: string;
 }

@@ -5,13 +5,13 @@ import { type Advertisement, VirtualRouter } from './router.js';
 
 const stepMs = 10;
 
-/** Hosts on one network, in steps of 10 ms. */
+/** Simulates hosts on one network, advancing time in steps of 10 ms. */
 class Network {
   nowMs = 0;
   readonly hosts: readonly Host[];
   /**
-   * The longest time with several masters among connected hosts, and with none despite a healthy
-   * host.
+   * The longest periods in which connected hosts had more than one master (`several`), and in which there was
+   * no master although a host was healthy (`nobody`).
    */
   readonly longestMs = { several: 0, nobody: 0 };
   readonly #drops: () => boolean;

@@ -34,7 +34,7 @@ const silentIntervals = 3;
  */
 export class VirtualRouter {
   readonly #settings: RouterSettings;
-  /** Starts as configured; tracked scripts change it. */
+  /** The current VRRP priority: the configured one, adjusted by the weights of tracked scripts. */
   priority: number;
   #role: Role = 'fault';
   #dueMs = Number.POSITIVE_INFINITY;
@@ -75,7 +75,7 @@ export class VirtualRouter {
     if (this.#role === 'fault') return [];
     if (this.#role === 'master') {
       if (other.priority === 0) return ['advertise'];
-      // The winner announces again, because ARP caches may point to the other master.
+      // Of two masters, the one that remains resends gratuitous ARP, because ARP caches may point to the other.
       return this.#yieldsTo(other) ? ['leave', ...this.#wait(nowMs, other.intervalMs)] : ['advertise', 'announce'];
     }
     if (other.priority === 0) this.#dueMs = nowMs + this.#skewMs(other.intervalMs);

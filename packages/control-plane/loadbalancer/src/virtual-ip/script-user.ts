@@ -40,7 +40,10 @@ function getent(database: string, name: string): readonly string[] | undefined {
   return status === 0 ? stdout.trim().split(':') : undefined;
 }
 
-/** @returns the program, or a directory above it, that a non-root user can modify */
+/**
+ * Checks the script's executable and its parent directories.
+ * @returns the first path that a non-root user can modify, if any
+ */
 function writableByOthers(where: string, command: string): string | undefined {
   const [program = ''] = command.trim().split(/\s+/);
   const candidates = program.includes('/') ? [program] : (process.env['PATH'] ?? '').split(':').map((one) => join(one, program));

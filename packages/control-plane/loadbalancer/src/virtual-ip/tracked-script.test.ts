@@ -44,7 +44,10 @@ test('the first run of a script sets its state, later changes need rise or fall 
     timers++;
     return after(delayMs, callback);
   };
-  /** A run sets two timers: its timeout, and the next run. */
+  /**
+   * Runs the script once and returns its state. The run has finished once two timers were set: its timeout
+   * and the next run.
+   */
   const run = async (text: string, start: () => void) => {
     writeFileSync(file, text);
     const finished = timers + 2;

@@ -9,19 +9,25 @@ export interface ScriptConfig {
   readonly command: string;
   readonly intervalMs: number;
   readonly timeoutMs: number;
-  /** Added to the priority while the script passes, if positive, or while it fails, if negative. With 0, a failure gives up the address. */
+  /**
+   * A positive weight is added to the VRRP priority while the script passes, and a negative one while it
+   * fails. With 0, a failure makes this host release the virtual IP.
+   */
   readonly weight: number;
   readonly rise: number;
   readonly fall: number;
-  /** User, and optionally group. */
+  /** The user, and optionally the group, that the script runs as. */
   readonly user: readonly string[] | undefined;
-  /** `enable_script_security` */
+  /** True with `enable_script_security`, which refuses to run a script as root if a non-root user can modify it. */
   readonly mustBeSecure: boolean;
   /** `init_fail`: the script starts as failed, and needs `rise` successes to pass. */
   readonly startsFailed: boolean;
 }
 
-/** @returns the priority to advertise; undefined while this host must not hold the address */
+/**
+ * Applies the tracked scripts' weights to the VRRP priority.
+ * @returns undefined while this host must not hold the virtual IP
+ */
 export function effectivePriority(
   base: number,
   scripts: readonly { readonly weight: number; readonly passes: boolean | undefined }[],
@@ -33,7 +39,7 @@ export function effectivePriority(
 
 /** Runs a script at its interval and keeps its result. */
 export class TrackedScript {
-  /** Undefined until the first run has finished. */
+  /** Whether the script currently counts as passing. Undefined until its first run has finished. */
   passes: boolean | undefined;
   readonly #config: ScriptConfig;
   readonly #user: ScriptUser | undefined;
@@ -89,7 +95,10 @@ export class TrackedScript {
     }
   }
 
-  /** @param code null after a timeout */
+  /**
+   * Records the result of one run, and updates `passes` after `rise` or `fall` equal results.
+   * @param code the exit code, or null after a timeout
+   */
   #observe(code: number | null): void {
     const { name: script, rise, fall } = this.#config;
     const passed = code === 0;

@@ -11,16 +11,16 @@ export interface VirtualIp {
 export interface VirtualIpConfig {
   /** The virtual IPs, which move together. The first identifies the group in advertisements. */
   readonly addresses: readonly [VirtualIp, ...VirtualIp[]];
-  /** Undefined selects the interface whose subnet contains the first address. */
+  /** The network interface for the virtual IPs. Defaults to the one whose subnet contains the first virtual IP. */
   readonly interfaceName: string | undefined;
-  /** The flag or line that names the interface. */
+  /** The flag or configuration line that sets the interface, for error messages. */
   readonly where: string;
   readonly routerId: number;
   readonly priority: number;
   readonly preempt: boolean;
   readonly intervalMs: number;
   readonly secret: string | undefined;
-  /** Default: the interface's address. */
+  /** The source IP of advertisements. Defaults to the interface's address. */
   readonly sourceAddress: string | undefined;
   /** Unicast peers for advertisements. If empty, advertisements are multicast. */
   readonly peers: readonly string[];

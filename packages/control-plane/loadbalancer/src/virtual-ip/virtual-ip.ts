@@ -45,7 +45,7 @@ export class VirtualIp {
   #verifyAtMs = 0;
   #standDownUntilMs = 0;
   #hasSendFailed = false;
-  /** Changes that are queued or running. */
+  /** The number of queued or running operations that add, announce or remove the virtual IPs. */
   #pendingChanges = 0;
   #cancel: Cancel = () => {};
   /** Serializes address changes. */
@@ -141,7 +141,10 @@ export class VirtualIp {
     this.#enqueue('announce');
   }
 
-  /** The socket's multicast settings refer to an interface index, which changes when the interface is recreated. */
+  /**
+   * Rejoins the multicast group, because the socket's membership refers to an interface index that changes
+   * when the interface is recreated.
+   */
   #rejoinGroup(): void {
     const { peers, address, log } = this.#options;
     this.#hasSendFailed = false;
@@ -162,7 +165,7 @@ export class VirtualIp {
   }
 
   #enqueue(action: 'take' | 'announce' | 'leave'): void {
-    // An announcement can take a second. Repeats must not pile up in front of a later 'leave'.
+    // Skip a gratuitous ARP that is already queued. Each can take a second, so a backlog would delay releasing the virtual IP.
     if (action === 'announce' && this.#waiting.at(-1) === action) return;
     this.#waiting.push(action);
     this.#pendingChanges++;

@@ -24,6 +24,7 @@ export function profilesOf(
  * @throws ConfigError
  */
 export function checkProfiles(config: SchedulerConfig): void {
-  const nothing = {} as ProfileDeps; // plugins use their dependencies only when they run, and none runs here
+  // The cast is safe, because plugins use their dependencies only when they run, and none runs here.
+  const nothing = {} as ProfileDeps;
   for (const plan of Object.values(profilesOf(config, nothing))) plan({ fits: () => false });
 }

@@ -9,7 +9,7 @@ export interface SchedulerConfig {
 
 export interface ProfileConfig {
   readonly schedulerName: string;
-  /** By Kubernetes extension point name; `multiPoint` applies to all extension points. */
+  /** The enabled and disabled plugins, by extension point name. `multiPoint` applies to all extension points. */
   readonly plugins: Readonly<Record<string, PluginSet>>;
   /** Plugin arguments, by plugin name. */
   readonly args: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
@@ -43,7 +43,8 @@ export const defaultConfig: SchedulerConfig = {
 };
 
 /**
- * @param file may instead contain only flags, which have already been parsed
+ * Reads the scheduling profiles from the `--config` file. A file without `kind` holds only flags and yields
+ * the default profile.
  * @throws ConfigError naming the file and the problem
  */
 export async function readSchedulerConfig(file: string | undefined): Promise<SchedulerConfig> {
@@ -52,7 +53,8 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   const fail = (problem: string) => new ConfigError(`--config ${file}: ${problem}`);
   let given: GivenConfig | null;
   try {
-    given = parseConfig(readFileSync(file)) as GivenConfig | null; // its fields are checked where they are used
+    // The cast is not verified here; the fields are validated where they are used.
+    given = parseConfig(readFileSync(file)) as GivenConfig | null;
   } catch (error) {
     throw fail(errorMessage(error));
   }

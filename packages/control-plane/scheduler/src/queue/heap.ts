@@ -23,7 +23,7 @@ export class Heap<T> {
     return this.#items[0];
   }
 
-  /** Replaces an item of the same key. */
+  /** Adds an item, replacing any item with the same key. */
   push(item: T): void {
     this.remove(this.#keyOf(item));
     this.#items.push(item);

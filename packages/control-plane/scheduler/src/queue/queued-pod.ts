@@ -6,7 +6,7 @@ export interface QueuedPod {
   info: PodInfo;
   /** When the pod was last queued. Among pods of equal priority, the earliest goes first. */
   queuedMs: number;
-  /** When the pod was queued for its first attempt; undefined before that. */
+  /** When the pod was queued for its first scheduling attempt. Undefined until that attempt begins. */
   firstQueuedMs: number | undefined;
   attempts: number;
   /**
@@ -30,7 +30,7 @@ export function queuedPod(info: PodInfo, nowMs: number): QueuedPod {
   };
 }
 
-/** 1 s, 2 s, 4 s, 8 s, 10 s, 10 s … after the first, second, … failed attempt. */
+/** The backoff in milliseconds after this many failed scheduling attempts. It starts at 1 s and doubles up to 10 s. */
 export function backoffAfter(attempts: number): number {
   return Math.min(podBackoff.maxMs, podBackoff.initialMs * 2 ** Math.min(30, Math.max(0, attempts - 1)));
 }

@@ -131,7 +131,7 @@ test('a gated pod becomes active only when its gates are removed', () => {
   assert.equal(queue.sizes.active, 1);
 });
 
-test('a pod deleted during its attempt is not requeued', async () => {
+test('a pod that is deleted during its scheduling attempt is not requeued', async () => {
   const { queue, take } = setUp();
   const pod = makePod('p');
   queue.add(pod);
@@ -150,7 +150,7 @@ test('close() resolves a pending take() with undefined', async () => {
   assert.equal(await queue.take(), undefined);
 });
 
-test('an idle scheduler gets the pod of highest priority among those that one event requeues', async () => {
+test('when one event requeues several pods, a waiting take() returns the one with the highest priority', async () => {
   const { clock, queue, take, name } = setUp();
   for (const pod of [makePod('low'), makePod('high', { spec: { priority: 9 } })]) {
     queue.add(pod);
@@ -164,7 +164,7 @@ test('an idle scheduler gets the pod of highest priority among those that one ev
   assert.equal(name(await next), 'high');
 });
 
-test('an idle scheduler does not get a pod that was added and deleted in one batch of events', async () => {
+test('a waiting take() does not return a pod that was added and deleted in the same batch of events', async () => {
   const { queue, name } = setUp();
   const next = queue.take();
   const deleted = makePod('deleted');

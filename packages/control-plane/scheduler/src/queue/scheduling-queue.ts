@@ -98,7 +98,8 @@ export class SchedulingQueue {
     while (!this.#closed) {
       const next = this.#active.pop();
       if (next !== undefined) return this.#beginAttempt(next);
-      // One event may activate many pods. The next one is chosen only after all of them are queued.
+      // Wait to be woken, then pop again. If one event activates many pods, all are queued by then and the
+      // highest priority wins.
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
@@ -106,7 +107,7 @@ export class SchedulingQueue {
     return undefined;
   }
 
-  /** Ends the attempt of a taken pod without requeueing it. */
+  /** Ends the scheduling attempt of a pod that `take` returned, without requeueing it. */
   done(item: QueuedPod): void {
     this.#taken.delete(item.info.uid);
   }
@@ -206,7 +207,7 @@ export class SchedulingQueue {
     return item;
   }
 
-  /** One timer, for the pod whose backoff ends first. */
+  /** Sets the queue's single backoff timer for the pod whose backoff ends first. */
   #armBackoff(): void {
     this.#cancelBackoff?.();
     this.#cancelBackoff = undefined;
