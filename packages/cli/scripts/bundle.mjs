@@ -15,9 +15,9 @@ import { publishBundle } from './publish-bundle.mjs';
 import { packageDir } from './workspace.mjs';
 
 const cli = dirname(dirname(fileURLToPath(import.meta.url)));
-/** At the same depth as bundle/, so that relative paths stay valid when its files move there. */
+/** The staging directory. It is at the same depth as bundle/, so that relative paths stay valid when its files move there. */
 const output = join(cli, 'bundle.next');
-/** The container image has neither source maps nor type declarations. */
+/** True when bundling for the container image, which omits source maps and type declarations. */
 const isForImage = process.argv.includes('--for-image');
 
 /** Scripts that run as separate processes, found through `new URL('./shim.js', import.meta.url)`. */
@@ -39,10 +39,13 @@ const ownFiles = {
 
 /** Rewrites `import.meta.url`, so that a bundled module keeps the URL that it has in its package. */
 function withOwnAddress(path, text) {
-  if (path.startsWith(cli) || !text.includes('import.meta.url')) return text; // the CLI's modules have the same depth in bundle/ and dist/
+  // The CLI's own modules need no rewrite, because they have the same directory depth in bundle/ and dist/.
+  if (path.startsWith(cli) || !text.includes('import.meta.url')) return text;
   const named = [...text.matchAll(programAddress)];
   for (const [, program] of named) programs.add(join(dirname(path), program));
-  if (named.length > 0) return text; // the script is emitted next to the bundle
+  // A module that refers to a helper script needs no rewrite, because that script is emitted next to the
+  // bundle.
+  if (named.length > 0) return text;
   return text.replaceAll('import.meta.url', `(new URL(${JSON.stringify(relative(output, path))}, import.meta.url).href)`);
 }
 
@@ -68,12 +71,13 @@ const shared = {
   sourcemap: !isForImage,
   logLevel: 'warning',
   metafile: true,
-  // V8 scans the source and keeps it in memory, at two bytes per character if a comment has one that is not ASCII. Licenses are in LICENSES.txt.
+  // Strip whitespace and comments, because V8 scans the source and keeps it in memory, at two bytes per
+  // character if any is not ASCII. The license texts are in LICENSES.txt.
   minifyWhitespace: true,
   lineLimit: 160,
   legalComments: 'none',
   define: { 'globalThis.flotillaBuild': JSON.stringify(described()) },
-  // CommonJS packages load Node.js built-ins with `require`.
+  // Define `require`, because bundled CommonJS packages use it to load Node.js built-ins.
   banner: { js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);" },
   plugins: [ownFiles, nativeAddons(addons)],
 };

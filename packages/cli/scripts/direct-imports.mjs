@@ -23,7 +23,7 @@ export function directImports(text) {
   });
 }
 
-/** @param entry the package's export subpath, such as '' or '/testing' */
+/** Returns the file that a workspace package exports at the subpath `entry`, such as '' or '/testing'. */
 function indexOf(name, entry) {
   const manifest = manifests.get(name) ?? JSON.parse(readFileSync(join(packageDir(name), 'package.json'), 'utf8'));
   manifests.set(name, manifest);
@@ -48,7 +48,7 @@ function exportedFrom(file) {
   return found;
 }
 
-/** `a, b as c` → [['a', 'a'], ['b', 'c']] */
+/** Parses an import or export list into [name, alias] pairs: `a, b as c` becomes [['a', 'a'], ['b', 'c']]. */
 function namesIn(list) {
   return list
     .split(',')

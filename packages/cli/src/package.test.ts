@@ -13,9 +13,9 @@ test('the package contains every file that the bundle references, and needs no n
   const [{ files }] = JSON.parse(stdout) as [{ readonly files: readonly { readonly path: string }[] }];
   const packed = files.map(({ path }) => path);
   const scripts = readdirSync(bundle).filter((name) => name.endsWith('.js'));
-  // The bundler wraps lines anywhere, in strings with a backslash.
+  // Remove whitespace and backslash line continuations, because the bundler wraps lines anywhere, even inside strings.
   const texts = scripts.map((name) => readFileSync(join(bundle, name), 'utf8').replace(/\\\n|\s/g, ''));
-  // `new URL("../../../kubelet/images", new URL("../../node/images/dist/own/own-images.js", import.meta.url).href)`
+  // Matches the bundle's references to package files: `new URL("<file>", new URL("<original module>", import.meta.url).href)`.
   const named = /newURL\([`"]([^`"$]+)[^,]*,newURL\("(\.\.[^"]+)",import\.meta\.url\)/g;
   const wanted = texts.flatMap((text) =>
     [...text.matchAll(named)].map(([, path = '', from = '']) => relative(checkoutRoot, resolve(bundle, dirname(from), path))),

@@ -59,7 +59,7 @@ export function addClusterFlags(command: Command): void {
 
 /** @throws ConfigError for a host that is not written as name=address */
 export function readClusterFlags(given: SubcommandOptions): Cluster {
-  const options = given as unknown as Options; // declared by `addClusterFlags`
+  const options = given as unknown as Options; // The cast is safe, because `addClusterFlags` declares these flags.
   const [apiHost = '', apiPort = '6443'] = options.apiServer.split(':');
   const spareNodes = options.spareNodes === undefined ? [] : parseHosts(options.spareNodes);
   checkNodePorts(options.publishedNodePorts);

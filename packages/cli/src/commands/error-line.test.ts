@@ -34,7 +34,7 @@ test('a programming error keeps its stack trace', () => {
   assert.match(errorLine(new TypeError('x is not a function')), /\n {4}at /);
 });
 
-test('a damaged cluster.json is named, with the way to recover', (t) => {
+test('the error for a corrupt cluster.json names the file and says how to recover', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-'));
   t.after(() => rmSync(directory, { recursive: true }));
   for (const text of ['', '{"cluster":', 'null', '{}', '{"cluster":{},"specs":[null]}']) {

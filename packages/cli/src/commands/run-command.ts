@@ -55,7 +55,7 @@ export async function runCommand(argv: readonly string[]): Promise<never> {
     if (error instanceof CommanderError) process.exit(error.exitCode);
     fail(error);
   }
-  await setImmediate(); // a failed write is reported asynchronously
+  await setImmediate(); // Yield before exiting, because a failed write to standard output is reported asynchronously.
   process.exit(exitCode);
 }
 

@@ -39,7 +39,8 @@ async function applyOnServer(
   object: KubernetesObject,
 ): Promise<'created' | 'configured'> {
   const resource = client.resource<KubernetesObject>(type);
-  const { managedFields: _, ...metadata } = object.metadata; // present in the output of "get -o yaml"
+  // Drop managedFields, which a manifest saved from "get -o yaml" contains and server-side apply rejects.
+  const { managedFields: _, ...metadata } = object.metadata;
   const { name = '', namespace = client.defaultNamespace } = metadata;
   const existing = await resource.get(name, { namespace }).catch((error: unknown) => {
     if (!hasReason(error, 'NotFound')) throw error;

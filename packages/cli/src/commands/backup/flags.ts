@@ -36,7 +36,10 @@ export function repositoryOf({ repository, passwordFile }: Flags): Repository | 
   return undefined;
 }
 
-/** @param name a file, or a backup of the repository */
+/**
+ * Opens a backup for reading.
+ * @param name a file path, or a backup's name if the flags select a backup repository
+ */
 export function sourceOf(name: string | undefined, flags: Flags): AsyncIterable<Buffer> {
   const repository = repositoryOf(flags);
   if (repository !== undefined) return repository.read(name ?? 'latest');

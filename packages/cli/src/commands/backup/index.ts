@@ -167,7 +167,7 @@ const task: Subcommand = {
   async run([name = ''], flags: Flags) {
     const run = tasks.get(name);
     if (run === undefined) throw new ConfigError(`unknown task "${name}"; use one of ${[...tasks.keys()].join(', ')}`);
-    // The input closes when the supervisor dies. Its successor starts the task again.
+    // Exit when standard input closes, which means that the parent supervisor has died. The next supervisor restarts this task.
     process.stdin.once('end', () => process.exit(1)).resume();
     await withControlPlane(stateOf(flags), (plane) => run(plane, { ...consoleReporter(), progress: () => {} }));
     return 0;

@@ -47,7 +47,7 @@ test('a signing key goes only to the hosts that sign with it', () => {
   for (const file of ['store-ca.key', 'front-proxy-ca.key']) assert.deepEqual(holders(file), []);
 });
 
-test('a second run copies only what was renewed', async () => {
+test('distributing credentials again copies only the files that were renewed', async () => {
   assert.equal(distributeCredentials(pki, hosts, cluster), 0);
   rmSync(join(pki, 'kubelet-n1.conf'));
   await ensureClusterPki(pki, cluster, Date.now());

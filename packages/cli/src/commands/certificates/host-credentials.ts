@@ -12,9 +12,9 @@ import {
 
 const pair = (name: string): string[] => [`${name}.crt`, `${name}.key`];
 
-/** For the supervisor's health checks. */
+/** The credentials that every host gets, for the health checks of its process supervisor. */
 const onEveryHost = [`${certificateNames.ca}.crt`, ...pair(certificateNames.healthClient)];
-/** As with kubeadm, administrators work on control planes. */
+/** The administrator's credentials. They go to the control plane hosts, as with kubeadm. */
 const onControlPlanes = [kubeconfigNames.admin, kubeconfigNames.adminExternal, ...pair(certificateNames.storeClient)];
 
 /** The credential files that a host needs, derived from its processes' flags to avoid maintaining a second list. */

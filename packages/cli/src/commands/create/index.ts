@@ -52,7 +52,8 @@ const config: Subcommand = {
       return 0;
     }
     try {
-      writeFileSync(path, sampleConfig(name), { flag: 'wx', mode: 0o600 }); // users may add passwords
+      // Only the owner may read the file, because users may add passwords to it.
+      writeFileSync(path, sampleConfig(name), { flag: 'wx', mode: 0o600 });
     } catch (error) {
       throw new ConfigError(`cannot create the sample (${errorMessage(error)}); name a new file with --filename`);
     }

@@ -19,7 +19,7 @@ function doctor(t: TestContext, broken: readonly string[], ...flags: string[]) {
   return spawnSync(node, [...main, 'doctor', '--state-dir', join(directory, 'state'), ...flags], { env, encoding: 'utf8' });
 }
 
-test('without namespaces, doctor names every degraded mode and their one cause', (t) => {
+test('if Linux namespaces are unavailable, doctor lists every degraded feature and prints the shared cause once', (t) => {
   const { status, stdout } = doctor(t, ['unshare']);
   assert.equal(status, 1);
   for (const mode of [

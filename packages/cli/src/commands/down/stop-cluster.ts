@@ -10,7 +10,7 @@ export const forceHelp = 'skip preStop hooks and grace periods: containers get S
 
 interface StopOptions {
   readonly force?: boolean;
-  /** The pods never start again: delete them from the container runtime too. */
+  /** If true, also delete the pods from the container runtime, because the cluster will not start again. */
   readonly remove?: boolean;
 }
 
@@ -25,13 +25,15 @@ export async function stopCluster(state: StateDir, { force = false, remove = fal
   const processes = await control.processes();
   for (const { name, pid } of processes?.filter(({ component }) => component === 'kubelet') ?? []) {
     if (pid === 0 && !force) console.error(`${name} is not running, so any pods it left get no grace period.`);
-    // Without its kubelet, the supervisor kills a node's containers directly.
+    // With --force, stop the kubelet first, so that the supervisor kills the node's containers without a grace period.
     if (pid !== 0 && force) await control.act(name, 'stop');
   }
   const progress = force ? undefined : setInterval(progressPrinter(state), progressMs);
   try {
     if (isMachine(saved)) {
-      await control.terminatePods(); // a machine's supervisor leaves pods running when it stops
+      // Terminate the pods explicitly, because on a machine set up by `init` or `join`, stopping the
+      // supervisor leaves them running.
+      await control.terminatePods();
       stopService();
     }
     const stopped = await stopProcesses(state);

@@ -14,7 +14,7 @@ export const env: Subcommand = {
     const variables = {
       FLOTILLA_STATE_DIR: state.root,
       KUBECONFIG: hasAdminKubeconfig(saved) ? state.kubeconfig : undefined,
-      // A node has no credentials for the store.
+      // Omit the etcdctl variables on a worker node, which has no credentials for the store.
       ...((hasAdminKubeconfig(saved) || saved.storeHost !== undefined) && {
         ETCDCTL_API: '3',
         ETCDCTL_ENDPOINTS: endpoints.join(','),

@@ -31,7 +31,7 @@ export const get: Subcommand = {
       .addOption(new Option('-o, --output <format>', 'output format').choices(['wide', 'json', 'yaml']));
   },
   async run([kinds = '', name], given) {
-    const options = given as unknown as Options; // the type matches the flags declared above
+    const options = given as unknown as Options; // The cast is safe, because the type matches the flags declared above.
     const client = await openCluster(given);
     try {
       const resources = await findResources(client, kinds);

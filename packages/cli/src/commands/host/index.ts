@@ -43,7 +43,7 @@ export const host: Subcommand = {
     const specs = processesOf(cluster, name, state, options['containerRuntimeEndpoint'] === 'builtin://' ? 'builtin' : 'process');
     const saved = { cluster, specs, host: name };
     state.save(saved);
-    // Other commands look for credentials in the state directory.
+    // Link the credentials into the state directory, where other commands look for them.
     link(state.pki, new StateDir(state.root).pki);
     if (hasAdminKubeconfig(saved)) link(join(state.pki, kubeconfigNames.admin), state.kubeconfig);
 

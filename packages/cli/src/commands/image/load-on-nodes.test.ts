@@ -64,7 +64,7 @@ async function load(t: TestContext, nodes: Readonly<Record<string, string | numb
   });
 }
 
-test('uploads once per image store, and skips old and unready nodes with a warning', async (t) => {
+test('image load uploads once per image store, and warns about skipped nodes that are unready or run an old kubelet', async (t) => {
   const { stderr, ...result } = await load(t, { a: 'shared', b: 'shared', c: 'own', old: 404, down: 503 });
   assert.deepEqual(result, { code: 0, stdout: 'Loaded\n', uploads: ['a', 'c'] });
   assert.match(stderr, /skipped old: .*upgrade it.*skipped down: it is not ready.*Available on a, b, c\n/s);

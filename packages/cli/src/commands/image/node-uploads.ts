@@ -6,7 +6,7 @@ import { ArchiveSender, archiveProtocol, type LoadResult } from '@flotilla/image
 interface NodeProblem {
   readonly node: string;
   readonly message: string;
-  /** The node is down or can never load images, which does not fail the command. */
+  /** True if the node is down or does not support loading images. Such a node does not fail the command. */
   readonly isSkipped: boolean;
 }
 
@@ -16,7 +16,10 @@ export interface UploadPlan {
   readonly problems: readonly NodeProblem[];
 }
 
-/** A node that is not ready is still tried, briefly: it may be waiting for its network add-on's image. */
+/**
+ * The request timeout for a node that is not Ready. It is still tried, because it may be waiting for its
+ * network add-on's image.
+ */
 const unreadyTimeoutMs = 5_000;
 
 function storePath(node: string): string {

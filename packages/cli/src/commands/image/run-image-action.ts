@@ -24,7 +24,7 @@ export async function runImageAction(
   positional: readonly string[],
   options: SubcommandOptions,
 ): Promise<number> {
-  const { ImageStore, dockerCredentials, readRegistryHosts } = await import('@flotilla/images'); // loaded lazily
+  const { ImageStore, dockerCredentials, readRegistryHosts } = await import('@flotilla/images');
   const { CriNodeImages } = await import('@flotilla/runtimes/cri');
   const { registries, imageDir, stateDir } = options;
   const { data } = new StateDir(String(stateDir));
@@ -62,7 +62,7 @@ async function run(
     case 'list':
       return list(await store.list(), options);
     case 'load':
-      return load(store, first, options['name'] as string | undefined); // an optional string flag
+      return load(store, first, options['name'] as string | undefined); // The cast is safe, because --name takes a string.
     case 'pull':
       return pull(store, first, options['creds'] as string | undefined);
     case 'remove':
@@ -135,7 +135,7 @@ async function pull(store: Store, name: string, creds: string | undefined): Prom
   };
   const total = (field: 'doneBytes' | 'sizeBytes') =>
     humanSize([...layers.values()].reduce((sum, layer) => sum + layer[field], 0));
-  // A CRI runtime reports no layers.
+  // Omit the byte counts if no layer progress is reported, as with a CRI runtime.
   const describe = () => `Pulling ${name}${layers.size === 0 ? '' : `: ${total('doneBytes')} of ${total('sizeBytes')}`}`;
   const { id } = await withProgress(describe, store.pull(name, { credentials, onProgress }));
   console.log(`Image is up to date for ${id}`);

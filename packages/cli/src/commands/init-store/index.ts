@@ -42,7 +42,7 @@ export const initStore: Subcommand = {
     command.option('--join', 'add this machine to a running store, replacing a lost member that had its address', false);
   },
   async run(_, given) {
-    const flags = given as unknown as Flags; // the type matches the flags declared above
+    const flags = given as unknown as Flags; // The cast is safe, because the type matches the flags declared above.
     const state = new StateDir(flags.stateDir);
     const members = readMembers(flags.members);
     const host = ownMember(members);

@@ -114,7 +114,7 @@ export const init: Subcommand = {
     addKubeadmFlags(command, 'init');
   },
   async run(_, given) {
-    const flags = given as unknown as Flags; // the flags declared above
+    const flags = given as unknown as Flags; // The cast is safe, because the type matches the flags declared above.
     const state = new StateDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
     const { dryRun, skipped, warnings } = readKubeadmFlags('init', given, config.init);

@@ -79,7 +79,7 @@ export const join: Subcommand = {
     addKubeadmFlags(command, 'join');
   },
   async run([endpoint], given) {
-    const flags = given as unknown as Flags; // the flags declared above
+    const flags = given as unknown as Flags; // The cast is safe, because the type matches the flags declared above.
     const state = new StateDir(flags.stateDir);
     const config = flags.config === undefined ? nothing : readConfigFile(flags.config);
     const { dryRun, skipped, warnings } = readKubeadmFlags('join', given, config.join);
@@ -101,7 +101,7 @@ export const join: Subcommand = {
     const { info, clusterMs } = await plan.discover();
     await check([clockCheck(systemClock.wallMs(), clusterMs)]);
     const { id, secret } = plan.token;
-    // The machine can join through any control plane while the cluster's endpoint is down.
+    // Also try the API server used for discovery, so that joining works while the control plane endpoint is down.
     const servers = [...new Set([info.server, plan.server])];
     return withClient(connect({ servers, ca: info.ca, token: `${id}.${secret}` }), async (client) => {
       const settings = await readCluster(client, id);
@@ -168,7 +168,10 @@ async function readPlan(argument: string | undefined, flags: Flags, { join: fiel
   };
 }
 
-/** @returns undefined unless this machine becomes a control plane */
+/**
+ * Reads the certificate key from the flags or the kubeadm configuration. Returns undefined unless this
+ * machine joins as a control plane.
+ */
 function readCertificateKey(flags: Flags, { join: fields }: KubeadmConfig): Buffer | undefined {
   const keyText = flags.certificateKey ?? textAt(fields, 'controlPlane.certificateKey');
   const controlPlane = flags.controlPlane || (fields['controlPlane'] ?? undefined) !== undefined;

@@ -38,7 +38,7 @@ export const logs: Subcommand = {
       .option('--tail <lines>', 'only the last lines');
   },
   async run([pod], options) {
-    const flags = options as unknown as LogFlags; // the type matches the flags declared above
+    const flags = options as unknown as LogFlags; // The cast is safe, because the type matches the flags declared above.
     const isSearch = flags.selector !== undefined || flags.since !== undefined || flags.grep !== undefined;
     if (pod === undefined && flags.selector === undefined) throw new ConfigError('specify a pod, or select pods with --selector');
     if (isSearch && (flags.follow || flags.previous))

@@ -14,7 +14,7 @@ export interface LogSearch {
 }
 
 export interface LogLine {
-  /** RFC 3339. */
+  /** The log line's timestamp, in RFC 3339 format. */
   readonly time: string;
   readonly pod: string;
   readonly container: string;
@@ -45,9 +45,10 @@ async function linesOfGone(client: ApiClient, { namespace, pod = '-', selector, 
       query,
     });
     const lines = answer.split('\n').filter((line) => line !== '');
-    return lines.map((line) => JSON.parse(line) as LogLine); // the API server's own format
+    // The cast is safe, because Flotilla's API server defines this format.
+    return lines.map((line) => JSON.parse(line) as LogLine);
   } catch (error) {
-    if (hasReason(error, 'NotFound')) return []; // not Flotilla's API server
+    if (hasReason(error, 'NotFound')) return []; // Only Flotilla's API server has this endpoint.
     throw error;
   }
 }
@@ -67,7 +68,8 @@ async function linesOfPods(client: ApiClient, search: LogSearch): Promise<readon
       const log = await client
         .requestText({ method: 'GET', path, query: { container: of, timestamps: true, sinceTime } })
         .catch((error: unknown) => {
-          if (error instanceof StatusError && [400, 404].includes(error.code)) return ''; // not started, or deleted
+          // The container has no log if it has not started or its pod was deleted.
+          if (error instanceof StatusError && [400, 404].includes(error.code)) return '';
           throw error;
         });
       for (const line of log.split('\n')) {

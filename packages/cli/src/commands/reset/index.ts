@@ -81,7 +81,7 @@ async function stopAllButStore(state: StateDir): Promise<void> {
 }
 
 async function leaveStore({ pki }: StateDir, { host, members }: StoreHost): Promise<void> {
-  // This machine's member is tried last: it exits when it is removed, possibly before it responds.
+  // Contact this machine's store member last, because it exits when it is removed, possibly before it responds.
   const others = members.filter(({ address }) => address !== host.address);
   const store = new StoreMembers(
     [...others, host].map(({ address }) => address),
@@ -124,7 +124,9 @@ async function leave(state: StateDir, machine: Machine): Promise<void> {
         if (left.length === 0) return;
         await client.resource<Node>(resourceTypes.nodes).delete(host.name);
         await applyAddons(client, clusterOf(machine), state.pki, addonsEverywhere(left), ['EndpointSlice']);
-        await stopAllButStore(state); // before the member is removed: an API server without its store waits for it
+        // Stop the API server before removing its store member, because it would otherwise wait for that
+        // member.
+        await stopAllButStore(state);
         await members.remove(host);
         print(`[reset] Removed the node ${host.name} and its store member from the cluster`);
       } finally {

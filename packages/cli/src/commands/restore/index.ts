@@ -47,7 +47,7 @@ export const restore: Subcommand = {
     if (!saved.specs.some(({ component }) => component === 'store'))
       throw new ConfigError('this machine runs no store member; run "flotilla restore" on a machine that does');
     const snapshot = resolve(file);
-    flotilla('store', 'snapshot', 'status', snapshot); // rejects an invalid file before anything stops
+    flotilla('store', 'snapshot', 'status', snapshot); // Validate the snapshot before stopping any process.
     for (const { address } of saved.storeHost?.members ?? [])
       if (address !== saved.storeHost?.host.address && (await answers(address)))
         throw new ConfigError(`the store member at ${address} is still running; run "flotilla down" on every store host first`);
@@ -108,7 +108,7 @@ async function memberAddresses({ host }: Machine, pki: string, store: ProcessSpe
   try {
     return (await members.hosts()).map(({ address }) => address);
   } catch {
-    // The store is usually down when it has to be restored.
+    // Fall back to the addresses in --initial-cluster, because the store is usually down when it has to be restored.
     return [...(flagOf(store, 'initial-cluster') ?? '').matchAll(/https:\/\/([^:,]+):\d+/g)].map(([, address = '']) => address);
   } finally {
     await members.close();

@@ -19,7 +19,7 @@ export const signIn: Subcommand = {
     if (options['token'] === true) return printToken(options);
     const state = new StateDir(String(options['stateDir']));
     const dashboard = state.load()?.specs.find(({ component }) => component === 'dashboard');
-    // Only a cluster of `up` lists all its processes here; elsewhere the dashboard may run on another host.
+    // Warn only for a cluster created by `flotilla up`. In other clusters, the dashboard may run on another host.
     if (dashboard === undefined && options['url'] === undefined && existsSync(state.upFinished))
       console.error('Warning: this cluster runs no dashboard; run "flotilla down", then "up" without --no-dashboard');
     const url = String(options['url'] ?? (dashboard === undefined ? defaultUrl : `http://${dashboard.address}`));

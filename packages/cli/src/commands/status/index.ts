@@ -6,7 +6,7 @@ import { ControlClient, type ProcessStatus, warningText } from '@flotilla/superv
 import { renderColumns } from '../columns.js';
 import type { Subcommand } from '../command.js';
 
-/** Enough to probe a store member and a node that do not respond. */
+/** The time limit for diagnosing cluster problems. It allows for probing an unresponsive store member and node. */
 const diagnosisMs = 10_000;
 
 export const status: Subcommand = {

@@ -4,7 +4,7 @@ import { ConfigError } from '@flotilla/process';
 import { runSupervisor } from '@flotilla/supervisor';
 import type { Subcommand } from '../command.js';
 
-/** The process that `up` leaves running. */
+/** Runs the process supervisor, which `flotilla up` leaves in the background to manage the cluster's components. */
 export const supervise: Subcommand = {
   name: 'supervise',
   description: 'Run the processes of a cluster that "up", "init" or "join" prepared, in the foreground',

@@ -24,12 +24,15 @@ export const testCluster: Subcommand = {
     const interrupted = new Promise<void>((resolve) => {
       for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => resolve());
     });
-    // A bundle of its own, so that the daemons' chunks do not depend on it.
+    // The test cluster is loaded from a separate bundle, so that the daemons' chunks do not depend on it.
     const { startCluster } = await import('#test-cluster');
     const log = (line: string) => console.error(line);
-    const options = { nodes, manifests: filename, webhookPort, tolerationSeconds, log } as ClusterOptions; // startCluster validates the options
+    // The cast is safe, because startCluster validates the options.
+    const options = { nodes, manifests: filename, webhookPort, tolerationSeconds, log } as ClusterOptions;
     const cluster = await startCluster(options).catch((error: unknown) => {
-      throw new ConfigError(errorMessage(error)); // the test cluster's bundle has its own error classes
+      // Wrap the error, because the test cluster's bundle has its own copies of the error classes, which the
+      // CLI does not recognize.
+      throw new ConfigError(errorMessage(error));
     });
     try {
       const { kubeconfigPath, server, webhookCertDir, nodeNames } = cluster;
@@ -42,7 +45,7 @@ export const testCluster: Subcommand = {
   },
 };
 
-/** Other text is passed on, so that the error can quote it. */
+/** Parses an integer flag. Other text is returned unchanged, so that the validation error can quote it. */
 function numeric(text: string): number | string {
   return /^\d+$/.test(text) ? Number(text) : text;
 }

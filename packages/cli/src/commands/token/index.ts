@@ -40,12 +40,13 @@ const create: Subcommand = {
   async run([text], options) {
     const given = {
       description: String(options['description']),
-      usages: options['usages'] as readonly string[], // list flags
+      usages: options['usages'] as readonly string[], // The casts are safe, because both flags are parsed as lists.
       groups: options['groups'] as readonly string[],
     };
     checkTokenOptions(given);
     if (text !== undefined) parseToken(text);
-    const ttlMs = readTtl('--ttl', options['ttl'] as string | undefined) ?? tokenTtlMs; // the flag takes a string
+    // The cast is safe, because --ttl takes a string.
+    const ttlMs = readTtl('--ttl', options['ttl'] as string | undefined) ?? tokenTtlMs;
     const expiresMs = ttlMs === 0 ? undefined : systemClock.wallMs() + ttlMs;
     return withClient(openCluster(options), async (client) => {
       const token = await createToken(client, text, { ...given, expiresMs });
@@ -54,7 +55,7 @@ const create: Subcommand = {
         return 0;
       }
       const { server, ca } = await readClusterInfo(client);
-      const key = options['certificateKey'] as string | undefined; // the flag takes a string
+      const key = options['certificateKey'] as string | undefined; // The cast is safe, because the flag takes a string.
       console.log(joinCommand(new URL(server).host, token, ca, key));
       return 0;
     });

@@ -6,8 +6,8 @@ import type { Progress } from './progress.js';
 import { until, type WaitContext } from './wait.js';
 
 /**
- * Waits for the store, the API and the leaders.
- * @returns a client of the cluster
+ * Waits until the store and the API are ready, and the controller manager and scheduler have elected leaders.
+ * @returns an API client for the cluster
  */
 export async function bringUp(context: WaitContext, cluster: Cluster, progress: Progress): Promise<ApiClient> {
   const count = cluster.controlPlanes.length;
@@ -25,7 +25,8 @@ export async function bringUp(context: WaitContext, cluster: Cluster, progress: 
 }
 
 /**
- * An external store is checked by the API servers' readiness.
+ * Waits until the store has a quorum and a leader. An external store is skipped, because the API servers'
+ * readiness covers it.
  * @returns a progress line
  */
 async function storeReady(context: WaitContext, { controlPlanes, externalStore }: Cluster): Promise<string> {
@@ -48,7 +49,8 @@ export async function nodesReady(context: WaitContext, client: ApiClient, cluste
       node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True'),
     );
     if (ready.length < cluster.nodes.length) return undefined;
-    // After a restart, the stored conditions are those of the previous run.
+    // Also check the kubelet and proxy processes, because after a restart the Ready conditions may be left
+    // from the previous run.
     const agents = await Promise.all(['kubelet', 'proxy'].map((component) => context.control.processesOf(component)));
     return agents.flat().every((agent) => agent?.healthy) ? true : undefined;
   });

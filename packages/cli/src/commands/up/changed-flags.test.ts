@@ -32,7 +32,7 @@ test('reports the original value of each topology flag that a later "up" omits o
   ]);
 });
 
-test('ports and nodes may change, and a new name may move the published addresses of namespace hosts only', () => {
+test('up may change ports and the node count, and renaming may change published addresses except with --hosts=loopback', () => {
   assert.deepEqual(changedFlags(clusterOf([]), clusterOf(['--nodes=5']), false), []);
   assert.deepEqual(changedFlags(clusterOf([]), clusterOf(['--api-port=7443']), false), []);
   assert.deepEqual(changedFlags(clusterOf([]), clusterOf([], 1), true), []);

@@ -74,7 +74,10 @@ async function confirmRunning(
   return current;
 }
 
-/** @returns undefined if no supervisor runs, after waiting for one that is shutting down */
+/**
+ * Returns the saved state of the running cluster, or undefined if it is stopped. Waits for a shutdown in
+ * progress to finish.
+ */
 async function runningCluster(state: StateDir): Promise<SavedCluster | undefined> {
   state.refuseLiveCopy();
   const responding = await new ControlClient(state).supervisor();
@@ -94,8 +97,9 @@ async function runningCluster(state: StateDir): Promise<SavedCluster | undefined
 }
 
 /**
- * @param running the cluster, if it runs with another number of nodes
- * @returns undefined after SIGINT or SIGTERM, which stop what was started
+ * Starts the cluster.
+ * @param running the saved state of a running cluster whose node count is to change
+ * @returns undefined after SIGINT or SIGTERM, which stop the processes that were started
  */
 async function startCluster(
   options: UpOptions,
@@ -162,7 +166,7 @@ function waitContext({ timeoutMs }: UpOptions, state: StateDir, signal: AbortSig
   return { state, control: new ControlClient(state), deadline: startupDeadline(timeoutMs), signal };
 }
 
-/** Everything that follows the start of the supervisor. Each step can be repeated. */
+/** Waits for the cluster's components and completes its setup once the supervisor has started. Each step is idempotent. */
 async function finishSetup(
   options: UpOptions,
   state: StateDir,

@@ -23,7 +23,7 @@ test('an external etcd replaces the store, and allows an even number of control 
   });
 });
 
-test('loopback CIDRs select loopback hosts; otherwise the kind of hosts is left to detection', () => {
+test('CIDRs in 127.0.0.0/8 imply --hosts=loopback, and otherwise the mode is detected automatically', () => {
   assert.equal(read().hosts, undefined);
   assert.equal(read().namespaceCluster.clusterCidr, '10.244.0.0/16');
   assert.deepEqual(
@@ -43,13 +43,13 @@ test('loopback CIDRs select loopback hosts; otherwise the kind of hosts is left 
   assert.equal(read('--hosts=loopback').hosts, 'loopback');
 });
 
-test('--tracing-endpoint applies to both namespace and loopback hosts', () => {
+test('--tracing-endpoint applies with both --hosts=namespaces and --hosts=loopback', () => {
   const { loopbackCluster, namespaceCluster } = read('--tracing-endpoint=[::1]:4317');
   assert.deepEqual([loopbackCluster.tracingEndpoint, namespaceCluster.tracingEndpoint], ['[::1]:4317', '[::1]:4317']);
   assert.ok(!('tracingEndpoint' in read().namespaceCluster));
 });
 
-test('an address flag without effect on a kind of hosts gets a warning', () => {
+test('a CIDR flag that has no effect in the selected --hosts mode produces a warning', () => {
   const flags = (warnings: readonly string[]) => warnings.map((warning) => warning.split(' is ignored: ')[0]);
   assert.deepEqual(read().ignoredFlags, { namespaces: [], loopback: [] });
   const { ignoredFlags } = read('--cluster-cidr=10.1.0.0/16', '--control-plane-cidr=10.2.0.0/16', '--outside-cidr=127.20.0.0/15');

@@ -18,14 +18,17 @@ import { dashboardPortOffset, slotDefaults } from './slots.js';
 
 export interface UpOptions {
   readonly stateDir: string;
-  /** Undefined for a cluster of an older version: it keeps its example if it has one. */
+  /**
+   * True to skip the example application. Undefined for a cluster created by an older version, which keeps
+   * the example if it has it.
+   */
   readonly bare: boolean | undefined;
-  /** Undefined: namespaces where the machine allows them, else loopback addresses. */
+  /** How hosts are simulated. If undefined, Linux namespaces are used where available, and loopback addresses otherwise. */
   readonly hosts: HostKind | undefined;
-  /** The cluster that the flags describe, with hosts of either kind. */
+  /** The topology that the flags describe with `--hosts=namespaces`. `loopbackCluster` is the same for `--hosts=loopback`. */
   readonly namespaceCluster: Cluster;
   readonly loopbackCluster: Cluster;
-  /** Warnings about address flags that have no effect with each kind of hosts. */
+  /** For each `--hosts` mode, warnings about the given address flags that it ignores. */
   readonly ignoredFlags: Readonly<Record<HostKind, readonly string[]>>;
   readonly apiPort: number;
   readonly statsPort: number;
@@ -34,7 +37,7 @@ export interface UpOptions {
   /** Undefined keeps the cluster's previous setting. */
   readonly disabledAddons: readonly AddonName[] | undefined;
   readonly extraArgs: ExtraArgs;
-  /** Undefined: wait for as long as there is progress. */
+  /** The value of `--timeout`. If undefined, startup progress extends the wait. */
   readonly timeoutMs: number | undefined;
 }
 
@@ -156,7 +159,8 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
     apiPort: size.apiPort,
     statsPort: count('statsPort', 1, 65_535),
     dashboardPort: readDashboardPort(given, count),
-    disabledAddons: parseDisabledAddons(given['disable'] as readonly string[] | undefined), // a list flag
+    // The cast is safe, because --disable is parsed as a list.
+    disabledAddons: parseDisabledAddons(given['disable'] as readonly string[] | undefined),
     extraArgs: readExtraArgs([
       ...(isOff(given['registries']) ? [] : [`kubelet:--registries=${readableFile(given['registries'])}`]),
       ...((given['componentArg'] ?? []) as readonly string[]).filter((text) => !isOff(text)), // a repeatable flag
@@ -165,7 +169,7 @@ export function readUpOptions(flags: SubcommandOptions, instance?: Instance): Up
   };
 }
 
-/** `none` clears a remembered flag. */
+/** Whether a flag is unset or `none`, which clears the value saved by an earlier `flotilla up`. */
 function isOff(value: unknown): boolean {
   return value === undefined || value === 'none';
 }
@@ -190,7 +194,7 @@ function readDashboardPort(
   return next > 65_535 ? undefined : next;
 }
 
-/** A CIDR in 127.0.0.0/8 selects loopback hosts. */
+/** Determines the `--hosts` mode. A CIDR flag in 127.0.0.0/8 implies `loopback`. */
 function readHosts(given: SubcommandOptions): HostKind | undefined {
   const wanted = given['hosts'];
   if (wanted !== undefined && wanted !== 'namespaces' && wanted !== 'loopback')

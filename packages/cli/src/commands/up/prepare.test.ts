@@ -11,7 +11,7 @@ import { prepare } from './prepare.js';
 import { Progress } from './progress.js';
 
 test(
-  "a new cluster keeps private host paths, and an older one keeps the machine's",
+  "a new cluster gets --private-host-paths, and a cluster created without it keeps using the machine's directories",
   requires(privileged, program('ip')),
   async (t) => {
     const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-')));

@@ -40,13 +40,15 @@ export async function prepare(options: UpOptions, state: StateDir, progress: Pro
 }
 
 /**
- * A cluster keeps its original kind of hosts. A new one uses namespaces if the machine allows them.
+ * Chooses between Linux namespaces and loopback addresses for the hosts. An existing cluster keeps its mode,
+ * and a new one prefers namespaces.
  */
 async function chooseCluster(options: UpOptions, before: SavedCluster | undefined): Promise<Cluster> {
   const { hosts = before && (before.cluster.bridge === undefined ? 'loopback' : 'namespaces') } = options;
   if (hosts === 'loopback') return options.loopbackCluster;
   const problem = await namespacesProblem();
-  // An existing cluster may have data in the machine's directories.
+  // Only a new cluster gets per-node hostPath directories. An existing one keeps its setting, because it may
+  // have data in the machine's directories.
   const privateHostPaths = before === undefined ? nodeDirectories : before.cluster.privateHostPaths;
   if (problem === undefined) return { ...options.namespaceCluster, privateHostPaths };
   if (hosts === undefined) return options.loopbackCluster;

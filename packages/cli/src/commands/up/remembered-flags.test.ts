@@ -50,13 +50,13 @@ test('up without flags recreates the same cluster from its topology and processe
   }
 });
 
-test("flags that only an earlier release generated are not taken for the user's", () => {
+test('component flags that an earlier release generated are not mistaken for --component-arg values', () => {
   const former = ['--etcd-compaction-interval=1h', '--default-watch-cache-size=512'];
   const saved = savedBy(read([...former, '--v=4'].map((arg) => `--component-arg=apiserver:${arg}`)));
   assert.deepEqual(read([], saved).extraArgs, { apiserver: ['--v=4'] });
 });
 
-test('a given flag replaces or clears the remembered one', () => {
+test('an explicit flag replaces or clears the value saved by an earlier up', () => {
   const first = read([
     '--bare',
     '--no-dashboard',
@@ -76,7 +76,7 @@ test('a given flag replaces or clears the remembered one', () => {
   assert.equal(cleared.bare, false);
 });
 
-test('the nodes of an interrupted resize are still removed, unless they return', () => {
+test('nodes left by an interrupted resize are still removed, unless the new node count includes them', () => {
   const saved = { ...savedBy(read(['--nodes=2'])), up: { extraArgs: {}, removedNodes: ['node-3', 'node-4'] } };
   assert.deepEqual(nodesToRemove(saved, 1), ['node-2', 'node-3', 'node-4']);
   assert.deepEqual(nodesToRemove(saved, 3), ['node-4']);

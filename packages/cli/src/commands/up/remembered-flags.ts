@@ -41,7 +41,10 @@ export function withRememberedFlags(given: SubcommandOptions, saved: SavedCluste
   return { ...Object.fromEntries(defined), bare: saved.up?.bare, ...given };
 }
 
-/** Host n has the first address of the n-th /24 of its range. */
+/**
+ * Reconstructs the CIDR flags of a cluster from its hosts' addresses. Host n has the first address of the
+ * n-th /24 of its CIDR.
+ */
 function rangeFlags({ bridge, controlPlanes, nodes, clusterCidr, serviceCidr }: Cluster, renamed: boolean): SubcommandOptions {
   const [controlPlanesStart = 0, nodesStart = 0] = [controlPlanes, nodes].map(
     ([first]) => first && ipv4Number(outsideAddress(first)) - 257,
@@ -70,7 +73,10 @@ function portFlags({ cluster, specs }: SavedCluster): SubcommandOptions {
   };
 }
 
-/** The first release had neither a dashboard nor `--proxy-mode=auto`. */
+/**
+ * Whether Flotilla's first release created the cluster. That release had no dashboard, and is recognized by
+ * the missing `--proxy-mode=auto`.
+ */
 function isFirstRelease(specs: readonly ProcessSpec[]): boolean {
   return specs.some(({ component, args }) => component === 'proxy' && !args.includes('--proxy-mode=auto'));
 }
@@ -86,7 +92,7 @@ function componentFlags(extraArgs: ExtraArgs): SubcommandOptions {
 
 /** Recovers `--component-arg` and `--registries`, which were appended to the generated flags. */
 function extraArgsOf({ cluster, specs }: SavedCluster, state: StateDir): ExtraArgs {
-  const ports = { apiPort: 1, statsPort: 2, dashboardPort: 3 }; // only the names of flags matter
+  const ports = { apiPort: 1, statsPort: 2, dashboardPort: 3 }; // Dummy ports, because only flag names are compared.
   const generated = processesOf(cluster, { ...ports, extraArgs: {} }, state);
   const nameOf = (arg: string) => arg.split('=')[0];
   const extraArgs: Record<string, readonly string[]> = {};

@@ -8,7 +8,7 @@ import { ConfigError } from '@flotilla/process';
 import { removeTree } from '@flotilla/supervisor';
 import { until, type WaitContext } from './wait.js';
 
-/** Removing the nodes would lose something that the user has to delete first. */
+/** The nodes to be removed hold local volumes or pods without a controller, which the user has to delete first. */
 export class NodesInUseError extends ConfigError {}
 
 /** The nodes to remove when resizing to `count` nodes, including those of an interrupted resize. */

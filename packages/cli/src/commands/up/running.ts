@@ -32,7 +32,10 @@ export function unappliedFlagsWarning(wanted: UpOptions, running: UpOptions): st
   return `Warning: a running cluster cannot change ${changed.map(([flag]) => flag).join(', ')}; ${restart} with the new flags`;
 }
 
-/** Compares with the executable's change time, because package managers set its modification time. */
+/**
+ * Returns a warning if the executable was replaced after the cluster started. It uses ctime, because package
+ * managers set mtime.
+ */
 export function restartWarning({ supervisorStartedMs }: StateDir): string | undefined {
   if (supervisorStartedMs === undefined || statSync(flotillaCommand.at(-1) ?? '').ctimeMs <= supervisorStartedMs)
     return undefined;

@@ -4,7 +4,10 @@ import { errorMessage } from '@flotilla/base';
 import { defaultStateDir, type Instance, StateDir, tryListen } from '@flotilla/cluster';
 import { ConfigError } from '@flotilla/process';
 
-/** Keeps named clusters' loopback ranges below 127.96.0.0/16, the default cluster's Service CIDR. */
+/**
+ * The maximum number of named clusters. It keeps their loopback ranges below 127.96.0.0/16, the default
+ * cluster's Service CIDR.
+ */
 const slotsMax = 20;
 const kubeletPort = 10_250;
 export const dashboardPortOffset = 76;
@@ -18,7 +21,10 @@ export interface SlotDefaults {
   readonly services: string;
 }
 
-/** Default ports and loopback ranges. Slot 0 is the cluster without a name. */
+/**
+ * Returns a local cluster's default ports and loopback ranges. `slot` is its index on this machine; the
+ * unnamed cluster has 0.
+ */
 export function slotDefaults(slot: number): SlotDefaults {
   const octet = 10 + 4 * slot;
   return {
@@ -31,8 +37,8 @@ export function slotDefaults(slot: number): SlotDefaults {
 }
 
 /**
- * A cluster keeps its slot. A new name gets the first one whose ports are free and that no stopped
- * cluster has.
+ * Assigns a named cluster its slot, the index that determines its ports and addresses. An existing cluster
+ * keeps its slot. A new one gets the first whose ports are free and that no stopped cluster uses.
  * @throws ConfigError
  */
 export async function chooseInstance(name: string | undefined, saved: Instance | undefined): Promise<Instance | undefined> {

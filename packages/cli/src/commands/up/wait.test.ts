@@ -34,7 +34,7 @@ test('a wait fails immediately if the supervisor has exited, quoting its latest 
   );
 });
 
-test('waiting continues while processes become healthy, and the last line names the one that does not', async () => {
+test('the startup wait is extended while processes become healthy, and its timeout error names the unhealthy one', async () => {
   const state = new StateDir(mkdtempSync(join(tmpdir(), 'flotilla-wait-')));
   mkdirSync(state.logs);
   writeFileSync(join(state.logs, 'proxy.log'), '{"level":"error","msg":"failed to sync","error":"nft is missing"}\n');

@@ -5,14 +5,17 @@ import { ConfigError, progressPrinter, systemClock } from '@flotilla/process';
 import { type ControlClient, lastLogLine, ProgressDeadline, processCause, processMilestones } from '@flotilla/supervisor';
 
 const pollMs = 100;
-/** Looking for a failing process probes all of them, which would slow their start if it were done at every poll. */
+/**
+ * How often to check for failing processes. The check probes all of them, so running it at every poll would
+ * slow their start.
+ */
 const failureCheckMs = 2_000;
 /** A process that has crashed this often during startup will not recover. */
 const startupRestartsMax = 4;
 /** Without `--timeout`: how long to wait without progress, and in total. */
 const stalledMs = 120_000;
 const waitMsMax = 30 * 60_000;
-/** A step that takes longer prints what it waits for. */
+/** After this long, a startup step prints what it is waiting for. */
 const quietMs = 30_000;
 /** The time limit for diagnosing a failed wait before its error is reported. */
 const diagnosisMs = 10_000;
@@ -22,7 +25,7 @@ export interface WaitContext {
   readonly control: ControlClient;
   readonly deadline: ProgressDeadline;
   readonly signal: AbortSignal;
-  /** Returns more states that count as progress, besides those of the processes. */
+  /** Returns additional startup milestones, besides process states. Each new one extends the deadline. */
   readonly observe?: () => Promise<readonly string[]>;
 }
 
@@ -78,7 +81,7 @@ async function checkProgress(context: WaitContext): Promise<void> {
     throw new ConfigError(
       `the supervisor exited; was the cluster stopped by another command?\n  ${lastLogLine(context.state, 'supervisor')}`,
     );
-  // A failed request shows no progress, and the wait itself reports what is wrong.
+  // Treat a failed `observe` call as no progress. If the wait times out, its own error reports the cause.
   const observed = (await context.observe?.().catch(() => undefined)) ?? [];
   for (const milestone of [...processMilestones(processes ?? []), ...observed]) context.deadline.reached(milestone);
   const hopeless = processes?.find(({ restarts, healthy }) => restarts >= startupRestartsMax && !healthy);
@@ -86,7 +89,7 @@ async function checkProgress(context: WaitContext): Promise<void> {
   throw new ConfigError(`${hopeless.name} keeps failing: ${lastLogLine(context.state, hopeless.name)}`);
 }
 
-/** The last line names the cause. */
+/** Adds the latest log line of each unhealthy process to an error message, and a final line with the cause. */
 async function explain(text: string, context: WaitContext): Promise<string> {
   const processes = await context.control.processes();
   if (processes === undefined)

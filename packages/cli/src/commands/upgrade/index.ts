@@ -79,7 +79,7 @@ const apply: Subcommand = {
     const { state, saved } = openMachine(options['stateDir']);
     const ignored = options['ignorePreflightErrors'] as readonly string[];
     const archive = options['archive'] === undefined ? undefined : verifiedArchive(String(options['archive']));
-    // The kubelet that is being replaced may not have read the static pod directory.
+    // Check for kubeadm's static pod manifests, which the old kubelet may have ignored but the new one would run.
     if (saved.machine !== undefined) await runChecks(kubeadmManifestChecks, ignored, console.log);
     if (options['dryRun'] === true) {
       console.log('[upgrade] The checks have passed');
@@ -98,7 +98,8 @@ const apply: Subcommand = {
       state.save({ cluster: clusterOf(machine), specs: machineProcesses(machine, { pki, data }), machine });
     }
     if (storeHost !== undefined) state.save({ ...saved, specs: storeHostProcesses(storeHost, { pki, data }) });
-    console.error(`${progressPrefix}Stopping the processes of this machine`); // stopService blocks the event loop
+    // Print the progress line first, because stopService blocks the event loop.
+    console.error(`${progressPrefix}Stopping the processes of this machine`);
     stopService();
     await withProgress(() => 'Stopping processes', stopProcesses(state));
     console.log(`[upgrade] Processes run by ${await startService(state)}`);

@@ -19,7 +19,8 @@ export async function createExampleOnce(client: ApiClient): Promise<boolean> {
     .resource(resourceTypes.configMaps)
     .list({ namespace: 'kube-system', fieldSelector: `metadata.name=${marker.metadata.name}` });
   if (markers.items.length > 0) return false;
-  // Clusters of earlier releases have no marker; one with a Service of its own is in use.
+  // Clusters from earlier releases lack the marker ConfigMap, so also skip the example if the cluster has a
+  // user-created Service.
   const services = await client.resource(resourceTypes.services).list({ fieldSelector: 'metadata.namespace!=kube-system' });
   const isNew = services.items.every(({ metadata }) => metadata.name === 'kubernetes');
   if (isNew) for (const object of readManifests(exampleManifest)) await applyObject(client, object);

@@ -11,7 +11,10 @@ import { createExampleOnce } from './example-once.js';
 const pollMs = 250;
 const requestMs = 2_000;
 const stepMs = 120_000;
-/** An existing example may have been changed so that it never responds. */
+/**
+ * A shorter wait for an example application that already exists, because the user may have changed it so that
+ * it never responds.
+ */
 const existingExampleMs = 20_000;
 const exec = 'docker compose exec control-plane-1 flotilla';
 
@@ -64,7 +67,7 @@ async function retry<T>(what: string, timeoutMs: number, attempt: () => Promise<
   }
 }
 
-/** The commands are valid in both bash and PowerShell. */
+/** Renders the usage instructions. The commands in them must be valid in both bash and PowerShell. */
 function summary(exampleUrl: string | undefined, link: string, apiUrl: string): string {
   const token = '$(docker compose exec -T control-plane-1 flotilla sign-in --token)';
   return [

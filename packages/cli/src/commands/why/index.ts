@@ -52,7 +52,8 @@ async function reportOn(client: ApiClient, object: string | undefined, flags: Fl
     throw new ConfigError(`${flags.scores ? '--scores' : '--to'} needs a pod: flotilla why pod/NAME`);
   if (flags.to !== undefined && flags.scores) throw new ConfigError('--to and --scores cannot be combined');
   if (type === undefined || name === undefined) {
-    // A mistyped namespace must not look healthy. A user who may not read it may still read its contents.
+    // Check that the namespace exists, so that a typo is not reported as healthy. Ignore Forbidden, because
+    // the user may still be allowed to read the objects in it.
     if (flags.namespace !== undefined)
       await client
         .resource(resourceTypes.namespaces)

@@ -23,7 +23,7 @@ const reads: Loose = {
   }),
 };
 
-/** @returns the spec after admission, and the warnings */
+/** Runs one admission plugin on a pod, and returns the resulting spec and the warnings. */
 async function admit(plugin: AdmissionPlugin, namespace: string, spec: object, more: object = {}): Promise<Loose> {
   const warnings: string[] = [];
   const request: Loose = {
@@ -66,7 +66,7 @@ test('PodNodeSelector merges the selector of the namespace or the default, and e
   await assert.rejects(admit(plugin, 'limited', { nodeSelector: { x: 'y' } }), /conflict with its namespace whitelist/);
 });
 
-test('AlwaysPullImages covers new pods and new images, but not other updates', async () => {
+test('AlwaysPullImages sets imagePullPolicy on create and when an image changes, but not on other updates', async () => {
   const policy = async (more: object) => (await admit(alwaysPullImages(), 'default', {}, more)).containers[0].imagePullPolicy;
   const update = (image: string) => ({ operation: 'UPDATE', old: { spec: { containers: [{ image }] } } });
   assert.deepEqual([await policy({}), await policy(update('a:0')), await policy(update('a:1'))], ['Always', 'Always', 'Never']);

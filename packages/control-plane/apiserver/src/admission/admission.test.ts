@@ -69,7 +69,7 @@ describe('admission', () => {
       globalDefault: true,
       preemptionPolicy: 'Never',
     });
-    await client.list(kinds.priorityClasses); // a list waits for the watch cache
+    await client.list(kinds.priorityClasses); // Listing waits until the watch cache, which admission reads, has the new class.
     const usual = await client.create(kinds.pods, pod('usual'));
     assert.deepEqual([usual.spec.priorityClassName, usual.spec.priority, usual.spec.preemptionPolicy], ['usual', 7, 'Never']);
     assert.equal(

@@ -95,7 +95,7 @@ export interface AdmissionPlugin {
   validate?(request: AdmissionRequest, reads: AdmissionReads): Promise<void> | void;
 }
 
-/** Validating plugins cannot request reinvocation. */
+/** The `pass` argument for the validating phase, in which a request for reinvocation has no effect. */
 const lastPass: MutationPass = { number: 1, requireAnother() {} };
 
 /** Runs the admission plugins sequentially, in list order. */
