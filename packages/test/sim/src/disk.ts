@@ -70,7 +70,7 @@ export class Disk {
       if (blown?.phase !== 'after') return;
       blown.crash();
     }
-    await new Promise<never>(() => {}); // the process is gone
+    await new Promise<never>(() => {}); // never return, because the simulated process has crashed
   }
 
   /** Whether there is enough free space for a write of this size. */

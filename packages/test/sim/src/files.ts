@@ -95,7 +95,7 @@ export class SimFiles {
   async remove(name: string): Promise<void> {
     const { size } = this.#file(name);
     if (!this.#disk.fits(0))
-      this.#names.delete(name); // removing needs no space
+      this.#names.delete(name); // removing a file succeeds even on a full disk
     else await this.#disk.change(() => this.#names.delete(name));
     this.#disk.freeBytes += size;
   }

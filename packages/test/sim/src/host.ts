@@ -35,7 +35,7 @@ export class Host {
     return this.#paused;
   }
 
-  /** The incarnation number, which changes on every start and kill. */
+  /** A counter that changes on every start and kill, and so identifies the current run of the process. */
   get life(): number {
     return this.#life;
   }

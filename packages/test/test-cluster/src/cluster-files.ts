@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { ConfigError, errorMessage } from '@flotilla/base';
 
-/** The directories of running clusters, for a process that exits without stopping them. */
+/** The temporary directories of running clusters, which are deleted if the process exits without stopping them. */
 const open = new Set<ClusterFiles>();
 
 function removeAll(): void {

@@ -39,7 +39,7 @@ describe('a test cluster', () => {
     await assert.rejects(cluster.request('GET', `${podsPath}/probed/log`), /no preferred addresses/);
   });
 
-  test('applies the last matching simulated outcome to running and future pods', async () => {
+  test('setPodFate applies to running and future pods, and the last matching call wins', async () => {
     const once = { restartPolicy: 'Never' };
     await cluster.apply([pod('first', once, { app: 'a' }), pod('other', once, { app: 'b' })]);
     await eventually(() => isReady('first'));
@@ -60,7 +60,7 @@ describe('a test cluster', () => {
     assert.ok(await isReady('other'));
   });
 
-  test('fails a node without its grace period, evicts its pods, and recovers it', async () => {
+  test('failNode makes a node unreachable immediately and its pods are evicted; recoverNode makes it Ready again', async () => {
     const tolerations = [{ operator: 'Exists' }];
     await cluster.apply([pod('evicted', { nodeName: 'node-2' }), pod('tolerant', { nodeName: 'node-2', tolerations })]);
     await eventually(() => isReady('tolerant'));

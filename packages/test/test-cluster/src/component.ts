@@ -3,10 +3,10 @@ import { type Cancel, type Clock, errorMessage, type Logger, silentLogger } from
 import type { ComponentContext } from '@flotilla/cluster-sim/assembly';
 import { systemClock, systemRandom } from '@flotilla/process';
 
-/** Caps the waits of a stopping component, such as the API server's for connections to drain. */
+/** The maximum timer delay while a component stops, which shortens waits such as the API server's connection draining. */
 const stoppingDelayMsMax = 20;
 
-/** Receives the reports of all components of a cluster. */
+/** Receives the log lines and crashes of all components of a test cluster. */
 export interface Reporter {
   readonly log: ((line: string) => void) | undefined;
   crashed(error: Error): void;
@@ -53,7 +53,10 @@ export class Component {
   }
 }
 
-/** Writes warnings and errors until the component stops, when failed requests are expected. */
+/**
+ * A logger for warnings and errors. It goes quiet once the component is stopping, because failed requests are
+ * then expected.
+ */
 function lineLogger(name: string, write: (line: string) => void, signal: AbortSignal, bindings: object = {}): Logger {
   const readable = (_key: string, value: unknown) =>
     value instanceof Error || typeof value === 'bigint' ? String(value) : value;

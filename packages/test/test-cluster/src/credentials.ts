@@ -12,7 +12,7 @@ export interface Credentials {
   readonly serviceAccounts: { readonly privateKey: string; readonly publicKey: string };
 }
 
-/** Every cluster has its own CA, so its credentials are useless for any other. */
+/** Generates a test cluster's credentials from a new CA, so that they are not valid for any other cluster. */
 export async function createCredentials(): Promise<Credentials> {
   const nowMs = Date.now();
   const { authority, pair: ca } = await CertificateAuthority.create('flotilla-test-ca', validDays, nowMs);

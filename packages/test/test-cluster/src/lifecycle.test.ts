@@ -62,6 +62,6 @@ test('clusters in one process are independent, and leave nothing behind after a 
   await assert.rejects(first.request('GET', path), /the test cluster is stopped/);
   await second.request('GET', '/version');
   await second.stop();
-  await setTimeout(1); // this test's own sockets
+  await setTimeout(1); // let this test's own sockets close before handles are counted
   assert.deepEqual(leftovers(), before);
 });

@@ -11,7 +11,8 @@ export function redirectWebhooks(object: KubernetesObject, port: number, ca: str
     if (!isRecord(service)) continue;
     const path = String(service['path'] ?? '').replace(/^\//, '');
     const clientConfig = { url: `https://127.0.0.1:${port}/${path}`, caBundle: Buffer.from(ca).toString('base64') };
-    Object.assign(webhook as object, { clientConfig }); // it has a field, so it is an object
+    // The cast is safe, because a field of `webhook` was just read, so it is an object.
+    Object.assign(webhook as object, { clientConfig });
   }
 }
 
@@ -21,7 +22,7 @@ function webhooksOf(object: KubernetesObject): readonly unknown[] {
   return object.apiVersion.startsWith('admissionregistration.k8s.io/') && Array.isArray(webhooks) ? webhooks : [];
 }
 
-/** The object is not validated yet, so it can have any shape. */
+/** Reads a nested field, or undefined if it is missing. The manifest is not validated yet, so it can have any shape. */
 function fieldAt(root: unknown, ...path: readonly string[]): unknown {
   return path.reduce((value, name) => (isRecord(value) ? value[name] : undefined), root);
 }

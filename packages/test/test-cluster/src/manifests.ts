@@ -10,7 +10,7 @@ import { type Admin, waitFor } from './wait-for.js';
 
 export interface LoadedObject {
   readonly object: KubernetesObject;
-  /** The file or array element, for error messages. */
+  /** The file or `manifests` array element that the object came from, for error messages. */
   readonly source: string;
 }
 
@@ -19,8 +19,8 @@ interface Definition extends KubernetesObject {
 }
 
 /**
- * Other kinds have rank 0. Webhook configurations come last, because their server cannot listen
- * before the cluster has issued its certificate.
+ * The order in which kinds are applied, lowest rank first; unlisted kinds have rank 0. Webhook configurations
+ * come last, because their server cannot listen before the cluster has issued its certificate.
  */
 const ranks = new Map([
   ['CustomResourceDefinition', -1],
@@ -46,7 +46,10 @@ export function loadManifests(manifests: readonly Manifest[], warn?: (line: stri
   return loaded.sort((a, b) => rank(a) - rank(b));
 }
 
-/** @returns undefined for a Kubernetes object */
+/**
+ * Resolves a manifest's path or file URL.
+ * @returns undefined if the manifest is an inline Kubernetes object
+ */
 function pathOf(manifest: Manifest, source: string): string | undefined {
   if (typeof manifest === 'string' && manifest !== '') return resolve(manifest);
   if (!isRecord(manifest)) throw new ConfigError(`${source} must be a path, a file URL or an object, not ${inspect(manifest)}`);
@@ -56,7 +59,7 @@ function pathOf(manifest: Manifest, source: string): string | undefined {
   return fileURLToPath(href);
 }
 
-/** As in `kubectl apply -f`, subdirectories are not read. */
+/** Lists the manifest files at a file or directory path. As in `kubectl apply -f`, subdirectories are not read. */
 function filesAt(path: string): string[] {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
   const names = readdirSync(path).filter((name) => /\.(ya?ml|json)$/.test(name));
@@ -68,7 +71,8 @@ export async function applyObjects(admin: Admin, objects: readonly LoadedObject[
   const { client, signal } = admin;
   const resourceOf = resourceMapper(client, signal);
   for (const { object, source } of objects) {
-    const { managedFields: _, ...metadata } = object.metadata; // present in the output of "get -o yaml"
+    // drop managedFields, which `get -o yaml` output may contain and server-side apply rejects
+    const { managedFields: _, ...metadata } = object.metadata;
     const { name = '', namespace = client.defaultNamespace } = metadata;
     try {
       const type = await resourceOf(object);
@@ -84,7 +88,7 @@ export async function applyObjects(admin: Admin, objects: readonly LoadedObject[
   }
 }
 
-/** Pods are rejected until their namespace has its default ServiceAccount. */
+/** Waits for a namespace's default ServiceAccount, without which pods are rejected. */
 export function untilNamespaceIsUsable(admin: Admin, namespace: string): Promise<void> {
   const accounts = admin.client.resource(resourceTypes.serviceAccounts);
   return waitFor(admin, `namespace ${namespace} has its default ServiceAccount`, async () => {

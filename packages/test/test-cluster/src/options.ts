@@ -1,11 +1,12 @@
-// Checks what callers pass, because JavaScript and the command's JSON have no compiler to do it.
+// Validates the test cluster's options at run time, because JavaScript callers and the JSON input of
+// `flotilla test-cluster` are not type-checked.
 import { inspect } from 'node:util';
 import { isRecord } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 import type { ApplyOptions, ClusterOptions, PodFate, PodSelector } from './types.js';
 
 interface Rule {
-  /** Completes "must be …". */
+  /** Describes the valid values, for the error message "… must be <expected>". */
   readonly expected: string;
   accepts(value: unknown): boolean;
 }

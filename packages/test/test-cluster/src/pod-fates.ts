@@ -1,7 +1,7 @@
 import type { Pod } from '@flotilla/api';
 import type { PodFate, PodSelector } from './types.js';
 
-/** The pod outcomes that the test has set, newest first. */
+/** The simulated container states (ready, unready or exited) that the test has set with `setPodFate`, newest first. */
 export class PodFates {
   readonly #rules: { readonly selector: PodSelector; readonly fate: PodFate }[] = [];
 
@@ -9,7 +9,10 @@ export class PodFates {
     this.#rules.unshift(structuredClone({ selector, fate }));
   }
 
-  /** By default, init containers succeed and all other containers run and are ready. */
+  /**
+   * Returns the state to simulate for a container. By default, init containers succeed and all other
+   * containers run and are ready.
+   */
   of(pod: Pod, container: string): PodFate {
     const rule = this.#rules.find(({ selector }) => matches(selector, pod, container));
     if (rule !== undefined) return rule.fate;

@@ -23,7 +23,7 @@ import { SimulatedNode } from './simulated-node.js';
 import type { ClusterOptions } from './types.js';
 import type { Admin } from './wait-for.js';
 
-/** Kubernetes' defaults, except that many nodes may be tainted per second instead of 0.1. */
+/** The node eviction settings: Kubernetes' defaults, except that 100 nodes may be tainted per second instead of 0.1. */
 const nodeEviction = { rate: 100, secondaryRate: 100, largeZoneSize: 50, unhealthyShare: 0.55 };
 const certificateDurationMs = 86_400_000;
 
@@ -64,7 +64,8 @@ export class RunningCluster {
     const { port, wire } = await this.#startApiServer(new Map(identities.map((user) => [tokenOf(user), user])));
 
     const server = `https://127.0.0.1:${port}`;
-    // Only the test's own clients use TLS. Handshakes would cost CPU, and time out on a busy machine.
+    // Components call the API server in-process, because TLS handshakes would cost CPU and time out on a busy
+    // machine. Only the test's own clients use TLS.
     const accessOf = (user: User): ApiAccess => ({ connection: { servers: ['http://apiserver'], token: tokenOf(user) }, wire });
     this.#client = new ApiClient({
       ...accessOf(users.admin),
@@ -81,7 +82,7 @@ export class RunningCluster {
       new Component('scheduler', reporter, (context) => runScheduler(context, accessOf(users.scheduler), false)),
     );
     for (const [index, name] of nodeNames.entries()) {
-      const address = `192.0.2.${index + 1}`; // TEST-NET-1
+      const address = `192.0.2.${index + 1}`; // node addresses come from TEST-NET-1, which is reserved and not routed
       const access = accessOf(users.node(name));
       const rootDir = this.files.path(name);
       this.nodes.push(new SimulatedNode({ name, address, rootDir, access, admin, fates: this.fates, reporter }));
@@ -103,7 +104,7 @@ export class RunningCluster {
       await this.#client?.close();
       await this.#apiServer?.stop();
       await this.#store.close();
-      await setImmediate(); // closed sockets release their handles in the next turn
+      await setImmediate(); // wait one event loop turn, so that closed sockets release their handles
     } finally {
       this.files.remove();
     }
@@ -125,7 +126,7 @@ export class RunningCluster {
       `--service-account-key-file=${files.write('pki/sa.pub', serviceAccounts.publicKey)}`,
       `--default-not-ready-toleration-seconds=${tolerationSeconds}`,
       `--default-unreachable-toleration-seconds=${tolerationSeconds}`,
-      // No node has such an address, so logs and exec fail at once instead of dialing a kubelet.
+      // No simulated node has an ExternalDNS address, so logs and exec fail immediately instead of dialing a kubelet.
       '--kubelet-preferred-address-types=ExternalDNS',
     ];
     const { signal } = this.#ending;

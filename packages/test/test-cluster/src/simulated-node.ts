@@ -20,7 +20,7 @@ interface NodeOptions {
   readonly reporter: Reporter;
 }
 
-/** A real kubelet on a simulated runtime. The runtime and its containers outlive a failure. */
+/** A real kubelet on a simulated container runtime. A node failure stops only the kubelet; the containers keep running. */
 export class SimulatedNode {
   readonly name: string;
   readonly runtime: SimulatedRuntime;
@@ -37,7 +37,10 @@ export class SimulatedNode {
     this.#kubelet = this.#startKubelet();
   }
 
-  /** The node lifecycle controller does not wait for the heartbeats of a failed node. */
+  /**
+   * True while the test has failed this node. The node lifecycle controller then treats it as unreachable
+   * without waiting for missed heartbeats.
+   */
   get isFailed(): boolean {
     return this.#isFailed;
   }
@@ -47,7 +50,7 @@ export class SimulatedNode {
       const { admin } = this.#options;
       await this.#kubelet.stop();
       this.#isFailed = true;
-      await this.#annotate('true'); // any update makes the controller check the node
+      await this.#annotate('true'); // updating the Node triggers a check by the node lifecycle controller
       await waitFor(admin, `node ${this.name} is unreachable`, async () => {
         if (!hasTaint(await this.#read(), unreachableTaint)) return false;
         const { items } = await admin.client.resource(resourceTypes.pods).list({ fieldSelector: `spec.nodeName=${this.name}` });
@@ -84,7 +87,7 @@ export class SimulatedNode {
       this.#options.admin.signal.throwIfAborted();
       return change();
     });
-    this.#lastChange = result.catch(() => {}); // the caller gets the error
+    this.#lastChange = result.catch(() => {}); // a failure must not block later operations; the caller gets it through `result`
     return result;
   }
 

@@ -9,10 +9,13 @@ import type { PodFate } from './types.js';
 const readinessProbe: Probe = { exec: { command: ['ready'] }, periodSeconds: 1, successThreshold: 1, failureThreshold: 1 };
 const addressesPerNode = 253;
 
-/** A node's container runtime, whose containers follow the test's `PodFates`. It sets no timers. */
+/**
+ * A fake container runtime whose containers become ready, stay unready or exit as the test specifies with
+ * `setPodFate`. It sets no timers.
+ */
 export class SimulatedRuntime extends ScriptedRuntime {
   readonly #fates: PodFates;
-  /** By UID. */
+  /** The node's pods, by UID. */
   readonly #pods = new Map<string, Pod>();
 
   constructor(fates: PodFates) {
@@ -26,7 +29,8 @@ export class SimulatedRuntime extends ScriptedRuntime {
    */
   adapt(pod: Pod): Pod {
     this.#pods.set(pod.metadata.uid ?? '', pod);
-    queueMicrotask(() => this.applyFates()); // the pod's labels may have changed
+    // match the `setPodFate` selectors again, because the pod's labels may have changed
+    queueMicrotask(() => this.applyFates());
     const { containers, initContainers } = pod.spec;
     const spec = {
       ...pod.spec,
@@ -45,7 +49,7 @@ export class SimulatedRuntime extends ScriptedRuntime {
     }
   }
 
-  /** Drops the command, so that it is never read as a script. */
+  /** Creates the container without its command, which `ScriptedRuntime` could otherwise interpret as a simulation script. */
   override createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
     return super.createContainer(sandboxId, { ...config, command: [] });
   }
@@ -65,7 +69,7 @@ export class SimulatedRuntime extends ScriptedRuntime {
     return { stdout: isReady ? '' : 'the test made this container unready', stderr: '', exitCode: isReady ? 0 : 1 };
   };
 
-  /** Skips the addresses of running pods. */
+  /** Allocates the next pod IP, skipping those of running pods. */
   protected override nextAddress(): string {
     const used = new Set([...this.state.sandboxes.values()].filter(({ state }) => state === 'SANDBOX_READY').map(({ ip }) => ip));
     for (let attempt = 0; attempt < addressesPerNode; attempt++) {

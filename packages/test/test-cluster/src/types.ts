@@ -15,7 +15,7 @@ export interface ApplyOptions {
 export interface ClusterOptions extends ApplyOptions {
   /** The number of simulated nodes, from 0 to 100. Default: 1. */
   readonly nodes?: number | undefined;
-  /** Applied before the cluster is returned. */
+  /** Manifests that are applied during startup, before the cluster is returned. */
   readonly manifests?: readonly Manifest[] | undefined;
   /** How long pods stay on a failed node unless they have a toleration. Default: 300. */
   readonly tolerationSeconds?: number | undefined;
@@ -53,7 +53,7 @@ export interface TestCluster {
   readonly webhookTls: TlsCredentials;
   /** Holds `webhookTls` as `tls.crt`, `tls.key` and `ca.crt`. */
   readonly webhookCertDir: string;
-  /** `node-1`, `node-2` and so on. */
+  /** The names of the simulated nodes: `node-1`, `node-2` and so on. */
   readonly nodeNames: readonly string[];
   /**
    * Applies manifests with server-side apply: CRDs and Namespaces first, and webhook configurations

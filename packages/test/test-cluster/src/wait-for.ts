@@ -10,7 +10,10 @@ export interface Admin {
   readonly signal: AbortSignal;
 }
 
-/** @param what completes "timed out waiting until …" */
+/**
+ * Polls until a condition holds.
+ * @param what the condition, for the error "timed out waiting until …"
+ */
 export async function waitFor({ client, signal }: Admin, what: string, isDone: () => Promise<boolean>): Promise<void> {
   const { clock } = client;
   const deadlineMs = clock.monotonicMs() + timeoutMs;
@@ -20,7 +23,7 @@ export async function waitFor({ client, signal }: Admin, what: string, isDone: (
     const nowMs = clock.monotonicMs();
     if (nowMs > deadlineMs)
       throw new Error(`timed out waiting until ${what}; set the option "log" to see the components' warnings`);
-    // On a busy machine, polling must leave the CPU to the work that it waits for.
+    // Sleep at least as long as the last check took, so that on a busy machine polling does not starve the awaited work.
     await sleep(clock, Math.max(pollMs, nowMs - askedAtMs), signal);
   }
 }

@@ -7,7 +7,7 @@ import { markdownPages, proseOf } from './markdown.js';
 
 const checkout = fileURLToPath(new URL('../../../..', import.meta.url));
 
-/** As GitHub derives them from headings. */
+/** The link anchors of a Markdown page, derived from its headings as GitHub does. */
 function anchorsOf(page: string): string[] {
   const headings = [...proseOf(page).matchAll(/^#+ (.*)$/gm)].map(([, text = '']) => text);
   return headings.map((text) =>

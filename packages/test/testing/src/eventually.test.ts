@@ -37,7 +37,7 @@ test('the pause between attempts grows with the wait, and with the duration of a
   assert.equal(pauseMs(20_000, 3_000, 50), 1_500);
 });
 
-test('until names the condition that did not hold', async () => {
+test('until() fails with an error that names the unmet condition', async () => {
   const queue: number[] = [];
   await assert.rejects(
     until(() => queue.length > 0, 20),
@@ -45,7 +45,7 @@ test('until names the condition that did not hold', async () => {
   );
 });
 
-test('until does not retry an exception', async () => {
+test('until() fails without retrying if the condition throws', async () => {
   let calls = 0;
   await assert.rejects(
     until(() => assert.fail(`call ${++calls}`)),

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 
-/** Captured before any test can mock the timers. */
+/** Capture the real timer functions at import, so that polling still works in tests that mock them. */
 const { setTimeout, setImmediate, clearTimeout } = globalThis;
 
 type Attempt<T> = () => T | Promise<T>;
@@ -47,13 +47,14 @@ function isDescribed<Args extends unknown[]>(args: Args): args is Extract<Args, 
 }
 
 async function poll<T>(what: string, attempt: Attempt<T>, withinMs = defaultDeadlineMs, pollMs = defaultPollMs): Promise<T> {
-  const { nowMs, pause } = [...clocks].at(-1) as PollClock; // the real clock is never removed
+  // The cast is safe, because `clocks` always contains the real clock.
+  const { nowMs, pause } = [...clocks].at(-1) as PollClock;
   const startMs = nowMs();
   let timer: NodeJS.Timeout | undefined;
   const hang = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error('the attempt did not finish')), 2 * withinMs);
   });
-  hang.catch(() => {}); // the promise may reject between two attempts
+  hang.catch(() => {}); // avoid an unhandled rejection if the timer fires between two attempts
   try {
     for (;;) {
       const attemptStartMs = nowMs();
@@ -89,8 +90,9 @@ export async function until(condition: () => boolean | Promise<boolean>, withinM
 }
 
 /**
- * A tenth of the time spent so far, up to `pollMs`. After a slow attempt it is longer: one that starts a program, such as
- * kubectl, would otherwise keep a core busy and delay what the test is waiting for.
+ * The pause before the next polling attempt: a tenth of the elapsed time, up to `pollMs`. It is longer after
+ * a slow attempt, such as running kubectl, which would otherwise keep a core busy and delay what the test is
+ * waiting for.
  */
 export function pauseMs(elapsedMs: number, attemptMs: number, pollMs: number): number {
   const restMs = Math.min(4 * attemptMs, elapsedMs / 2, restMsMax);

@@ -1,6 +1,9 @@
 import { createServer } from 'node:net';
 
-/** Below the ephemeral range, from which the kernel could give the port to another socket before its server binds it. */
+/**
+ * Ports are picked below the ephemeral range, so that the kernel cannot assign one to another socket before
+ * its server binds it.
+ */
 const firstPort = 20_000;
 const portCount = 10_000;
 let next = (process.pid * 100) % portCount;

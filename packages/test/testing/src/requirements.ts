@@ -22,12 +22,15 @@ export function requires(...requirements: readonly Requirement[]): { readonly sk
   return { skip: false };
 }
 
-/** Programs on PATH. */
+/** Requires that all the named programs are on PATH. */
 export function program(...names: readonly string[]): Requirement {
   return () => names.find((name) => findProgram(name) === undefined);
 }
 
-/** Any other property of the machine. `name` completes "requires …". A function is called at most once. */
+/**
+ * Requires an arbitrary property of the machine. `name` appears in the skip reason, "requires <name>". If
+ * `available` is a function, it is called at most once.
+ */
 export function feature(name: string, available: boolean | (() => boolean)): Requirement {
   let result = available;
   return () => {
@@ -48,7 +51,7 @@ export const privileged: Requirement = probe('root with CAP_SYS_ADMIN', 'unshare
 
 export const userNamespaces: Requirement = probe('user namespaces', 'unshare', '--map-root-user', '--mount', '--net', 'true');
 
-/** For a test that is too slow for the default run. Every other way of running it meets this requirement. */
+/** Marks a slow test. Only the default `scripts/test` run skips it. */
 export const longRun: Requirement = () => (process.env['FLOTILLA_TEST_QUICK'] === '1' ? '"scripts/test all" (slow)' : undefined);
 
 /** For a test that is too slow even for `scripts/test all`. Combine it with `longRun`. */

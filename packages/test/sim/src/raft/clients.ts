@@ -62,8 +62,9 @@ export class Client {
   }
 
   /**
-   * @returns a function that completes the operation: with true if it succeeded, false if its
-   *   outcome is unknown, or undefined if it was not executed
+   * Starts recording a read or write for the history.
+   * @returns a function to call with its outcome: true if it succeeded, false if unknown, or undefined if it
+   * was not executed. Only the first call counts.
    */
   #once(key: string, kind: 'read' | 'write', value: () => string | undefined): (happened: boolean | undefined) => void {
     const { queue, operations } = this.#options;

@@ -30,7 +30,7 @@ export interface SimMemberOptions {
 }
 
 const tickMs = 10;
-/** Small, so that compactions and snapshots are frequent. */
+/** The number of Raft log entries that triggers compaction. It is small, so that compactions and snapshots are frequent. */
 const compactAfterEntries = 30;
 const keepEntries = 10;
 
@@ -100,7 +100,10 @@ export class SimMember {
     this.#pump();
   }
 
-  /** @returns false when it was certainly not proposed */
+  /**
+   * Proposes a Raft entry, and calls `done` once this member applies it.
+   * @returns false if the entry was neither appended nor forwarded to the leader
+   */
   propose(text: string, done: () => void): boolean {
     const result = this.#raft?.propose(new TextEncoder().encode(text));
     const accepted = result === 'appended' || result === 'forwarded';
@@ -241,7 +244,7 @@ export class SimMember {
     const { index, term, conf } = this.#applied;
     const life = this.#life;
     const sent = this.#options.send(to, { message: { ...message, snapshot: { index, term, conf } }, state: this.#applied });
-    // The sender learns the result of the transfer after a delay.
+    // Report the result of the snapshot transfer to Raft after a delay.
     this.#options.queue.after(50, () => {
       if (life !== this.#life) return;
       this.#raft?.reportSnapshot(to, sent);

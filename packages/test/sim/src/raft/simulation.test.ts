@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { longRun, requires } from '@flotilla/testing';
 import { type Mutation, simulate } from './simulation.js';
 
-/** `SEED=17 node --test dist/simulation.test.js` replays one history. */
+/** Set SEED to replay a single simulation: `SEED=17 node --test dist/raft/simulation.test.js`. */
 const one = process.env['SEED'];
 const firstSeeds = (count: number) => (one === undefined ? Array.from({ length: count }, (_, i) => i + 1) : [Number(one)]);
 
@@ -45,7 +45,7 @@ const mutations: readonly { mutation: Mutation; firstSeed: number; expected: Reg
     firstSeed: 1,
     expected: /completeness|safety|linearizability|log matching|committed|LostEntriesError/,
   },
-  // A double vote needs rare timing, so the seeds start shortly before one that triggers it.
+  // Voting twice in one term needs rare timing, so `firstSeed` is just below a seed that is known to trigger it.
   { mutation: 'forget-vote', firstSeed: 19, expected: /election safety|completeness|safety/ },
   { mutation: 'forget-term', firstSeed: 19, expected: /election safety|completeness|safety/ },
   { mutation: 'acknowledge-early', firstSeed: 1, expected: /linearizability/ },

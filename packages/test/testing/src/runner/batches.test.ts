@@ -10,7 +10,7 @@ test('unit tests share a process with others of their package', () => {
   assert.deepEqual(names([file('lib/api/src/a'), file('lib/cel/src/b'), file('lib/api/src/c')]), ['a c', 'b']);
 });
 
-test('a large package is split evenly, and no file is lost', () => {
+test("a large package's test files are split into even batches, with none omitted", () => {
   const files = Array.from({ length: 35 }, (_, index) => file(`api/src/f${index}`));
   const batches = formBatches(files, false);
   assert.deepEqual(
@@ -44,6 +44,6 @@ test('end-to-end files share a process only if they share a cluster or are skipp
   assert.deepEqual(names(files, true), ['f0 f2 f3', 'f1', 'f4']);
 });
 
-test('a long file starts first', () => {
+test('a long-running test file is scheduled first', () => {
   assert.deepEqual(names([file('store/src/a'), file('store/src/b'), file('store/src/simulation')]), ['simulation', 'a b']);
 });

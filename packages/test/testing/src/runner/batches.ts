@@ -2,15 +2,21 @@
 export type Batch = readonly string[];
 
 export interface TestFile {
-  /** Relative to the checkout. */
+  /** The test file's path, relative to the checkout. */
   readonly path: string;
   readonly source: string;
 }
 
-/** Larger batches save little more, and leave cores idle at the end of a run. */
+/**
+ * The maximum number of test files per process. More would save little startup time, and leave cores idle at
+ * the end of a run.
+ */
 const filesPerBatchMax = 16;
 
-/** Signs that a file changes its process or its namespaces, or cannot be loaded with `require`. */
+/**
+ * Source patterns that give a test file its own process, because it changes process state or Linux
+ * namespaces, or cannot be loaded with `require`.
+ */
 const needsOwnProcess = [
   /\b(isolatedNetwork|privileged|userNamespaces|systemChanges)\b/,
   /\bprocess\.(chdir|umask|set[a-z]*[ug]id)\(|\bprocess\.env\[[^\]]+\] = /,
@@ -18,7 +24,10 @@ const needsOwnProcess = [
   /^\/\/ Needs its own process/m,
 ];
 
-/** These take minutes. Each runs alone and starts first, because at the end it would leave the other cores idle. */
+/**
+ * Test files that take minutes. Each gets its own process and starts first, because at the end of the run it
+ * would leave the other cores idle.
+ */
 const longest =
   /\/(simulation|systemd|soak|compose|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard)\.test\.ts$/;
 

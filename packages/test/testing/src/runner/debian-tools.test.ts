@@ -24,28 +24,32 @@ function buildPackage(repository: string, name: string, fields = ''): string {
   return `${control}Filename: ./${name}.deb\nSize: ${data.length}\nSHA256: ${createHash('sha256').update(data).digest('hex')}\n\n`;
 }
 
-test('missing tools are unpacked with their dependencies, without package lists or hooks', requires(program('apt-get')), (t) => {
-  const scratch = mkdtempSync(join(tmpdir(), 'tools-'));
-  t.after(() => rmSync(scratch, { recursive: true }));
-  const root = join(scratch, 'my tools');
-  const bin = join(scratch, 'bin');
-  writeFileSync(
-    join(scratch, 'Packages'),
-    buildPackage(scratch, 'sample', 'Depends: helper\n') + buildPackage(scratch, 'helper'),
-  );
-  writeFileSync(join(scratch, 'sources.list'), `deb [trusted=yes] copy:${pathToFileURL(scratch).pathname} ./\n`);
-  writeFileSync(join(scratch, 'config'), `Dir::Etc "${scratch}"; APT::Update::Post-Invoke { "touch '${scratch}/hook'"; };\n`);
-  process.env['APT_CONFIG'] = join(scratch, 'config');
+test(
+  "unpackTools unpacks missing tools and their dependencies without using the system's apt lists or hooks",
+  requires(program('apt-get')),
+  (t) => {
+    const scratch = mkdtempSync(join(tmpdir(), 'tools-'));
+    t.after(() => rmSync(scratch, { recursive: true }));
+    const root = join(scratch, 'my tools');
+    const bin = join(scratch, 'bin');
+    writeFileSync(
+      join(scratch, 'Packages'),
+      buildPackage(scratch, 'sample', 'Depends: helper\n') + buildPackage(scratch, 'helper'),
+    );
+    writeFileSync(join(scratch, 'sources.list'), `deb [trusted=yes] copy:${pathToFileURL(scratch).pathname} ./\n`);
+    writeFileSync(join(scratch, 'config'), `Dir::Etc "${scratch}"; APT::Update::Post-Invoke { "touch '${scratch}/hook'"; };\n`);
+    process.env['APT_CONFIG'] = join(scratch, 'config');
 
-  const tools = { sh: 'dash', sample: 'sample' };
-  assert.throws(() => unpackTools({ ...tools, unknown: 'unknown' }, root, scratch), /apt did not find unknown;/);
-  assert.deepEqual(readdirSync(join(root, 'usr/sbin')).sort(), ['helper', 'sample']);
-  assert.equal(existsSync(join(scratch, 'hook')), false);
+    const tools = { sh: 'dash', sample: 'sample' };
+    assert.throws(() => unpackTools({ ...tools, unknown: 'unknown' }, root, scratch), /apt did not find unknown;/);
+    assert.deepEqual(readdirSync(join(root, 'usr/sbin')).sort(), ['helper', 'sample']);
+    assert.equal(existsSync(join(scratch, 'hook')), false);
 
-  rmSync(join(scratch, 'Packages')); // a second run downloads nothing
-  unpackTools(tools, root, scratch);
-  mkdirSync(bin);
-  linkUnpackedTools(tools, root, bin);
-  assert.deepEqual(readdirSync(bin), ['sample']);
-  assert.equal(execFileSync(join(bin, 'sample'), { encoding: 'utf8' }), 'sample\n');
-});
+    rmSync(join(scratch, 'Packages')); // delete the package index, to prove that a second run downloads nothing
+    unpackTools(tools, root, scratch);
+    mkdirSync(bin);
+    linkUnpackedTools(tools, root, bin);
+    assert.deepEqual(readdirSync(bin), ['sample']);
+    assert.equal(execFileSync(join(bin, 'sample'), { encoding: 'utf8' }), 'sample\n');
+  },
+);

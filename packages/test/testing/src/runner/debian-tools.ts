@@ -7,7 +7,7 @@ import type { Packages } from './tool-list.js';
 function isInstalled(tool: string): boolean {
   if (isAbsolute(tool)) return existsSync(tool);
   const path = findProgram(tool);
-  // Tests copy busybox into images that have no C library.
+  // busybox counts only if it is statically linked, because tests copy it into images that have no C library.
   return path !== undefined && (tool !== 'busybox' || spawnSync('ldd', [path]).status !== 0);
 }
 
@@ -22,7 +22,10 @@ function run(command: string, ...args: readonly string[]): void {
   });
 }
 
-/** Ubuntu, for example, has no kubernetes-client, and one unknown name fails the whole installation. */
+/**
+ * Keeps only the packages that apt knows, because one unknown name fails the whole installation. Ubuntu, for
+ * example, has no kubernetes-client.
+ */
 function available(packages: readonly string[], aptFlags: readonly string[] = []): string[] {
   const versions = execFileSync('apt-cache', [...aptFlags, 'madison', ...packages], { encoding: 'utf8' });
   const names = versions.split('\n').map((line) => line.split('|')[0]?.trim());
@@ -46,7 +49,7 @@ export function installSystemTools(tools: Packages): void {
   }
 }
 
-/** Exists while packages are being unpacked, so that the files of an interrupted run are not used. */
+/** A marker file that exists while packages are being unpacked, so that the files of an interrupted run are not used. */
 const incomplete = (root: string): string => join(root, '.incomplete');
 
 function findUnpacked(tool: string, root: string): string | undefined {
@@ -66,7 +69,7 @@ export function unpackTools(tools: Packages, root: string, scratch: string): voi
   const archives = join(state, 'archives');
   const config = join(state, 'apt.conf');
   for (const directory of [lists, archives]) mkdirSync(join(directory, 'partial'), { recursive: true });
-  // The system's hooks write to /var.
+  // Disable the system's apt hooks, because they write to /var.
   const hooks = ['APT::Update', 'APT::Install', 'AptCli::Hooks'];
   writeFileSync(config, hooks.map((name) => `#clear ${name};\n`).join(''));
   const settings = [

@@ -1,12 +1,18 @@
 import { delimiter } from 'node:path';
 import { isComplete, type Plan } from './plan.js';
 
-/** Settings that would lead tests to the user's own cluster, Docker engine or directories. */
+/**
+ * Environment variables that are hidden from tests, because they would point to the user's own cluster,
+ * Docker engine or directories.
+ */
 const userSettings = /^(KUBECONFIG$|KUBERNETES_|ETCD[A-Z]*_|FLOTILLA_|DOCKER_|COMPOSE_|HELM_|XDG_\w+_HOME$|NODE_TEST_CONTEXT$)/;
-/** Tests connect to their own servers only. `onHostNetwork` restores these for downloads. */
+/**
+ * Proxy and CA variables that are hidden from tests, which connect only to their own servers. `onHostNetwork`
+ * restores them for downloads.
+ */
 const downloadSettings = /^((https?|all|no)_proxy|NODE_EXTRA_CA_CERTS)$/i;
 
-/** Debian omits the sbin directories from the PATH of non-root users. */
+/** Builds the PATH for tests, adding the sbin directories, which Debian omits for non-root users. */
 export function searchPath(path: string | undefined, ...first: readonly string[]): string {
   return [...new Set([...first, ...(path?.split(delimiter) ?? []), '/usr/sbin', '/sbin'])].join(delimiter);
 }
@@ -17,7 +23,7 @@ export function testEnvironment(given: NodeJS.ProcessEnv, mode: Plan['mode']): N
   const mayChangeSystem = isComplete(mode) || given['FLOTILLA_TEST_SYSTEM_CHANGES'] === '1';
   return {
     ...Object.fromEntries(entries.filter(([name]) => !userSettings.test(name) && !downloadSettings.test(name))),
-    LC_ALL: 'C.UTF-8', // tests match the messages of system programs
+    LC_ALL: 'C.UTF-8', // fix the locale, because tests match the messages of system programs
     FLOTILLA_TEST_HOST_ENV: JSON.stringify(forDownloads),
     ...(mode === 'default' && { FLOTILLA_TEST_QUICK: '1' }),
     ...(mode === 'all' && { FLOTILLA_TEST_SKIP_RELEASE: '1' }),

@@ -10,7 +10,7 @@ const exitDeadlineMs = 20_000;
 const files = process.argv.splice(2);
 
 afterEach(async (context) => {
-  // Node.js has `error` since 20.12; its type declarations lack it.
+  // The cast adds `TestContext.error`, which exists since Node.js 20.12 but is missing from the type declarations.
   const { name, error } = context as TestContext & { readonly error: unknown };
   if (!error) return;
   for (const text of await failureDetails()) console.log(`\nAfter the failure of "${name}":\n${text}`);
@@ -24,7 +24,7 @@ if (files.length === 1) {
   for (const file of files) describe(file, () => void require(file));
 }
 
-// Registered last, so that it follows the files' own hooks.
+// Register the shared cleanup last, so that it runs after the test files' own `after` hooks.
 after(() => runCleanups().finally(() => setTimeout(exitWithLeak, exitDeadlineMs).unref()));
 
 function exitWithLeak(): void {

@@ -21,7 +21,7 @@ const condaPrefix = join(checkout, '.tools/test/conda');
 /** The systemd tests build a root file system and emulate a VM, which takes over 30 minutes on a slow machine. */
 const systemdTimeoutMs = 45 * 60_000;
 const batchTimeoutMs = 20 * 60_000;
-/** A file may run a cluster, which takes about 1 GiB. */
+/** Limits how many test files run concurrently, because each may start a cluster, which takes about 1 GiB. */
 const clustersMax = 4;
 
 function heading(title: string): void {
@@ -143,7 +143,7 @@ async function main(args: readonly string[]): Promise<number> {
   process.umask(0o022); // tests assert on the modes of files that they create
   const interruption = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
-  process.stdout.on('error', () => interruption.abort()); // a closed pipe
+  process.stdout.on('error', () => interruption.abort()); // stop the run if stdout is a pipe that was closed
   const scratch = mkdtempSync(join(tmpdir(), 'flotilla-'));
   chmodSync(scratch, 0o711);
   const results = await runPlan(plan, scratch, args.includes('--verbose'), interruption.signal).finally(() =>

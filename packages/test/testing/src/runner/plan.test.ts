@@ -20,7 +20,7 @@ for (const file of [
 }
 const plan = (...args: readonly string[]): Plan => planRun(args, checkout, join(checkout, 'packages'));
 
-test('each mode selects its files', () => {
+test('each scripts/test mode selects the expected test files', () => {
   const alone = (...names: string[]) => names.map((name) => [source(name)]);
   const base = { lint: true, unit: alone('api', 'cli', 'store'), e2e: [[smoke]], onNewerNode: [] };
   assert.deepEqual(plan(), { ...base, mode: 'default' });

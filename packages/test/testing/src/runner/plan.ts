@@ -19,7 +19,7 @@ export class UsageError extends Error {}
 export interface Plan {
   readonly mode: 'default' | 'unit' | 'e2e' | 'all' | 'release' | 'paths';
   readonly lint: boolean;
-  /** Source files, relative to the checkout. */
+  /** The batches of unit test source files, with paths relative to the checkout. */
   readonly unit: readonly Batch[];
   readonly e2e: readonly Batch[];
   readonly onNewerNode: readonly Batch[];
@@ -30,16 +30,19 @@ export function isComplete(mode: Plan['mode']): boolean {
   return mode === 'all' || mode === 'release';
 }
 
-/** Runs every daemon and real containers. */
+/** The end-to-end smoke test, which exercises every daemon and real containers. */
 const smokeTest = /^packages\/test\/e2e\/src\/containers\.test\.ts$/;
 
-/** Node.js versions differ in servers, clients, TLS, compression, child processes and native addons. */
+/**
+ * The packages whose tests also run on a newer Node.js, because they use APIs that differ between versions:
+ * servers, clients, TLS, compression, child processes and native addons.
+ */
 const versionSensitive =
   /^packages\/([\w-]+\/)?(apiserver|bench\/src\/fuzz|cli|client|cluster|dashboard|dns|gateway|protobuf|images|loadbalancer|machine|metrics|process|store|supervisor|system|testing)\/(?!src\/simulation\/)/;
 
 const buildOutput = ['node_modules', 'dist', 'bundle', 'generated'];
 
-/** Searches sources, so that the stale output of a deleted test does not run. */
+/** Finds test files in the sources instead of dist, so that the leftover build output of a deleted test does not run. */
 function findTests(path: string): string[] {
   if (!statSync(path).isDirectory()) return path.endsWith('.test.ts') ? [path] : [];
   return readdirSync(path)

@@ -80,7 +80,7 @@ test('in a batch, hooks and failures stay within their file', async () => {
   for (const file of [...labels.keys()].slice(1)) rmSync(file);
 });
 
-test('registered details are printed after a failed test only', async () => {
+test('text registered with printOnFailure is printed only after a failed test', async () => {
   const { output } = await run(`
     testing.printOnFailure(async () => 'the logs');
     describe('suite', () => { test('good', () => {}); test('bad', () => { throw new Error('boom'); }); });`);
@@ -111,7 +111,7 @@ const namespaces = requires(
   probe('PID namespaces', 'unshare', ...asUser, '--net', '--pid', '--fork', '--mount-proc', 'true'),
 );
 
-test('in the sandbox a file keeps its user and has only a loopback interface', namespaces, async () => {
+test('a sandboxed test file runs as the same user and sees only a loopback interface', namespaces, async () => {
   const source = `import os from 'node:os'; import fs from 'node:fs';
     console.log(process.getuid(), Object.keys(os.networkInterfaces()).join(), fs.readlinkSync('/proc/self/ns/net'))`;
   const [uid, interfaces, namespace] = (await run(source, { sandbox: findSandbox(process.env) })).output.trim().split(' ');

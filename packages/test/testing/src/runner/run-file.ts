@@ -12,9 +12,9 @@ export interface RunOptions {
   readonly node: string;
   readonly env: NodeJS.ProcessEnv;
   readonly sandbox: Sandbox;
-  /** The file's home and temp directories are created in it. */
+  /** The directory in which the test file's home and temp directories are created. */
   readonly scratch: string;
-  /** Stops a file that hangs. */
+  /** The test process is stopped if it runs longer than this. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
@@ -42,7 +42,7 @@ export async function runFile(files: string | readonly string[], options: RunOpt
   const report = join(directory, 'report');
   const log = join(directory, 'log');
   try {
-    chmodSync(directory, 0o1777); // like /tmp: some tests switch to another user
+    chmodSync(directory, 0o1777); // make it world-writable like /tmp, because some tests switch to another user
     mkdirSync(home);
     const reporters = [
       ...['--test-reporter=spec', '--test-reporter-destination=stdout'],
@@ -65,7 +65,10 @@ export async function runFile(files: string | readonly string[], options: RunOpt
   }
 }
 
-/** @returns what went wrong, or undefined for exit code 0 */
+/**
+ * Runs the test process.
+ * @returns a description of its failure, or undefined for exit code 0
+ */
 async function execute(
   [command = '', ...args]: readonly string[],
   log: string,
@@ -99,7 +102,10 @@ function readReport(file: string): { readonly tests: TestResult[]; readonly comp
   return { tests: lines.filter((line) => line !== 'end'), complete: lines.includes('end') };
 }
 
-/** Also removes what a killed rootless cluster leaves: directories without permissions and files of subordinate IDs. */
+/**
+ * Deletes a directory, even with what a killed rootless cluster leaves in it: directories without
+ * permissions, and files owned by subordinate IDs.
+ */
 export function removeDirectory(directory: string): void {
   try {
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { runTasks } from './run-tasks.js';
 
-test('light tasks run beside a bounded number of heavy ones, and then on every worker', async () => {
+test('runTasks limits concurrent cluster (heavy) tasks, and runs light tasks alongside them and then on every worker', async () => {
   const running = { heavy: 0, light: 0 };
   const seen = new Set<string>();
   const tasks = (kind: 'heavy' | 'light', length: number) =>
@@ -25,7 +25,7 @@ test('no task starts after an interruption', async () => {
   assert.equal((await runTasks({ heavy: [interrupt, interrupt], light: [interrupt] }, 1, interruption.signal)).length, 1);
 });
 
-test('a second large task starts only when no other task is waiting', async () => {
+test('a second large-cluster task starts only when no other task is waiting', async () => {
   const started: string[] = [];
   let release = () => {};
   const released = new Promise<void>((resolve) => {

@@ -1,17 +1,17 @@
 export type Task<T> = () => Promise<T>;
 
 export interface Tasks<T> {
-  /** Each runs a cluster with several control planes, which keeps more than one core busy. */
+  /** Tasks that each run a cluster with several control planes, which keeps more than one core busy. */
   readonly large?: readonly Task<T>[];
-  /** Each runs a small cluster. */
+  /** Tasks that each run a small cluster. */
   readonly heavy?: readonly Task<T>[];
   readonly light?: readonly Task<T>[];
 }
 
 /**
- * Runs tasks on `workers` workers. Half of them start with the large tasks; the others take those only when nothing else
- * is left. One more worker takes only light tasks, and so uses the CPU time that clusters leave while they wait. No task
- * starts after the signal aborts.
+ * Runs tasks on `workers` workers. Half of them start with the `large` tasks (clusters with several control
+ * planes); the others take those only when nothing else is left. One extra worker takes only `light` tasks,
+ * to use the CPU time that clusters leave idle. No task starts after the signal aborts.
  */
 export async function runTasks<T>(
   { large = [], heavy = [], light = [] }: Tasks<T>,

@@ -3,16 +3,25 @@ import { existsSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 
-/** A command prefix that runs a command in new namespaces. Empty where the kernel allows none. */
+/** A command prefix that runs a command in new Linux namespaces. Empty if the kernel allows none. */
 export type Sandbox = readonly string[];
 
-/** When the first process of a PID namespace exits, the kernel kills the others, and their mounts disappear with them. */
+/**
+ * The unshare flags for a PID namespace, so that a test leaves nothing behind: when its first process exits,
+ * the kernel kills the others, and their mounts disappear.
+ */
 const pidNamespace = ['--pid', '--fork', '--kill-child', '--mount-proc'];
 
-/** Continues from the PID outside, so that the names which concurrent tests derive from `process.pid` differ. */
+/**
+ * Makes PIDs in the sandbox count up from its PID on the host, so that concurrent tests derive different
+ * names from `process.pid`.
+ */
 const distinctPids = '{ echo "$outer_pid" >/proc/sys/kernel/ns_last_pid; } 2>/dev/null';
 
-/** The shell stays to reap orphans and to hold the machine's network namespace open for `onHostNetwork`. */
+/**
+ * Runs the test command as a child of the shell, which stays to reap orphans and to hold the machine's
+ * network namespace open for `onHostNetwork`.
+ */
 const runCommand = 'FLOTILLA_TEST_HOST_NETWORK=/proc/$$/fd/3; export FLOTILLA_TEST_HOST_NETWORK; (exec "$@" 3<&-); code=$?';
 
 const cpuTimesFile = '.cpu-times';
@@ -47,7 +56,7 @@ function userName(): string | undefined {
   try {
     return userInfo().username;
   } catch {
-    return undefined; // not in /etc/passwd, as with "docker run --user"
+    return undefined; // the user has no entry in /etc/passwd, as with "docker run --user"
   }
 }
 
@@ -56,7 +65,8 @@ function rootlessSandboxes(flags: readonly string[]): Sandbox[] {
   const user = ['--map-current-user', '--keep-caps', ...flags];
   const keep = (capabilities: string): string[] => ['setpriv', `--inh-caps=${capabilities}`, `--ambient-caps=${capabilities}`];
   const ranges = [...mapSubordinateIds('--map-users', '/etc/subuid'), ...mapSubordinateIds('--map-groups', '/etc/subgid')];
-  // The setuid bit of newuidmap has no effect where root is not mapped, so it inherits the capabilities instead.
+  // Keep CAP_SETUID and CAP_SETGID for newuidmap to inherit, because its setuid bit has no effect in a user
+  // namespace that does not map root.
   const withRanges = ranges.length === 2 ? [sandbox([...user, ...ranges], keep('-all,+setuid,+setgid'))] : [];
   return [...withRanges, sandbox(user, keep('-all'))];
 }

@@ -1,4 +1,4 @@
-/** Debian packages, by a program or an absolute path that they provide. */
+/** Maps a program name or an absolute path to the Debian package that provides it. */
 export type Packages = Readonly<Record<string, string>>;
 
 /** Programs that work when their package is only unpacked. Every run obtains those that are missing. */
@@ -48,7 +48,7 @@ export const systemTools: Packages = {
   '/usr/lib/python3/dist-packages/kubernetes': 'python3-kubernetes',
 };
 
-/** The major version in the container image. */
+/** The newer Node.js major version that tests also run on, which is the one in Flotilla's container image. */
 export const newerNodeVersion = 24;
 
 /** conda-forge packages by program, for what Debian lacks or has in too old a version. `scripts/test all` installs them into .tools/. */
