@@ -12,7 +12,8 @@ import { VolumeError } from './payload.js';
  */
 export async function readVolumeFile(volume: string, path: string, bytesMax: number): Promise<string | undefined> {
   return (await PinnedPath.open(volume)).use(async (root) => {
-    // The resolved name is only a hint: it is opened from the root, without following symlinks.
+    // A container may swap in a symlink after `realpath`, so the resolved path is then opened from the
+    // volume's root without following symlinks.
     const resolved = await realpath(join(root.path, path)).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'EACCES'));
     const inside = resolved === undefined ? '..' : relative(await readlink(root.path), resolved);
     if (inside.split('/')[0] === '..') return undefined;

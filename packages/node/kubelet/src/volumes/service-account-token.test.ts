@@ -48,7 +48,7 @@ test('uses the cached token until it expires while the API is down', async () =>
   await assert.rejects(get(), /no API/);
 });
 
-test("forget evicts only that pod's tokens", async () => {
+test("TokenCache.forget evicts the given pod's tokens and keeps those of other pods", async () => {
   const { cache, get } = open(600);
   const other = { ...pod, metadata: { name: 'web', uid: 'u2' } };
   await get();

@@ -37,7 +37,8 @@ export class TokenCache {
    * @throws StatusError, ConnectionError
    */
   async get(pod: Pod, audience: string | undefined, wanted: number | bigint = expirationSecondsDefault): Promise<string> {
-    const expirationSeconds = Number(wanted); // validation limits it to 32 bits
+    // The conversion is exact, because API validation limits `expirationSeconds` to 32 bits.
+    const expirationSeconds = Number(wanted);
     const nowMs = this.#clock.wallMs();
     for (const [key, { expiresAtMs }] of this.#tokens) if (expiresAtMs <= nowMs) this.#tokens.delete(key);
     const key = JSON.stringify([pod.metadata.uid, audience, expirationSeconds]);

@@ -5,13 +5,15 @@ import { ignoreCodes } from '@flotilla/base';
 import { bindPinned, type Mount, PinnedPath, removeTree, shareMountOf, unmountBelow } from '@flotilla/runtimes';
 import { VolumeError } from './payload.js';
 
-/** In a pod's directory, as in Kubernetes: `volume-subpaths/<volume>/<container>/<mount index>`. */
+/**
+ * The subdirectory of a pod's directory that holds subPath bind mounts, laid out as in Kubernetes:
+ * `volume-subpaths/<volume>/<container>/<mount index>`.
+ */
 const subPathsName = 'volume-subpaths';
 
 /**
- * Pins a part of a volume, and creates it as a directory if it is missing. Symlinks may lead
- * anywhere within the volume, but not out of it, whatever a container changes meanwhile.
- *
+ * Opens a volume's subPath as a file descriptor, and creates it as a directory if it is missing. Symlinks may
+ * lead anywhere within the volume, but not out of it, even if a container changes them concurrently.
  * @throws VolumeError
  */
 export async function pinSubPath(volume: string, subPath: string): Promise<PinnedPath> {
@@ -24,7 +26,8 @@ export async function pinSubPath(volume: string, subPath: string): Promise<Pinne
       return current;
     });
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException; // the message of a system error names only a descriptor
+    // Prefer the error code: a system error's message names a file descriptor instead of the real path.
+    const { code, message } = error as NodeJS.ErrnoException;
     throw new VolumeError(`failed to prepare subPath "${subPath}": ${code ?? message}`, { cause: error });
   }
 }
@@ -42,8 +45,9 @@ async function pinComponent(root: PinnedPath, parent: PinnedPath, name: string):
   } catch (error) {
     ignoreCodes('ELOOP')(error);
   }
-  // The resolved name is only a hint: it is opened from the volume's root, without following symlinks.
-  // All failures have one message, so that a pod cannot probe for the node's files.
+  // A container may swap in a symlink after `realpath`, so the resolved path is then opened from the volume's
+  // root without following symlinks. All failures have the same message, so that a pod cannot probe for the
+  // node's files.
   const target = await realpath(join(parent.path, name)).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'ELOOP', 'EACCES'));
   const inside = target === undefined ? '..' : relative(await readlink(root.path), target);
   if (inside.split('/')[0] === '..') throw new Error(`the symbolic link "${name}" does not lead to a file in the volume`);

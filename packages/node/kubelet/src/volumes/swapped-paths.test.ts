@@ -38,7 +38,7 @@ test('a subPath mount keeps its source when the directory is replaced with a sym
   await assert.rejects(mount('a/part'), /does not lead to a file in the volume/);
 });
 
-test('a restarted container gets the current subPath, in place of the earlier mount', requires(privileged), async (t) => {
+test('a container restart resolves the subPath again and replaces the previous bind mount', requires(privileged), async (t) => {
   const { volume, mount, mounted } = await setUp(t, true);
   await mount('part');
   await rm(join(volume, 'part'), { recursive: true });
@@ -49,7 +49,7 @@ test('a restarted container gets the current subPath, in place of the earlier mo
 });
 
 for (const how of ['release', 'remove', 'stop-pods'] as const) {
-  test(`${how} unmounts subPaths and keeps their data`, requires(privileged), async (t) => {
+  test(`pod cleanup with "${how}" unmounts subPaths and keeps their data`, requires(privileged), async (t) => {
     const { dir, manager, pod, volume, mount, mounted } = await setUp(t, true);
     await writeFile(join(await mount('part'), 'own'), '');
     await (how === 'stop-pods' ? stopPods(dir, { clock: systemClock }) : manager[how](pod));
@@ -58,7 +58,7 @@ for (const how of ['release', 'remove', 'stop-pods'] as const) {
   });
 }
 
-test("the error for a symlink does not reveal whether the node's file exists", async (t) => {
+test('the error for a subPath symlink that leaves the volume does not reveal whether its target exists', async (t) => {
   const { volume, outside, mount } = await setUp(t, false);
   for (const target of ['secret', 'missing', 'secret/below']) {
     await rm(join(volume, 'link'), { force: true });
@@ -69,14 +69,15 @@ test("the error for a symlink does not reveal whether the node's file exists", a
 });
 
 /**
- * Runs the work repeatedly, replacing `part` with a symlink one event loop turn later each time.
+ * Races `work` against replacing the volume's subdirectory `part` with a symlink to `outside`. Each
+ * repetition swaps one event loop turn later.
  */
 async function swapAtEachTurn(volume: string, outside: string, work: () => Promise<unknown>): Promise<void> {
   for (let turns = 0; turns < 150; turns++) {
     await rm(volume, { recursive: true, force: true });
     mkdirSync(join(volume, 'part'), { recursive: true });
     await writeFile(join(volume, 'part/secret'), '');
-    const settled = Promise.allSettled([work()]); // the operation is allowed to fail
+    const settled = Promise.allSettled([work()]); // The symlink swap may make `work` fail, which is acceptable.
     for (let turn = 0; turn < turns; turn++) await setImmediate();
     try {
       renameSync(join(volume, 'part'), join(volume, 'moved'));

@@ -5,7 +5,10 @@ import { mountTmpfs } from '@flotilla/runtimes';
 import { podResources } from '../pod-model/resources.js';
 import type { PayloadContext } from './payload.js';
 
-/** Cheaper than reading the mount table, which grows with every pod. Each tmpfs has its own device number. */
+/**
+ * Whether a tmpfs is mounted on the directory, which then has a different device number than its parent. This
+ * is cheaper than reading the mount table, which grows with every pod.
+ */
 export async function hasTmpfs(dir: string): Promise<boolean> {
   return (await stat(dir)).dev !== (await stat(dirname(dir))).dev;
 }

@@ -84,7 +84,7 @@ test('every volume that fails is reported, not only the first', async (t) => {
   await assert.rejects(manager.prepare(pod), /volume "a" : configmap "none" not found; .* volume "b" : secret "none" not found/);
 });
 
-test('removes the logs of an orphan that is known only by its UID', async (t) => {
+test('removes the logs of an orphaned pod by its UID when its name is unknown', async (t) => {
   const { manager } = await open(t);
   const pod = podWith([]);
   const logs = manager.logDir(pod);

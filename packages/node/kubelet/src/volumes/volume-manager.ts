@@ -38,7 +38,7 @@ export interface VolumeManagerOptions {
 }
 
 interface PrepareOptions {
-  /** The pod has a sandbox, so containers may be using its volumes. */
+  /** True if the pod has a sandbox, so containers may be using its volumes. */
   readonly isRunning?: boolean;
   /** The containers whose volumes are needed; all by default. */
   readonly containers?: readonly Container[];
@@ -48,8 +48,8 @@ interface PrepareOptions {
 export class VolumeManager {
   readonly #options: VolumeManagerOptions;
   /**
-   * The source of each volume directory with an `fsGroup`. The recursive walk runs only for the
-   * first pod that uses a source.
+   * Maps each pod volume directory that has an `fsGroup` to the volume's source, so that ownership is changed
+   * recursively only for the first pod that uses a source.
    */
   readonly #given = new Map<string, string>();
 
@@ -81,7 +81,10 @@ export class VolumeManager {
     return paths;
   }
 
-  /** Updates the API and CSI volumes of a running pod. A failure gets an event and affects no other volume. */
+  /**
+   * Updates a running pod's ConfigMap, Secret, downward API, projected and CSI volumes. A failure gets an
+   * event and affects no other volume.
+   */
   async refresh(pod: Pod): Promise<void> {
     const context = this.#setUpContext(pod, true);
     for (const volume of usedVolumes(pod)) {
@@ -144,7 +147,7 @@ export class VolumeManager {
   async release(pod: Pod): Promise<void> {
     const podDir = this.podDir(pod);
     for (const dir of this.#given.keys()) if (dir.startsWith(`${podDir}/`)) this.#given.delete(dir);
-    // subPath mounts keep their volumes busy.
+    // Unmount subPaths first, because their bind mounts keep the volumes busy.
     await this.#reportingFailure(pod, releaseSubPaths(podDir));
     for (const dir of volumePlugins.map((plugin) => pluginDir(podDir, plugin)).filter(existsSync)) {
       if (this.#options.canMount) await this.#reportingFailure(pod, unmountBelow(dir));
@@ -154,8 +157,8 @@ export class VolumeManager {
   }
 
   /**
-   * Records an event for a failed unmount. Kubernetes only logs it, so the pod stays Terminating
-   * without a visible reason.
+   * Records an event if the unmount fails, so that users can see why the pod stays Terminating. Kubernetes
+   * only logs the failure.
    */
   async #reportingFailure(pod: Pod, unmounting: Promise<void>): Promise<void> {
     try {
@@ -176,7 +179,7 @@ export class VolumeManager {
     this.#options.forgetTokens(pod);
     await this.release(pod);
     if (this.#options.canMount) await this.#reportingFailure(pod, unmountBelow(dir));
-    // An orphan without a sandbox is known only by its UID.
+    // The name of an orphaned pod without a sandbox is unknown, so find its logs by UID.
     if (pod.metadata.name === '') await this.#options.logs.removeByUid([podUid(pod)]);
     else await this.#options.logs.remove(pod);
     await removeTree(dir);
@@ -201,7 +204,7 @@ export class VolumeManager {
   }
 
   async #prepareOne(volume: SourcedVolume, context: SetUpContext): Promise<string> {
-    if (volume.image !== undefined) return ''; // the runtime mounts image volumes
+    if (volume.image !== undefined) return ''; // An image volume needs no host path, because the container runtime mounts it.
     if (isCsi(volume)) return this.#options.csi.setUp(volume, this.podDir(context.pod), context);
     const plugin = volumePlugins.find((one) => one.handles(volume));
     if (plugin === undefined) {

@@ -13,7 +13,7 @@ const config: Volume = { name: 'config', configMap: { name: 'settings' } };
 const secret: Volume = { name: 'secret', secret: { secretName: 'login' } };
 const claimed: Volume = { name: 'data', persistentVolumeClaim: { claimName: 'claim' } };
 const withSpec = (pod: Pod, more: Partial<PodSpec>): Pod => ({ ...pod, spec: { ...pod.spec, ...more } });
-/** Provisioned while the root directory was elsewhere. */
+/** A bound PVC and its local PV, whose path points into a former location of the kubelet's root directory. */
 const storage = {
   claim: { metadata: { uid: 'c' }, spec: { volumeName: 'pv' }, status: { phase: 'Bound' } },
   pv: {
@@ -22,7 +22,7 @@ const storage = {
   },
 } as never;
 
-test('volumes from the API are read-only and have mount points for nested mounts; a hostPath is not relabelled', async (t) => {
+test('ConfigMap and Secret volumes are read-only and have mount points for nested mounts; a hostPath is not relabelled', async (t) => {
   const { manager, dir, settings } = await open(t);
   const pod = podWith([config, secret, { name: 'host', hostPath: { path: dir } }, { name: 'empty', emptyDir: {} }]);
   const volumeMounts = [
@@ -52,7 +52,7 @@ test('volumes from the API are read-only and have mount points for nested mounts
   assert.ok((await stat(join(paths.get('config')!, 'cache'))).isDirectory());
 });
 
-test('damaged files are rebuilt, and a failed refresh is reported', async (t) => {
+test('damaged files in a ConfigMap volume are rewritten, and a failed refresh is reported', async (t) => {
   const { manager, warnings } = await open(t);
   const pod = podWith([config]);
   const dir = (await manager.prepare(pod)).get('config')!;
@@ -94,25 +94,29 @@ test("a memory emptyDir is no larger than its sizeLimit or the pod's limit", req
   );
 });
 
-test('a provisioned volume is found in the root directory, whatever path it records', async (t) => {
+test("a provisioned local volume is found in the kubelet's root directory, even if its PV has another path", async (t) => {
   const { manager, dir } = await open(t, storage);
   await mkdir(join(dir, 'volumes/pv'), { recursive: true });
   assert.equal((await manager.prepare(podWith([claimed]))).get('data'), join(dir, 'volumes/pv'));
 });
 
-test('fsGroupChangePolicy decides whether the next pod changes modes again', requires(rootUser), async (t) => {
-  const { manager, dir } = await open(t, storage, true);
-  const data = join(dir, 'volumes/pv/data');
-  await mkdir(data, { recursive: true });
-  for (const [fsGroupChangePolicy, mode] of [
-    ['OnRootMismatch', 0o770],
-    ['OnRootMismatch', 0o700],
-    ['Always', 0o770],
-  ] as const) {
-    await chmod(data, 0o700);
-    const pod = withSpec(podWith([claimed]), { securityContext: { fsGroup: 7, fsGroupChangePolicy } });
-    await manager.prepare(pod);
-    assert.equal((await stat(data)).mode & 0o777, mode);
-    await manager.remove(pod);
-  }
-});
+test(
+  'fsGroupChangePolicy Always reapplies fsGroup for each new pod, and OnRootMismatch does not',
+  requires(rootUser),
+  async (t) => {
+    const { manager, dir } = await open(t, storage, true);
+    const data = join(dir, 'volumes/pv/data');
+    await mkdir(data, { recursive: true });
+    for (const [fsGroupChangePolicy, mode] of [
+      ['OnRootMismatch', 0o770],
+      ['OnRootMismatch', 0o700],
+      ['Always', 0o770],
+    ] as const) {
+      await chmod(data, 0o700);
+      const pod = withSpec(podWith([claimed]), { securityContext: { fsGroup: 7, fsGroupChangePolicy } });
+      await manager.prepare(pod);
+      assert.equal((await stat(data)).mode & 0o777, mode);
+      await manager.remove(pod);
+    }
+  },
+);

@@ -5,23 +5,29 @@ import { VolumeError } from '../payload.js';
 import { hasTmpfs, mountPodTmpfs } from '../tmpfs.js';
 import type { VolumePlugin } from './plugin.js';
 
-/** A directory on disk or in memory, until its pod finishes. Its mode and group are set once: containers may change them. */
+/**
+ * The emptyDir plugin: a directory on disk or in memory that lasts until its pod finishes. Its mode and group
+ * are set only once, because containers may change them.
+ */
 export const emptyDir: VolumePlugin = {
   name: 'empty-dir',
-  ownedByPod: false, // setUp applies fsGroup
+  ownedByPod: false, // This plugin's `setUp` applies `fsGroup`, so the volume manager must not.
   handles: (volume) => volume.emptyDir !== undefined,
   async setUp({ emptyDir: { medium = '', sizeLimit } = {} }, dir, context, isNew) {
     if (medium !== '' && medium !== 'Memory')
       throw new VolumeError(`emptyDir medium "${medium}" is not supported; use Memory or omit it`);
-    const marker = `${dir}.ready`; // cannot collide: volume names have no dots
+    // This file marks a completed setup. It cannot collide with another volume, because volume names have no
+    // dots.
+    const marker = `${dir}.ready`;
     if (medium === 'Memory' && context.canMount && !(await hasTmpfs(dir))) {
       await rm(marker, { force: true });
       await mountPodTmpfs(dir, context, sizeLimit);
     }
     if (!isNew && existsSync(marker)) return dir;
-    // A non-empty directory was set up by an older release that wrote no marker.
+    // Keep the mode and group of a non-empty directory: it is already in use, set up by a release that wrote no `.ready` file.
     if ((await readdir(dir)).length === 0) {
-      if (((await stat(dir)).mode & 0o777) !== 0o777) await chmod(dir, 0o777); // regardless of the umask
+      // Make the directory writable for everyone, regardless of the umask.
+      if (((await stat(dir)).mode & 0o777) !== 0o777) await chmod(dir, 0o777);
       if (context.fsGroup !== undefined) await applyFsGroup(dir, context.fsGroup);
     }
     await writeFile(marker, '');

@@ -16,7 +16,7 @@ function filesPlugin(
 ): VolumePlugin {
   return {
     name,
-    ownedByPod: false, // the writer applies fsGroup
+    ownedByPod: false, // `writeAtomically` applies `fsGroup`, so the volume manager must not.
     isRefreshed: true,
     handles: (volume) => filesOf(volume) !== undefined,
     async setUp(volume, dir, context) {

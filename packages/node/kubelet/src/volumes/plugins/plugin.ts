@@ -4,17 +4,17 @@ import type { HostPaths } from '../host-paths.js';
 import type { PayloadContext } from '../payload.js';
 
 export interface SetUpContext extends PayloadContext {
-  /** Unique for each write of a volume's files. */
+  /** A value that is unique for each write of a volume's files. It names the directory that `..data` points to. */
   readonly version: string;
   /** Whether this process may mount. If not, a plain directory replaces a tmpfs. */
   readonly canMount: boolean;
   readonly hostPaths: HostPaths;
   readonly logs: PodLogs;
-  /** Containers of the pod may be using the volume. */
+  /** True if the pod is running, so its containers may be using the volume. */
   readonly isRunning: boolean;
-  /** Undefined if the pod has none, or this node cannot change ownership. */
+  /** The pod's `securityContext.fsGroup`. Undefined if it is unset, or this node cannot change file ownership. */
   readonly fsGroup: number | undefined;
-  /** Reports that a volume keeps its previous content. */
+  /** Reports that a volume could not be updated and keeps its previous content. */
   refreshFailed(volume: string, error: unknown): void;
 }
 
