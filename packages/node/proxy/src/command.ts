@@ -5,7 +5,7 @@ import { commandTimeoutMs } from './limits.js';
 /** A host program failed or is not installed. The message includes its standard error. */
 export class CommandError extends Error {
   override readonly name = 'CommandError';
-  /** The program is not installed. */
+  /** True if the command failed because the program is not installed. */
   readonly missing: boolean;
 
   constructor(message: string, missing = false) {
@@ -15,7 +15,8 @@ export class CommandError extends Error {
 }
 
 /**
- * Runs `ip`, `nft` or `conntrack`. Arguments and input do not compile unless they are literals or validated values.
+ * Runs `ip`, `nft` or `conntrack`. To prevent injection, the types accept only literals and validated values
+ * as arguments and input.
  * @returns its standard output
  * @throws CommandError
  */
@@ -37,7 +38,7 @@ export const runUnchecked: RunUnchecked = (program, args, input = '') =>
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
       problem = (problem + text).slice(0, messageCharactersMax);
     });
-    child.stdin.on('error', () => {}); // EPIPE if the program exits before reading all input
+    child.stdin.on('error', () => {}); // Ignore EPIPE, which occurs if the program exits before reading all input.
     child.once('error', (error) => {
       const missing = 'code' in error && error.code === 'ENOENT';
       reject(new CommandError(missing ? `${program} is not installed` : `${program}: ${error.message}`, missing));

@@ -27,7 +27,7 @@ export interface Config {
   /** `auto` uses nftables if the host supports it. */
   readonly proxyMode: (typeof proxyModes)[number];
   readonly serviceRange: Ipv4Range;
-  /** The Service CIDR is in 127.0.0.0/8: already local, and shared by all nodes on this machine. */
+  /** True if the Service CIDR is in 127.0.0.0/8, so it needs no route and all nodes on this machine share it. */
   readonly loopbackServices: boolean;
   /** The IPv4 cluster CIDR; undefined if `--cluster-cidr` has none. */
   readonly podRange: Ipv4Range | undefined;

@@ -4,7 +4,7 @@ import { assert } from '@flotilla/base';
 export const connectTimeoutMs = 1_000;
 /** Connect timeout for the last endpoint, long enough for a lost SYN to be retransmitted. */
 export const lastConnectTimeoutMs = 5_000;
-/** Concurrent connections per userspace rule. */
+/** The most concurrent connections to one Service address and port in userspace mode. */
 export const connectionsPerRuleMax = 10_000;
 /** TCP keepalive delay, to detect peers that vanished without a FIN or RST. */
 export const keepAliveDelayMs = 30_000;
@@ -24,7 +24,10 @@ export const retryBackoff = { baseMs: 100, maxMs: 30_000 };
 export const resyncMs = 60_000;
 /** A sync that takes longer makes the proxy unhealthy, as in Kubernetes. */
 export const syncStuckMs = 120_000;
-/** `ip` takes milliseconds; `nft` takes about a second for 50,000 endpoints, more under load. */
+/**
+ * The timeout for host commands. `ip` takes milliseconds; `nft` takes about a second for 50,000 endpoints,
+ * more under load.
+ */
 export const commandTimeoutMs = 30_000;
 /**
  * The port that a `RangeClaim` binds on the Service CIDR's network address. It is kube-proxy's

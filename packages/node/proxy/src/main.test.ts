@@ -65,7 +65,8 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
     node('node-1', addresses.host, '10.244.1.0/24'),
     node('node-3', addresses.outside, '10.244.3.0/24'),
     node('behind-a-router', '198.51.100.4', '10.244.4.0/24'),
-    // The headless label excludes only slices, and the proxy name label only Services.
+    // This Service must be proxied: the headless label excludes only EndpointSlices, and the
+    // `service-proxy-name` label only Services.
     [
       'services',
       'default',

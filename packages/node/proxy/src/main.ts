@@ -123,7 +123,7 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   if (!config.loopbackServices) await refuseServiceClash(serviceRange, runCommand);
   const factory = new InformerFactory(client);
   const informers = openInformers(factory);
-  const watching = factory.run(signal); // the informers sync while the host is probed
+  const watching = factory.run(signal); // Start the informers now, so that they sync while the host's capabilities are checked.
   const synced = () => Object.values(informers).every((informer) => informer.hasSynced);
   const passes = syncMetrics(context.metrics, clock);
   const applyRules = async () => {
@@ -147,7 +147,7 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
     nodeName,
     systemPeers: () => (synced() ? systemPeers((key) => informers.slices.get(key), informers.nodes.list()) : undefined),
   });
-  // As in the kernel's rules, the node's own traffic is always allowed.
+  // The NetworkPolicy check for userspace mode. As with nftables, the node's own traffic is always allowed.
   const allows = (flow: Flow) => isLoopback(flow.client) || firewall.allows(flow) || isOwnAddress(flow.client, config);
   const dataPlane = await openDataPlane(config, { ...kernel, routes, onChanged, allows });
   const state = { hasSynced: synced, lagMs: () => rulesLoop.lagMs, node: () => informers.nodes.get(nodeName) };
@@ -287,7 +287,10 @@ function resync({ clock }: DaemonContext, loops: readonly Loop[]): () => void {
   return () => cancel();
 }
 
-/** In userspace mode the Service CIDR is local, so the node connects to a cluster IP from that same IP. */
+/**
+ * Whether a source address is this node's. That includes the Service CIDR: in userspace mode it is local, so
+ * the node connects to a cluster IP from that same IP.
+ */
 function isOwnAddress(address: string, { serviceRange }: Config): boolean {
   return isInCidr(address, serviceRange.text) || hostAddresses().includes(address);
 }

@@ -18,10 +18,10 @@ export interface DataPlane {
   readonly name: 'nftables' | 'userspace';
   /** Why this data plane is used instead of nftables. */
   readonly reason?: string | undefined;
-  /** False while another proxy on this host serves the addresses that its nodes share. */
+  /** Whether this proxy serves the cluster IPs. False while the proxy of another node on the same host serves them. */
   readonly servesServiceRange: boolean;
   /**
-   * Calls never overlap.
+   * Replaces the Service rules in effect on this host. Calls never overlap.
    * @returns the rules that failed; all others are in effect
    */
   apply(rules: readonly Rule[]): Promise<readonly RuleFailure[]>;

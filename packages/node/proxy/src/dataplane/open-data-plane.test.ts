@@ -21,7 +21,9 @@ function open(proxyMode: string, serviceClusterIpRange: string, run: RunCommand)
   const flags = { bindAddress: '127.0.0.1', healthzPort: 0, nodeportAddresses: [], cleanup: false };
   const routes = {
     makeLocal: async (range: string) => {
-      throw new Error(`${range} made local`); // aborts before the Service CIDR is claimed, which a test cannot bind
+      // Throw to stop the startup before it listens on an address in the Service CIDR, which a test cannot
+      // do.
+      throw new Error(`${range} made local`);
     },
     makeTranslatable: async () => {},
   };

@@ -62,7 +62,8 @@ export class AcceptRules {
 /** @throws CommandError */
 export async function removeAcceptRules(run: RunCommand): Promise<void> {
   for (const program of ['iptables', 'ip6tables']) {
-    const present = await list(program, run).catch((): readonly string[] => []); // if listing fails, no rules were added
+    // If iptables cannot list rules, the proxy cannot have added any, so there is nothing to remove.
+    const present = await list(program, run).catch((): readonly string[] => []);
     const commands = hooks
       .filter((hook) => present.includes(`-N ${chainOf(hook)}`))
       .flatMap((hook) => [...deleteJumps(hook, present), safe`-F ${chainOf(hook)}`, safe`-X ${chainOf(hook)}`]);
@@ -72,10 +73,11 @@ export async function removeAcceptRules(run: RunCommand): Promise<void> {
 
 /** The accept rules, in the format that `iptables -S` prints. */
 function rulesFor(pods: Subnet, services: Subnet | undefined): Rules {
-  // These two cover Services whose endpoints are hosts: the API, cluster DNS and the gateway.
+  // The node port and cluster IP matches allow Services whose endpoints are host processes: the API server,
+  // cluster DNS and the gateway.
   const nodePorts = safe`-m conntrack --ctstate DNAT --ctorigdstport 30000:32767`;
   const clusterIps = services === undefined ? [] : [safe`-s ${pods} -m conntrack --ctorigdst ${services}`];
-  // A load balancer can have any port, so its connections to a gateway are matched by the endpoint's.
+  // A LoadBalancer Service can have any port, so match connections to Flotilla's gateway by the gateway's own listening ports.
   const gateways = (['10080', '10443', '13616:16383'] as const).map(
     (ports) => safe`-m conntrack --ctstate DNAT --ctreplsrcport ${ports}`,
   );
@@ -90,7 +92,8 @@ function repairs(hook: Hook, matches: readonly SafeText[], present: readonly str
   const wanted = matches.map((match) => safe`-A ${chain} ${match} -j ACCEPT`);
   const isFilled = present.filter((line) => line.startsWith(`-A ${chain} `)).join() === wanted.join();
   const fill = isFilled ? [] : [safe`:${chain} - [0:0]`, ...wanted];
-  // The jump goes last, so that the administrator's own rules take precedence, but before any catch-all.
+  // Put the jump to the proxy's accept chain after the administrator's rules, so that they take precedence,
+  // but before any unconditional DROP or REJECT.
   const jump = safe`-A ${hook} ${jumpOf(hook)}`;
   const rules = present.filter((line) => line.startsWith(`-A ${hook} `));
   const end = rules.filter((line) => line !== jump).findIndex((line) => catchAll.test(line));

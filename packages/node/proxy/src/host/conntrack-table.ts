@@ -12,7 +12,7 @@ const messageTypes = { entry: 0x100, get: 0x101 } as const;
 const requestFlag = 1;
 const afInet = 2;
 const ipprotoTcp = 6;
-/** `nlmsghdr` and `nfgenmsg` */
+/** The combined size of the netlink headers `nlmsghdr` and `nfgenmsg`. */
 const headerBytes = 20;
 const nested = 0x8000;
 const tuples = { original: 1, reply: 2 } as const;
@@ -43,7 +43,7 @@ export class ConntrackTable {
    * @returns undefined if the kernel reports no such connection
    */
   originalSource(server: Target, peer: Target): string | undefined {
-    // The kernel queues its one response before the write returns.
+    // Synchronous I/O does not block here, because the kernel queues its one response before the write returns.
     writeSync(this.#socket, getRequest(server, peer));
     const response = this.#response.subarray(0, readSync(this.#socket, this.#response));
     if (response.readUInt16LE(4) !== messageTypes.entry) return undefined;

@@ -19,7 +19,7 @@ const config = readConfig({
 });
 
 for (const catchAll of ['-P FORWARD DROP', '-A FORWARD -j DROP']) {
-  test(`pods pass "iptables ${catchAll}", but not an administrator's specific rule`, {
+  test(`pod traffic is exempt from "iptables ${catchAll}", but not from a DROP rule for one port`, {
     skip: namespacesMissing || requires(program('iptables')).skip,
   }, async (t) => {
     const { podA, podB, run } = await makeTestHosts(t);

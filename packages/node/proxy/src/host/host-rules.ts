@@ -5,7 +5,8 @@ import { KernelTable, type KernelTableDeps } from '../kernel-table/kernel-table.
 import { AcceptRules } from './accept-rules.js';
 
 /**
- * The host rules that depend only on flags.
+ * Maintains the firewall rules that depend only on flags: iptables accept rules for cluster traffic and, in
+ * userspace mode, the Service CIDR's exemption from hostPort rules.
  * @returns a sync function for a `SyncLoop`
  */
 export function hostRules(config: Config, isUserspace: boolean, deps: KernelTableDeps): () => Promise<boolean> {
@@ -16,7 +17,8 @@ export function hostRules(config: Config, isUserspace: boolean, deps: KernelTabl
     empty: renderShieldTable(subnetOf(config.serviceRange.text)),
   });
   return async () => {
-    // Userspace mode is also the fallback for hosts without nftables, where the built-in runtime has no hostPort rules either.
+    // Only log a failure: userspace mode also runs on hosts without nftables, which have no hostPort rules to
+    // exempt Services from.
     if (isUserspace)
       await shield
         .apply(new Map())

@@ -11,7 +11,7 @@ import type { Rule } from '../plan/rule.js';
 export async function occupiedPorts(rules: readonly Rule[]): Promise<readonly RuleFailure[]> {
   const candidates = rules.filter(({ isNodeAddress }) => isNodeAddress);
   const portOf = ({ port, protocol }: Rule) => `${port}/${protocol}`;
-  // An address behind NAT cannot be probed, so a conflict on one address counts for all.
+  // A port in use on one node address counts as occupied on all, because an address behind NAT cannot be tested.
   const occupied = new Set<string>();
   for (const rule of candidates) if (await isInUse(rule)) occupied.add(portOf(rule));
   return candidates
@@ -23,7 +23,8 @@ export async function occupiedPorts(rules: readonly Rule[]): Promise<readonly Ru
 }
 
 async function isInUse({ protocol, address, port }: Rule): Promise<boolean> {
-  if (protocol === 'SCTP') return false; // Node.js has no SCTP sockets
+  // Assume that an SCTP port is free, because Node.js has no SCTP sockets to test it with.
+  if (protocol === 'SCTP') return false;
   const probe =
     protocol === 'TCP'
       ? createServer((socket) => socket.destroy()).listen(port, address)

@@ -11,7 +11,7 @@ import { Sockets } from '../testing/sockets.js';
 import { OriginalClients } from './original-clients.js';
 
 test(
-  "reports a masqueraded connection's client only to its server",
+  "reveals a masqueraded connection's original client IP only to the host that accepted the connection",
   requires(privileged, isolatedNetwork, program('nft')),
   async (t) => {
     const node = '127.0.0.2';

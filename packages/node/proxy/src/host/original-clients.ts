@@ -5,11 +5,11 @@ import type { Target } from '../plan/rule.js';
 import { ConntrackTable } from './conntrack-table.js';
 
 /**
- * Tells a gateway the client of a connection that this node has masqueraded. As in RFC 1413, the
- * request names only the two ports, so a host can ask only about connections to itself.
+ * Lets Flotilla's gateway look up the original client IP of a connection that this node has masqueraded. As
+ * in RFC 1413, the request names only the two ports, so a host can ask only about connections to itself.
  */
 export class OriginalClients {
-  /** Opened on demand: most proxies are never asked, and it loads a native addon. */
+  /** The conntrack reader is opened on first use, because it loads a native addon and most proxies get no lookups. */
   #table: Promise<ConntrackTable> | undefined;
 
   readonly page = async (request: IncomingMessage): Promise<{ readonly code: number; readonly text: string }> => {

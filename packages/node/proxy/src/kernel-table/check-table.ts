@@ -3,12 +3,12 @@ import { CommandError, type RunCommand, script } from '../command.js';
 import { type Contents, nothing, renderChanges, renderReset } from './contents.js';
 
 export interface SampleTable {
-  /** For the error message: `Services`. */
+  /** What the table implements, such as `Services`, for the error message. */
   readonly subject: string;
-  /** With its family: `ip flotilla-services`. */
+  /** The nftables family and table name, such as `ip flotilla-services`. */
   readonly name: SafeText;
   readonly empty: SafeText;
-  /** One of every shape of rule that the table can hold. */
+  /** Sample elements, chains and sets that cover every kind of rule that the table can hold. */
   readonly contents: readonly Contents[];
 }
 
@@ -31,8 +31,8 @@ export async function checkTable({ subject, ...table }: SampleTable, run: RunCom
 }
 
 /**
- * Finds the contents that make the kernel reject a table, by bisecting with `nft --check`. Only
- * contents with a fallback are candidates.
+ * Finds the groups of nftables objects (`Contents`) that make the kernel reject a table, by bisecting with
+ * `nft --check`. Only groups with a `fallback` are candidates.
  * @returns the error of each; empty if the table is also rejected without them
  * @throws CommandError if nft fails for a reason other than a rule
  */

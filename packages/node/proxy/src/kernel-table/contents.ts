@@ -10,11 +10,11 @@ export interface Element {
 export interface Chain {
   readonly name: SafeText;
   readonly rules: readonly SafeText[];
-  /** Several owners may use the chain, so it is never deleted. */
+  /** True if several Service ports or policies may use the chain, so it is never deleted. */
   readonly shared?: true;
 }
 
-/** A set with a single owner. It keeps its elements when the owner is updated. */
+/** An nftables set that belongs to one Service port or policy. It keeps its elements when that owner is updated. */
 export interface OwnSet {
   readonly name: SafeText;
   readonly declaration: SafeText;

@@ -22,7 +22,8 @@ export async function rememberedElements(
   if (sets.size === 0) return [];
   const family = table.startsWith('ip6 ') ? 'ip6' : 'ip';
   const text = await run('nft', ['-j', 'list', 'sets', family]);
-  const { nftables } = JSON.parse(text) as { readonly nftables: readonly { readonly set?: ListedSet }[] }; // see libnftables-json(5)
+  // The cast is safe, because libnftables-json(5) specifies this output format.
+  const { nftables } = JSON.parse(text) as { readonly nftables: readonly { readonly set?: ListedSet }[] };
   return nftables.flatMap(({ set }) => {
     if (set === undefined || `${set.family} ${set.table}` !== table || !sets.has(set.name)) return [];
     const elements = (set.elem ?? []).flatMap(({ elem }) => {

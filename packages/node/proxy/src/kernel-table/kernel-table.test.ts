@@ -87,7 +87,7 @@ test('deletes a flushed chain after a delay, unless it is in use again', async (
   assert.deepEqual(commands(), ['delete chain ip t two']);
 });
 
-test('contents that the kernel rejects are replaced by their fallback, and retried later', {
+test('nftables rules that the kernel rejects are replaced by their fallback rules, and retried later', {
   skip: namespacesMissing,
 }, async (t) => {
   const hosts = await makeTestHosts(t);

@@ -10,14 +10,17 @@ export interface KernelTableDeps {
   readonly run: RunCommand;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Counts suspected ruleset flushes. After each, the next `apply` checks the `canaryChain`. */
+  /**
+   * Returns the count of suspected nftables ruleset flushes. When it changes, the next `apply` checks that
+   * the table is still intact.
+   */
   readonly flushes?: () => number;
 }
 
 export interface KernelTableOptions extends KernelTableDeps {
-  /** With its family: `ip flotilla-services`. */
+  /** The nftables family and table name, such as `ip flotilla-services`. */
   readonly name: SafeText;
-  /** The table's definition without any owner's contents. */
+  /** The table's static definition, without the objects of any Service or policy. */
   readonly empty: SafeText;
 }
 
@@ -27,11 +30,17 @@ export interface KernelTableOptions extends KernelTableDeps {
  */
 export class KernelTable {
   readonly #options: KernelTableOptions;
-  /** The kernel's contents, by owner; undefined before the first write and after a failure. */
+  /**
+   * The nftables objects last written for each Service port or policy. Undefined before the first write and
+   * after a failure.
+   */
   #present: ReadonlyMap<string, Contents> | undefined;
-  /** Flushed chains, and when. Kernels before 6.2 briefly report an unused chain as in use. */
+  /**
+   * When each unused chain was flushed. It is deleted later, because kernels before 6.2 briefly report it as
+   * still in use.
+   */
   readonly #unused = new Map<SafeText, number>();
-  /** Contents that the kernel rejected, and when. */
+  /** The groups of nftables objects that the kernel rejected, with the error and its time. */
   readonly #rejected = new Map<Contents, { readonly error: Error; readonly atMs: number }>();
   #checkedMs = 0;
   #flushes = 0;
@@ -93,7 +102,7 @@ export class KernelTable {
         );
         return [];
       });
-      this.#present = undefined; // forces a full rewrite if the transaction fails
+      this.#present = undefined; // Forget the table's known state, so that a failed transaction leads to a full rewrite.
       await this.#nft([...whole, ...commands, ...remembered]);
     }
     this.#present = wanted;

@@ -164,7 +164,7 @@ test('without a cluster CIDR, pods keep their source address', { skip }, async (
   assert.equal(await podB.ask(service, 1), addresses.podB);
 });
 
-test('IPv6 pods are exempt from externalTrafficPolicy Local', { skip }, async (t) => {
+test('IPv6 pods reach remote endpoints through a node port despite externalTrafficPolicy Local', { skip }, async (t) => {
   const { plane, podB, neighbour } = await start(t);
   const insideTargets = [await neighbour.serve(addresses6.farPod, 'far')];
   await plane.apply([

@@ -18,11 +18,11 @@ export interface NftablesOptions extends ServicesTableOptions {
   readonly podRange6?: Subnet | undefined;
 }
 
-/** A rule's IP family, key and rendered nftables contents. */
+/** A Service rule's IP family and key, with the nftables elements, chains and sets rendered for it. */
 interface Place {
   readonly family: IpFamily;
   readonly key: string;
-  /** Undefined for a loopback address, which is served in userspace. */
+  /** The rule's nftables elements, chains and sets. Undefined for a loopback address, which is served in userspace. */
   readonly contents: Contents | undefined;
   readonly shared: ReturnType<typeof sharedContents>;
 }
@@ -34,7 +34,10 @@ export class NftablesDataPlane implements DataPlane {
   readonly #deps: NftablesDeps;
   readonly #options: NftablesOptions;
   readonly #tables = new Map<IpFamily, KernelTable>();
-  /** Cached by identity: the planner returns the same object until a rule changes. */
+  /**
+   * Caches each Service rule's rendered nftables objects by object identity: `RulePlanner` returns the same
+   * object until a rule changes.
+   */
   readonly #places = new WeakMap<Rule, Place>();
   readonly #staleFlows: StaleFlows;
   #timeoutsSet: Promise<void> | undefined;
@@ -63,7 +66,7 @@ export class NftablesDataPlane implements DataPlane {
     const failures: RuleFailure[] = [];
     for (const [family, table] of this.#tables) {
       const errors = await table.apply(wanted[family]).catch((error: unknown) => {
-        // A kernel without IPv6 must still serve IPv4.
+        // Report a failure of the IPv6 table per rule instead of throwing, so that a kernel without IPv6 still serves IPv4.
         if (family === 'IPv4' || !(error instanceof Error)) throw error;
         return new Map(Array.from(wanted[family].keys(), (key) => [key, error]));
       });

@@ -30,9 +30,10 @@ export function ruleContents(rule: Rule): Contents {
 }
 
 /**
- * Returns the contents that a rule shares with other rules of its Service, keyed by owner.
- * @param serviceRange the table treats its addresses as cluster IPs; those of additional
- *   ServiceCIDRs are listed individually
+ * Returns the nftables objects that a rule shares with other rules of its Service: session affinity sets and
+ * the cluster IP entry, each with a unique key.
+ * @param serviceRange the table treats its addresses as cluster IPs; those of additional ServiceCIDRs are
+ * listed individually
  */
 export function sharedContents(rule: Rule, serviceRange: Subnet | undefined): readonly (readonly [string, Contents])[] {
   const sets = affinitySets(rule).map((set) => [set.name, { ...nothing, sets: [set] }] as const);
@@ -40,7 +41,7 @@ export function sharedContents(rule: Rule, serviceRange: Subnet | undefined): re
   return [...sets, [`cluster IP ${rule.address}`, { ...nothing, elements: [{ set: safe`cluster-ips`, key: rule.address }] }]];
 }
 
-/** `10.96.0.17 . tcp . 80` */
+/** The nftables map key for a Service address, protocol and port, such as `10.96.0.17 . tcp . 80`. */
 function frontendKey({ address, protocol, port }: Rule): SafeText {
   return safe`${address} . ${protocolWords[protocol]} . ${port}`;
 }

@@ -9,11 +9,14 @@ const protocols = ['tcp', 'udp', 'sctp'] as const;
 
 export const servicesTable = 'flotilla-services';
 
-/** First slot of the endpoints for in-cluster clients, above all slots for external clients. */
+/**
+ * Endpoints are numbered in the nftables endpoint maps. Those for in-cluster clients start at this index,
+ * above all those for external clients.
+ */
 export const insideSlot = 65_536;
 
 export interface ServicesTableOptions {
-  /** If undefined, only the host itself counts as an in-cluster client. */
+  /** The cluster CIDR, which identifies pods as in-cluster clients. If undefined, only the host itself counts as one. */
   readonly podRange: Subnet | undefined;
   readonly serviceRange: Subnet | undefined;
 }
@@ -29,7 +32,7 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
   const { table: ip, address } = familyWords[family];
   const frontend = safe`${address} . inet_proto . inet_service`;
   const destination = safe`${ip} daddr . meta l4proto . th dport`;
-  // nft can type the port only after a protocol match.
+  // Match the protocol first, because nft cannot otherwise infer the data type of `ct original proto-dst`.
   const original = safe`meta l4proto { tcp, udp, sctp } ct original ${ip} daddr . meta l4proto . ct original proto-dst`;
   const ifRange = (range: Subnet | undefined, line: (range: Subnet) => SafeText) => (range === undefined ? [] : [line(range)]);
   const lines = [
@@ -46,8 +49,9 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     safe`map refused { type ${frontend} : verdict; }`,
     safe`map masqueraded { type ${frontend} : verdict; }`,
     safe`set guarded { type ${frontend}; }`,
-    // One per protocol. For `meta l4proto` in the key of an interval set, nft 1.0.6 emits a byte swap of a single byte, which current kernels
-    // reject. `ip6 nexthdr` is no substitute: it stops at the first extension header.
+    // Use one set of allowed source ranges per protocol. For `meta l4proto` in the key of an interval set,
+    // nft 1.0.6 emits a byte swap of a single byte, which current kernels reject. `ip6 nexthdr` is no
+    // substitute: it stops at the first extension header.
     ...protocols.map(
       (protocol) => safe`set admitted-${protocol} { type ${address} . inet_service . ${address}; flags interval; }`,
     ),
@@ -97,7 +101,8 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     // the client directly.
     safe`chain masquerade-all { masquerade fully-random; }`,
     safe`chain masquerade-host { fib saddr type local masquerade fully-random; }`,
-    // Without the pod CIDR, any client but the host may be a pod, whose address a network plugin needs for its policies.
+    // Without a cluster CIDR, masquerade only the host. Any other client may be a pod, whose source address a
+    // CNI plugin needs for NetworkPolicies.
     podRange === undefined
       ? safe`chain masquerade-non-pods { goto masquerade-host; }`
       : safe`chain masquerade-non-pods { ${ip} saddr != ${podRange} goto masquerade-all; }`,
@@ -105,8 +110,8 @@ export function renderServicesTable(family: IpFamily, { podRange, serviceRange }
     safe`type nat hook postrouting priority 100;`,
     safe`ct status & dnat == 0 return`,
     safe`${original} . ${ip} saddr . ${ip} daddr @hairpins goto masquerade-all`,
-    // The built-in runtime routes each pod's veth only through this host, so replies always return
-    // here and the client IP can be preserved.
+    // Do not masquerade traffic to local pods. The built-in runtime routes each pod's veth only through this
+    // host, so replies always return here.
     safe`oifname "${podLinks}" return`,
     safe`${original} vmap @masqueraded`,
     safe`ct original ${ip} daddr @cluster-ips goto masquerade-non-pods`,

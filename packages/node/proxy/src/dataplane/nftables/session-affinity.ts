@@ -60,7 +60,10 @@ function setName(rule: Rule, target: Target): SafeText {
   return safe`${prefixOf(rule, rule.clusterAddress)}/${safeName(target.ip)}/${target.port}`;
 }
 
-/** The timeout is part of the name, because that of an existing set cannot be changed. */
+/**
+ * The name prefix of session affinity sets and chains. It includes the timeout, because an existing set's
+ * timeout cannot be changed.
+ */
 function prefixOf(rule: Rule, { ip, port }: Target): SafeText {
   return safe`sticky/${secondsOf(rule)}/${protocolWords[rule.protocol]}/${safeName(ip)}/${port}`;
 }

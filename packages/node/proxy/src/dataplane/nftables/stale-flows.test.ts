@@ -13,7 +13,7 @@ udp      17 9 src=192.0.2.7 dst=192.0.2.1 sport=4002 dport=30053 [UNREPLIED] src
 udp      17 9 src=192.0.2.7 dst=192.0.2.1 sport=4002 dport=123 src=192.0.2.1 dst=192.0.2.7 sport=123 dport=4002 mark=0 use=1
 `;
 
-test('reports flows to removed endpoints and untranslated flows as stale, without duplicates', () => {
+test('selects UDP conntrack entries for deletion, once each, if they lead to a removed endpoint or missed DNAT', () => {
   const targets = [target('10.244.1.2', 5353)];
   const rules = [
     testRule('10.96.0.10', 53, targets, { protocol: 'UDP' }),

@@ -27,8 +27,9 @@ export class StaleFlows {
   }
 
   /**
-   * Deletes the flows to endpoints that no longer serve.
-   * @param flushes see `KernelTableDeps`; a flush leaves untranslated flows
+   * Deletes the UDP conntrack entries that lead to endpoints that no longer serve.
+   * @param flushes the count of suspected nftables ruleset flushes; a change forces a scan, because a flush
+   * leaves entries that missed DNAT
    */
   async end(rules: readonly Rule[], flushes = 0): Promise<void> {
     const udp = rules.filter(({ protocol }) => protocol === 'UDP');
@@ -44,7 +45,7 @@ export class StaleFlows {
       }
     } catch (error) {
       this.#available = !(error instanceof CommandError && error.missing);
-      this.#before = []; // so that the next sync tries again
+      this.#before = []; // Forget the previous rules, so that the next sync retries the conntrack cleanup.
       this.#log.warn(
         { detail: errorMessage(error) },
         'failed to delete conntrack entries, so UDP flows to removed endpoints last until they expire; check that conntrack is installed',
@@ -58,7 +59,7 @@ export class StaleFlows {
     try {
       await this.#run('conntrack', ['-D', '-p', 'udp', ...original, ...reply]);
     } catch (error) {
-      // conntrack fails if the flow has expired since it was listed.
+      // Ignore the error that conntrack reports if the entry has expired since it was listed.
       if (!errorMessage(error).includes(' 0 flow entries')) throw error;
     }
   }
@@ -78,8 +79,8 @@ export function parseFlows(text: string): readonly Flow[] {
 }
 
 /**
- * Returns the stale flows, one per frontend and endpoint. An untranslated flow is stale as soon as
- * its Service has a serving endpoint.
+ * Returns the UDP conntrack entries to delete, one per Service address and endpoint. An entry that missed
+ * DNAT is included as soon as its Service has a serving endpoint.
  */
 export function staleFlows(flows: readonly Flow[], rules: readonly Rule[]): readonly Flow[] {
   const serving = new Map(rules.filter((rule) => rule.serving.size > 0).map((rule) => [ruleKey(rule), rule.serving]));

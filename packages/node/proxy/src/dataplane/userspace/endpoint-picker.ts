@@ -14,7 +14,7 @@ export class TargetPicker {
   #targets: readonly Target[] = [];
   #next = 0;
   #affinityMs: number | undefined;
-  /** By client IP, least recently used first. */
+  /** The session affinity entries by client IP, least recently used first. */
   readonly #affinities = new Map<string, Affinity>();
 
   constructor(clock: Clock, random: Random) {

@@ -14,7 +14,8 @@ export interface UserspaceDeps extends ClaimDeps, Pick<PortDeps, 'allows'> {
 }
 
 /**
- * Adds a local route for the Service CIDR, unless it is loopback, and claims the CIDR.
+ * Opens the userspace data plane. Adds a local route for the Service CIDR, unless it is loopback, and
+ * requests the lock that lets one proxy per host serve that CIDR.
  * @throws CommandError without permission to set routes
  * @throws ConfigError if the addresses cannot be bound
  */

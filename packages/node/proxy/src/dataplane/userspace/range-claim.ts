@@ -69,7 +69,10 @@ export class RangeClaim {
     this.#onHeld();
   }
 
-  /** Call after closing the Service listeners, so that the next holder can bind them. */
+  /**
+   * Releases the lock on the Service CIDR. Call it after closing the Service listeners, so that the next
+   * proxy can bind their addresses.
+   */
   close(): void {
     this.#closed = true;
     this.#cancelRetry();

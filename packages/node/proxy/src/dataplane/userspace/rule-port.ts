@@ -1,7 +1,7 @@
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { Flow, Rule } from '../../plan/rule.js';
 
-/** The sockets that serve one rule. */
+/** The sockets that serve one Service address, protocol and port. */
 export interface RulePort {
   /**
    * Updates the sockets to a new version of the rule, which has the same key.

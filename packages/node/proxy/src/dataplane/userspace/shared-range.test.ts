@@ -34,7 +34,7 @@ async function ask(host: string, port: number): Promise<string> {
   return String(data);
 }
 
-/** Retries until the test runner's timeout. */
+/** Connects repeatedly until the server responds, and returns the response. Only the test timeout limits the retries. */
 async function askUntilAnswered(host: string, port: number): Promise<string> {
   for (;;) {
     try {

@@ -27,7 +27,7 @@ export class TcpPort implements RulePort {
     this.#rule = rule;
     this.#picker.update(rule.targets, rule.affinityMs);
     for (const [connection, target] of this.#connections) if (!rule.known.has(target)) connection.reset();
-    // The address is local, so without a listener the kernel refuses connections.
+    // Without endpoints, stop listening: the address is local, so the kernel then refuses connections.
     if (rule.targets.length === 0) await this.close();
     else if (this.#server === undefined) this.#server = await this.#listen(rule);
   }
@@ -35,7 +35,7 @@ export class TcpPort implements RulePort {
   close(): Promise<void> {
     const server = this.#server;
     this.#server = undefined;
-    // Not awaited: listening stops immediately, but the callback waits for the last connection.
+    // Do not wait for the callback of `close`: listening stops immediately, but the callback waits for the last connection.
     server?.close();
     return Promise.resolve();
   }
@@ -66,7 +66,8 @@ export class TcpPort implements RulePort {
       return;
     }
     client.setKeepAlive(true, keepAliveDelayMs);
-    client.on('error', () => {}); // the client may disconnect while we dial; `#serve` checks `destroyed`
+    // Ignore client errors while connecting to an endpoint: `#serve` checks `client.destroyed` afterwards.
+    client.on('error', () => {});
     this.#connecting.add(client);
     this.#serve(client)
       .catch((error) => {

@@ -22,7 +22,7 @@ interface Session {
 export class UdpPort implements RulePort {
   readonly #deps: PortDeps;
   readonly #picker: TargetPicker;
-  /** By `address port` of the client, least recently used first. */
+  /** The UDP sessions by client address and port, least recently used first. */
   readonly #sessions = new Map<string, Session>();
   #socket: Socket | undefined;
   #cancelSweep: Cancel | undefined;
@@ -79,7 +79,10 @@ export class UdpPort implements RulePort {
     else session.early.push(datagram);
   }
 
-  /** Either side keeps a session alive: some clients subscribe once and then only listen. */
+  /**
+   * Resets a session's idle time. Datagrams in both directions count, because some clients subscribe once and
+   * then only listen.
+   */
   #use(client: string, session: Session): void {
     session.seenMs = this.#deps.clock.monotonicMs();
     this.#sessions.delete(client);
@@ -94,7 +97,9 @@ export class UdpPort implements RulePort {
     const client = `${from.address} ${from.port}`;
     const upstream = createSocket(isIPv6(target.ip) ? 'udp6' : 'udp4');
     const session: Session = { target: targetKey(target), upstream, early: [], seenMs: 0 };
-    upstream.on('error', () => this.#end(client, session)); // ICMP unreachable: the next datagram picks an endpoint again
+    // After an error such as ICMP unreachable, end the session, so that the next datagram picks an endpoint
+    // again.
+    upstream.on('error', () => this.#end(client, session));
     upstream.on('message', (answer) => {
       this.#use(client, session);
       this.#socket?.send(answer, from.port, from.address);
@@ -122,7 +127,7 @@ export class UdpPort implements RulePort {
     try {
       session.upstream.close();
     } catch {
-      // Already closed: an error event may come twice.
+      // The upstream socket is already closed, because its error event may fire twice.
     }
   }
 

@@ -71,7 +71,7 @@ test('reports rules that cannot be served, and serves the others', async (t) => 
   assert.equal(await clients.ask(service, 18_026), 'fine');
 });
 
-test('rules whose endpoints lead back to them are reported and not served', async (t) => {
+test('Service addresses whose endpoints form a forwarding loop are reported and not served', async (t) => {
   const { plane, servers, clients } = await start(t);
   const failures = await plane.apply([
     testRule(service, 18_031, [target(service, 18_032)]),

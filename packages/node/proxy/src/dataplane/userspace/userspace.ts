@@ -10,8 +10,8 @@ import { UdpPort } from './udp-port.js';
 
 export interface UserspaceOptions extends PortDeps {
   /**
-   * Whether this process may bind the addresses that all nodes on a host share, which is all of
-   * them except node ports.
+   * The lock that decides which proxy on a host listens on the Service addresses that its nodes share. Only
+   * node ports do not need it.
    */
   readonly claim: Pick<RangeClaim, 'held' | 'close'>;
   readonly reason?: string | undefined;
