@@ -13,7 +13,7 @@ export class CompiledOnce<Compiled> {
     this.#compile = compile;
   }
 
-  /** @param object a stored object, with its UID and resourceVersion */
+  /** Returns the cached compilation of a stored object, or compiles it. The object must have a UID and a resourceVersion. */
   of(object: KubernetesObject): Compiled {
     const { uid = '', resourceVersion = '' } = object.metadata;
     const known = this.#byUid.get(uid);

@@ -18,7 +18,7 @@ export type Compiled =
   | {
       readonly source: string;
       readonly problem: string;
-      /** The expression type-checks, but program instantiation failed. */
+      /** Set if the expression passed type checking but could not be turned into an executable program. */
       readonly valueless?: true;
     };
 
@@ -29,7 +29,10 @@ export class OutOfBudgetError extends Error {
   }
 }
 
-/** @param results the allowed result types; if empty, any type is allowed */
+/**
+ * Compiles a CEL expression, and returns its program or its compilation error.
+ * @param results the allowed result types; if empty, any type is allowed
+ */
 export function compileExpression(
   source: string,
   variables: ReadonlyMap<string, CelType>,
@@ -65,7 +68,8 @@ export type Outcome = { readonly value: Value } | { readonly error: string };
 export function evaluate(compiled: Compiled, activation: Activation, budget: CostBudget, memo: AccessMemo): Promise<Outcome> {
   if ('problem' in compiled) return Promise.resolve({ error: `compilation error: ${compiled.problem}` });
   return memo.settle(() => {
-    // An evaluation that is retried after a pending authorization check is charged only once.
+    // Charge the cost budget only after the evaluation completes, so that one that restarts after an
+    // asynchronous authorization check is charged once.
     let cost = 0;
     const outcome = outcomeOf(compiled.program, activation, (units) => {
       cost = units;

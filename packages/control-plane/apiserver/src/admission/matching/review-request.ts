@@ -31,7 +31,8 @@ interface ReviewResource {
 }
 
 /**
- * @param shown the version that the webhook or policy matched: the request's, or an equivalent one
+ * Builds the `request` attributes that webhooks and CEL expressions receive.
+ * @param shown the resource version that the rule matched: the requested API version, or an equivalent one
  */
 export function reviewRequest(request: AdmissionRequest, shown: Definition): ReviewRequest {
   const { definition, subresource, name, operation, user, dryRun } = request;

@@ -1,7 +1,7 @@
 import type { Definition, RuleWithOperations } from '@flotilla/api';
 import type { AdmissionRequest } from '../admission.js';
 
-/** A rule of a webhook or a policy; those of policies may name objects. */
+/** A resource rule of an admission webhook or policy. Only policy rules can have `resourceNames`. */
 export interface MatchRule extends RuleWithOperations {
   readonly resourceNames?: readonly string[];
 }
@@ -22,7 +22,8 @@ export function matchRules(
   if (matchPolicy !== 'Equivalent') return undefined;
   const equivalents = definitions.filter((other) => other !== definition && other.storagePath === definition.storagePath);
   for (const rule of rules) {
-    // A rule keeps guarding a custom resource after its version is no longer served.
+    // Also consider CRD versions that are no longer served, so that a rule for such a version still matches
+    // the custom resource.
     const unserved = (rule.apiVersions ?? []).flatMap(
       (version) => definition.unservedVersion?.(`${definition.group}/${version}`) ?? [],
     );

@@ -26,7 +26,10 @@ export async function namespaceMatches(
   return matchesLabelSelector(selector, labelsOf(found));
 }
 
-/** @throws StatusError NotFound */
+/**
+ * Reads the request's Namespace from the cache, or on a miss from the store.
+ * @throws StatusError NotFound
+ */
 export async function namespaceOf(request: AdmissionRequest, reads: AdmissionReads): Promise<KubernetesObject> {
   const name = request.definition.storagePath === 'namespaces' ? request.name : request.namespace;
   const cached = (await reads.cached(namespaces)).get('', name);
@@ -48,6 +51,6 @@ function isEmpty(selector: LabelSelector | undefined): boolean {
 }
 
 function labelsOf(object: Labelled | undefined): Readonly<Record<string, string>> {
-  // Decoding checked that labels are strings.
+  // The cast is safe, because decoding checked that label values are strings.
   return (object?.metadata?.labels ?? {}) as Readonly<Record<string, string>>;
 }

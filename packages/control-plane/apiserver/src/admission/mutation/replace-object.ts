@@ -28,10 +28,11 @@ export async function replaceObject(
   const own = kind === undefined ? shown : { ...kind, model: kind.kind };
   // CONNECT options have no schema. Their handler validates them.
   const decoded = request.operation === 'CONNECT' ? patched : decodeObject(own, patched, { fieldValidation }).object;
-  // `decoded` has the kind of `shown`.
+  // The cast is safe, because `decoded` is an API object of the matched kind.
   const changed = kind === undefined ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded;
   if (equalJson(changed, object)) return false;
-  replaceFields(object, changed as Draft<KubernetesObject>); // not shared, so it may be mutated
+  // The cast to a mutable type is safe, because nothing else refers to `changed`.
+  replaceFields(object, changed as Draft<KubernetesObject>);
   if (kind === undefined && request.operation !== 'CONNECT') applyDefaults(definition, object);
   return true;
 }
@@ -39,5 +40,6 @@ export async function replaceObject(
 /** Replaces the fields in place, because callers hold a reference to the object. */
 function replaceFields(target: Draft<KubernetesObject>, source: object): void {
   for (const key of Object.keys(target)) Reflect.deleteProperty(target, key);
-  for (const [key, value] of Object.entries(source)) setMember(target as Record<string, unknown>, key, value); // a JSON object
+  // The cast is safe, because `target` is a plain JSON object.
+  for (const [key, value] of Object.entries(source)) setMember(target as Record<string, unknown>, key, value);
 }

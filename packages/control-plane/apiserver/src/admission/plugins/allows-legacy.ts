@@ -2,7 +2,7 @@ import { keepsLegacy, type LegacyBehavior, legacyAnnotation, legacyWarning } fro
 import type { AdmissionAttributes, AdmissionReads } from '../admission.js';
 
 /**
- * Whether the cluster keeps a legacy behavior that the request depends on. If so, the client is
+ * Whether this cluster retains an earlier release's behavior that allows the request. If so, the client is
  * warned and the audit event is annotated.
  */
 export async function allowsLegacy(

@@ -3,7 +3,6 @@ import { after, before, describe, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { failure, type Loose, pod, Registries } from '../../testing/registries.js';
 
-/** Admission plugins for storage, ingress and runtime classes. */
 describe('admission plugins for storage, ingress and runtime classes', () => {
   const registries = new Registries();
   const client = registries.at();

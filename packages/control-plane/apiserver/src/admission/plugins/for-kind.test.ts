@@ -4,7 +4,7 @@ import { resourceTypes } from '@flotilla/api';
 import type { AdmissionRequest } from '../admission.js';
 import { forKind } from './for-kind.js';
 
-test('forKind handles only the listed writes of its resource', () => {
+test('a plugin built with forKind handles only the listed operations and subresources of its resource', () => {
   const plugin = forKind(resourceTypes.pods, { name: 'Example', on: ['CREATE', 'UPDATE resize'] });
   for (const [group, plural, operation, subresource, expected] of [
     ['', 'pods', 'CREATE', '', true],

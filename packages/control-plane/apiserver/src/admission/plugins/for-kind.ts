@@ -1,7 +1,10 @@
 import type { Draft, KubernetesObject, ResourceType } from '@flotilla/api';
 import type { AdmissionAttributes, AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../admission.js';
 
-/** An operation, and its subresource if any. Only writes whose body has the resource's own kind. */
+/**
+ * An operation that a plugin handles, with its subresource if any. Only subresources whose request body has
+ * the parent resource's kind are allowed.
+ */
 type Write = 'CREATE' | 'UPDATE' | `UPDATE ${'status' | 'resize' | 'approval' | 'ephemeralcontainers'}`;
 
 export interface TypedRequest<Incoming, Stored = Incoming | undefined> extends AdmissionAttributes {
@@ -29,6 +32,6 @@ export function forKind<T extends KubernetesObject, W extends Write>(
     definition.plural === plural &&
     definition.group === group &&
     writes.includes(subresource === '' ? operation : `${operation} ${subresource}`);
-  // The chain calls a plugin only for the requests that it handles, whose objects are of type T.
+  // The cast is safe, because the admission chain calls a plugin only for requests that it handles, whose objects have type T.
   return { ...plugin, handles } as unknown as AdmissionPlugin;
 }

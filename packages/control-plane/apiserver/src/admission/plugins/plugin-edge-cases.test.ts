@@ -39,7 +39,7 @@ async function admit(plugin: AdmissionPlugin, particulars: object, reads: Loose)
   return warnings;
 }
 
-test('NamespaceLifecycle does not trust the cache for 30 s after it has admitted a deletion', async () => {
+test('NamespaceLifecycle reads a namespace from the store instead of the cache for 30 s after admitting its deletion', async () => {
   const clock = new ManualClock();
   const plugin = namespaceLifecycle(clock);
   const reads = cacheOf([{ metadata: {} }], { live: async () => ({ metadata: {}, status: { phase: 'Terminating' } }) });
@@ -49,7 +49,7 @@ test('NamespaceLifecycle does not trust the cache for 30 s after it has admitted
   await admit(plugin, { object: pod('p') }, reads);
 });
 
-test('LimitRanger syncs an empty cache to find a new LimitRange, at most once in 30 s', async () => {
+test('if no LimitRange is cached, LimitRanger waits for the watch cache to catch up, at most once in 30 s', async () => {
   const plugin = limitRanger(new ManualClock());
   const ranges: Loose[] = [];
   const range = { spec: { limits: [{ type: 'Container', default: { cpu: '1' } }] } };
@@ -59,7 +59,7 @@ test('LimitRanger syncs an empty cache to find a new LimitRange, at most once in
   await admit(plugin, { object: pod('p') }, cacheOf([], { synchronize: assert.fail }));
 });
 
-test('AlwaysPullImages covers image volumes', async () => {
+test('AlwaysPullImages sets the pullPolicy of image volumes to Always', async () => {
   const object: Loose = pod('p', { spec: { volumes: [{ name: 'v', image: { reference: 'private', pullPolicy: 'Never' } }] } });
   await admit(alwaysPullImages(), { object }, {});
   assert.equal(object.spec.volumes[0].image.pullPolicy, 'Always');
@@ -86,7 +86,7 @@ test('CertificateSigning requires the permission to sign for any change of the c
   await admit(certificateSigning(nobody), { old, object: old }, {});
 });
 
-test('PodSecurity warns of labels on an exempt namespace, and not of pods with an exempt runtime class', async () => {
+test('PodSecurity warns about an enforce label on an exempt namespace, but not about existing pods with an exempt RuntimeClass', async () => {
   const defaults = podSecurityPolicyOf({}).policy;
   const plugin = podSecurity({ defaults, exemptNamespaces: ['exempt'], exemptUsernames: [], exemptRuntimeClasses: ['kata'] });
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };

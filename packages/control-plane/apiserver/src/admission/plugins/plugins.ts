@@ -189,7 +189,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
     boundPodNomination(),
     resizedResources(),
     ...chosen.filter((plugin) => !isQuota(plugin)),
-    // After the webhooks and policies, so that none of them can change the requester.
+    // Runs after the webhooks and policies, so that none of them can change the user recorded in a CSR.
     certificateRequester(),
     rbacEscalation(options.authorizer),
     checkExpressions(),

@@ -32,7 +32,7 @@ export const templateHolders: ReadonlySet<string> = new Set(Object.keys(template
 /** Returns the pod itself, or the pod template of a workload. */
 export function podPartsOf(storagePath: string, object: object | undefined): PodParts | undefined {
   if (object === undefined) return undefined;
-  // The storage path determines the type.
+  // The casts are safe, because `storagePath` identifies the object's kind.
   return storagePath === 'pods' ? (object as PodParts) : templatePlaces[storagePath]?.read(object as Templated);
 }
 

@@ -43,11 +43,12 @@ function governed({ object, old }: AdmissionRequest) {
 
 /** Returns the image volumes on create, and none on update because volumes are immutable. */
 function imageVolumes({ object, old }: AdmissionRequest) {
-  const volumes = old === undefined ? ((object as Draft<Pod>).spec?.volumes ?? []) : []; // handles() admits only pods
+  // The cast is safe, because this plugin handles only pods.
+  const volumes = old === undefined ? ((object as Draft<Pod>).spec?.volumes ?? []) : [];
   return volumes.flatMap(({ image }, i) => (image === undefined ? [] : [{ image, path: `spec.volumes[${i}].image` }]));
 }
 
 function containersOf(pod: object | undefined) {
-  const spec = (pod as Draft<Pod> | undefined)?.spec; // handles() admits only pods
+  const spec = (pod as Draft<Pod> | undefined)?.spec; // The cast is safe, because this plugin handles only pods.
   return lists.flatMap((list) => (spec?.[list] ?? []).map((container, i) => ({ container, path: `spec.${list}[${i}]` })));
 }

@@ -21,7 +21,7 @@ describe('admission of pods that are bound to a node', () => {
   const nominate = (name: string) =>
     client.patch(kinds.pods, name, { status: { nominatedNodeName: 'n' } }, { subresource: 'status' });
 
-  test("binding copies the node's zone and region, and clears the nomination", async () => {
+  test("binding copies the node's zone and region labels to the pod, and clears nominatedNodeName", async () => {
     const metadata = { name: 'bound', labels: { 'topology.kubernetes.io/zone': 'wrong' } };
     await client.create(kinds.pods, { ...pod('bound'), metadata });
     await nominate('bound');
@@ -31,11 +31,11 @@ describe('admission of pods that are bound to a node', () => {
     assert.deepEqual([bound.metadata.labels, bound.status.nominatedNodeName], [topology, undefined]);
   });
 
-  test('a pod that is created on a node gets its zone and region', async () => {
+  test('a pod created with spec.nodeName gets the zone and region labels of that node', async () => {
     assert.deepEqual((await client.create(kinds.pods, onNode('direct'))).metadata.labels, topology);
   });
 
-  test('a bound pod can be nominated only in a cluster that keeps the legacy behavior', async () => {
+  test('setting nominatedNodeName on a bound pod is rejected, unless the cluster has the annotation for that legacy behavior', async () => {
     await client.create(kinds.pods, onNode('late'));
     assert.match(await failure(nominate('late')), /^422 Invalid: .*may not be set on pods that are already bound/);
     const annotations = { [legacyAnnotation(nominateBoundPod)]: 'true' };

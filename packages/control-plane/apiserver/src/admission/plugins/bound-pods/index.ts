@@ -27,7 +27,7 @@ export function nodeDeclaredFeatureValidator(): AdmissionPlugin {
   });
 }
 
-/** Rejects a nomination of a bound pod, which would mislead autoscalers. Always enabled. */
+/** Rejects setting `status.nominatedNodeName` on a bound pod, which would mislead autoscalers. Always enabled. */
 export function boundPodNomination(): AdmissionPlugin {
   return forKind(resourceTypes.pods, {
     name: 'BoundPodNomination',

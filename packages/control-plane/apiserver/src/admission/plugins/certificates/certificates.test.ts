@@ -223,7 +223,7 @@ test('status.certificate may have explanatory text between its blocks', () => {
   assert.equal(certificatesProblem(`${serverPair.cert}\nIssuer: CN=test-ca\n${serverPair.cert}`), undefined);
 });
 
-test('a reinvoked webhook cannot change the requester', async () => {
+test('a reinvoked mutating webhook cannot change the spec.username of a CSR', async () => {
   const hook = await WebhookServer.start();
   hook.reset(() => patchOf({ op: 'add', path: '/spec/username', value: `user-${hook.reviews.length}` }));
   const webhooks = ['a', 'b'].map((name) => ({
@@ -237,7 +237,7 @@ test('a reinvoked webhook cannot change the requester', async () => {
   const configurations = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
   try {
     await server.call(configurations, { method: 'POST', body: { metadata: { name: 'rename' }, webhooks } });
-    await server.call(configurations); // waits for the watch cache
+    await server.call(configurations); // Listing waits until the watch cache has the new webhook configuration.
     const { json } = await server.call(signers, {
       ...as('signer-of-one'),
       method: 'POST',

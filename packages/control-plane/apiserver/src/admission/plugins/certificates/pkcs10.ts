@@ -4,11 +4,11 @@ const sequence = 0x30;
 const objectIdentifier = 0x06;
 const bitString = 0x03;
 const bmpString = 0x1e;
-/** UTF8String, NumericString, PrintableString, T61String and IA5String. */
+/** The ASN.1 tags of UTF8String, NumericString, PrintableString, T61String and IA5String. */
 const asciiCompatibleStrings: ReadonlySet<number> = new Set([0x0c, 0x12, 0x13, 0x14, 0x16]);
-/** 2.5.4.10, organizationName. */
+/** The OID 2.5.4.10 (organizationName), DER-encoded in hex. */
 const organizationName = '55040a';
-/** 2.5.4.3, commonName. */
+/** The OID 2.5.4.3 (commonName), DER-encoded in hex. */
 const commonName = '550403';
 
 /** The digest of each signature algorithm, by OID. RSA-PSS, rare in CSRs, is not supported. */
@@ -90,7 +90,10 @@ function identifierOf(element: Element | undefined): string {
   return bytes.toString('hex');
 }
 
-/** Decodes a name. Unknown types are rejected, because TLS might read another name from them. */
+/**
+ * Decodes the value of a subject attribute. Unknown ASN.1 string types are rejected, because the TLS library
+ * might decode them to a different user or group.
+ */
 function textOf({ tag, content }: Element): string {
   if (asciiCompatibleStrings.has(tag)) return content.toString('utf8');
   if (tag === bmpString && content.length % 2 === 0) return Buffer.from(content).swap16().toString('utf16le');

@@ -5,7 +5,7 @@ import { forKind } from '../for-kind.js';
 import { refused } from '../rejection.js';
 import { isAuthorizedForSigner } from './signing-request.js';
 
-/** Changing the certificate or the conditions of a request needs `sign` on its signer. */
+/** Changing a CSR's `status.certificate` or conditions requires the `sign` verb on its signer. */
 export function certificateSigning(authorizer: Authorizer): AdmissionPlugin {
   return forKind(resourceTypes.certificateSigningRequests, {
     name: 'CertificateSigning',

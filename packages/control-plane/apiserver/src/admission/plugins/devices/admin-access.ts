@@ -28,7 +28,7 @@ export function deviceAdminAccess(): AdmissionPlugin {
         (operation === 'UPDATE' && plural === 'resourceclaims' && subresource === 'status')),
 
     async validate({ definition, operation, object, old, namespace, name }, reads) {
-      const claim = object as KubernetesObject; // set on create and update
+      const claim = object as KubernetesObject; // The cast is safe, because creates and updates always have an object.
       const field = operation === 'CREATE' ? wantedAt(claim) : grantedAt(claim);
       if (field === undefined || (old !== undefined && grantedAt(old) !== undefined)) return;
       const found = (await reads.cached(namespaces)).get('', namespace) ?? (await reads.live(namespaces, '', namespace));
@@ -43,7 +43,7 @@ function refused(field: string): FieldError {
 }
 
 function wantedAt(object: KubernetesObject): string | undefined {
-  // handles() admits only these kinds.
+  // The cast is safe, because this plugin handles only ResourceClaims and ResourceClaimTemplates.
   const { spec } = object as ResourceClaim | ResourceClaimTemplate;
   const requests: readonly Request[] = ('spec' in spec ? spec.spec.devices : spec.devices)?.requests ?? [];
   const index = requests.findIndex(({ exactly }) => exactly?.adminAccess === true);

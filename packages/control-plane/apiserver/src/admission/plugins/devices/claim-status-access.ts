@@ -50,7 +50,7 @@ function neededPermissions({
     const requirement = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${verb}"`;
     needed.push({ field: 'status.allocation', subresource: 'binding', namespace: '', name: '', verbs: [verb], requirement });
   }
-  // Deallocating a claim drops the status of all its devices.
+  // Deallocation needs no per-driver permission, although it drops the status of all the claim's devices.
   if (after.allocation === undefined) return needed;
   const verbs = [...(runsOnAllocatedNode(user, after) ? [`associated-node:${verb}`] : []), `arbitrary-node:${verb}`];
   const requirement = `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(' ')}]"`;

@@ -48,7 +48,7 @@ export function deviceSelectors(): AdmissionPlugin {
       (operation === 'CREATE' || operation === 'UPDATE') && subresource === '' && readerOf(definition) !== undefined,
 
     validate({ definition, object, old, name }) {
-      // The object has passed validation.
+      // The cast is safe, because the object has passed validation.
       const selectors = readerOf(definition)?.(object as KubernetesObject) ?? [];
       if (old !== undefined && equalJson(selectors, readerOf(definition)?.(old))) return;
       const errors = selectors.flatMap(([selector, field]) => problemsOf(selector, `${field}.cel.expression`));
@@ -76,7 +76,8 @@ function placed(selectors: readonly DeviceSelector[] = [], field: string): Place
 }
 
 /**
- * `attributes` and `capacity` are keyed by domain, then by the driver's name within that domain.
+ * The CEL type of `device` in a device selector. `attributes` and `capacity` are keyed by domain, then by the
+ * name within that domain.
  */
 const device = objectType('kubernetes.DRADevice', {
   driver: celTypes.string,

@@ -27,7 +27,6 @@ export function limitRanger(clock: Clock): AdmissionPlugin {
    * manifest often creates a namespace, its LimitRange and pods before the cache catches up.
    */
   async function rangesOf({ namespace, signal }: AdmissionRequest, reads: AdmissionReads): Promise<readonly LimitRange[]> {
-    // The queried resource determines the type.
     const cached = () => listCached(reads, limitRanges, namespace);
     const ranges = await cached();
     if (ranges.length > 0 || confirmedEmpty.has(namespace)) return ranges;
@@ -49,7 +48,7 @@ export function limitRanger(clock: Clock): AdmissionPlugin {
 
     async mutate(request, reads) {
       if (request.definition.storagePath !== 'pods' || request.operation !== 'CREATE') return;
-      const pod = request.object as Draft<Pod>; // the storage path is `pods`
+      const pod = request.object as Draft<Pod>; // The cast is safe, because the request is for a pod.
       for (const range of await rangesOf(request, reads)) applyLimitDefaults(pod, range);
     },
 
@@ -66,6 +65,7 @@ export function limitRanger(clock: Clock): AdmissionPlugin {
 
 function problemsOf(object: Draft<KubernetesObject> | undefined, storagePath: string, range: LimitRange): readonly string[] {
   return storagePath === 'pods'
-    ? podLimitProblems((object as Draft<Pod>).spec ?? {}, range) // the request's resource determines the type
-    : claimLimitProblems((object as Draft<PersistentVolumeClaim>).spec ?? {}, range); // handles() admits only pods and PVCs
+    ? podLimitProblems((object as Draft<Pod>).spec ?? {}, range) // The cast is safe: this branch handles pods.
+    : // The cast is safe: this branch handles PVCs.
+      claimLimitProblems((object as Draft<PersistentVolumeClaim>).spec ?? {}, range);
 }

@@ -15,7 +15,7 @@ describe('LimitRanger', () => {
     const namespace = `n${++last}`;
     await client.namespace(namespace);
     await client.create(kinds.limitRanges, { metadata: { name: 'range' }, spec: { limits } }, { namespace });
-    await client.list(kinds.limitRanges); // a list waits for the watch cache
+    await client.list(kinds.limitRanges); // Listing waits until the watch cache has the new LimitRange.
     return create(namespace);
   }
   const withContainers = (containers: Loose[], initContainers: Loose[] = []) =>
@@ -99,7 +99,7 @@ describe('LimitRanger', () => {
     for (const [i, spec] of [undefined, {}, { limits: null }, { limits: [] }].entries()) {
       await client.create(kinds.limitRanges, { metadata: { name: `range${i}` }, spec }, { namespace: 'empty' });
     }
-    await client.list(kinds.limitRanges); // a list waits for the watch cache
+    await client.list(kinds.limitRanges); // Listing waits until the watch cache has the new LimitRange.
     const { metadata } = await create(pod('p'))('empty');
     assert.equal(metadata.annotations, undefined);
   });

@@ -22,7 +22,7 @@ export function podLimitProblems(spec: Draft<PodSpec>, range: LimitRange): reado
   return (range.spec?.limits ?? []).flatMap((item) => {
     if (item.type === 'Container') {
       return containers.flatMap(({ resources }) =>
-        // Decoding has checked that the values are quantities.
+        // The casts are safe, because decoding checked that the values are quantities.
         itemProblems(item, { requests: (resources?.requests ?? {}) as Amounts, limits: (resources?.limits ?? {}) as Amounts }),
       );
     }
@@ -33,7 +33,8 @@ export function podLimitProblems(spec: Draft<PodSpec>, range: LimitRange): reado
 
 /** Returns a PVC's violations of the LimitRange. Only its requests are checked, not its limits. */
 export function claimLimitProblems(spec: Draft<PersistentVolumeClaimSpec>, range: LimitRange): readonly string[] {
-  const requests = (spec.resources?.requests ?? {}) as Amounts; // decoding checked the quantities
+  // The cast is safe, because decoding checked that the values are quantities.
+  const requests = (spec.resources?.requests ?? {}) as Amounts;
   const items = (range.spec?.limits ?? []).filter(({ type }) => type === 'PersistentVolumeClaim');
   return items.flatMap((item) => [
     ...entries(item.min).flatMap(([name, bound]) => minProblem(item.type, name, bound, { requests, limits: {} })),

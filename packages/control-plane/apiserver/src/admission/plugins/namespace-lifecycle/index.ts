@@ -33,7 +33,8 @@ async function checkExists(request: AdmissionRequest, reads: AdmissionReads, isC
   const { namespace: name } = request;
   const cached = isCacheStale ? undefined : (await reads.cached(namespaces)).get('', name);
   // On a cache miss, read the store: another API server may have just created the namespace.
-  const found = (cached ?? (await reads.live(namespaces, '', name))) as Namespace | undefined; // the queried resource determines the type
+  // The cast is safe, because both reads return a Namespace.
+  const found = (cached ?? (await reads.live(namespaces, '', name))) as Namespace | undefined;
   if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'namespaces' }, name);
   if (found.metadata.deletionTimestamp === undefined && found.status?.phase !== 'Terminating') return;
   const refusal = refused(request, `unable to create new content in namespace ${name} because it is being terminated`);

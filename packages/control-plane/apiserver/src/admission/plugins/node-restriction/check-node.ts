@@ -19,7 +19,7 @@ export function checkNode(request: AdmissionRequest, node: string): void {
   const shown = `node ${JSON.stringify(node)}`;
   if (name !== node) throw refused(request, `${shown} is not allowed to modify node ${JSON.stringify(name)}`);
   if (operation === 'DELETE') return;
-  // The request's resource determines the type.
+  // The cast is safe, because this check runs only for Node requests.
   const now = request.object as Draft<Node>;
   const old = request.old as Node | undefined;
   checkConfigSource(request, shown, now, old);

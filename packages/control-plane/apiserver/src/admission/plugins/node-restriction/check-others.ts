@@ -24,7 +24,7 @@ export function checkClaim(request: AdmissionRequest, node: string): void {
 }
 
 function fixed(object: AdmissionRequest['object'] | AdmissionRequest['old']): object {
-  // Only called for PVCs.
+  // The cast is safe, because this is called only for PVCs.
   const { metadata, status, ...rest } = object as Draft<PersistentVolumeClaim>;
   const { resourceVersion: _version, managedFields: _owners, ...meta } = metadata ?? {};
   const { capacity: _1, conditions: _2, allocatedResources: _3, allocatedResourceStatuses: _4, ...told } = status ?? {};
@@ -49,7 +49,7 @@ export function checkCsiNode(request: AdmissionRequest, node: string): void {
 export function checkResourceSlice(request: AdmissionRequest, node: string): void {
   const { operation, object, old } = request;
   if (operation === 'UPDATE') return;
-  // The request's resource determines the type.
+  // The cast is safe, because this check runs only for ResourceSlice requests.
   const slice = (operation === 'CREATE' ? object : old) as Draft<ResourceSlice> | undefined;
   if (slice?.spec?.nodeName === node) return;
   throw refused(request, `can only ${operation.toLowerCase()} ResourceSlice with the same NodeName as the requesting node`);
@@ -60,7 +60,7 @@ const kubeletSigners = ['kubernetes.io/kubelet-serving', 'kubernetes.io/kube-api
 /** A node requests kubelet certificates only in its own name. */
 export function checkSigningRequest(request: AdmissionRequest, node: string): void {
   if (request.operation !== 'CREATE') return;
-  // The request's resource determines the type.
+  // The cast is safe, because this check runs only for CertificateSigningRequests.
   const { spec } = request.object as Draft<CertificateSigningRequest>;
   if (!kubeletSigners.includes(spec?.signerName ?? '')) return;
   let commonNames: readonly string[];

@@ -37,7 +37,7 @@ async function checkObject(request: AdmissionRequest, node: string, reads: Admis
  * objects, because the Node authorizer would then grant access to them.
  */
 async function checkMirrorPod(request: AdmissionRequest, node: string, reads: AdmissionReads): Promise<void> {
-  const pod = request.object as Draft<Pod>; // the request's resource determines the type
+  const pod = request.object as Draft<Pod>; // The cast is safe, because this check runs only for pods.
   const shown = `node ${JSON.stringify(node)}`;
   if (!isMirror(pod)) {
     throw refused(request, `pod does not have "${mirrorAnnotation}" annotation, ${shown} can only create mirror pods`);
@@ -71,7 +71,7 @@ async function checkOwner(request: AdmissionRequest, pod: Draft<Pod>, node: stri
 
 function checkStatus(request: AdmissionRequest, node: string): void {
   const pod = request.object as Draft<Pod>;
-  const old = request.old as Pod; // both objects are set on a pod update
+  const old = request.old as Pod; // The cast is safe, because a pod update always has an old object.
   const shown = `node ${JSON.stringify(node)}`;
   if (nodeOf(old) !== node)
     throw refused(request, `${shown} can only update pod status for pods with spec.nodeName set to itself`);
@@ -95,5 +95,5 @@ async function checkEviction(request: AdmissionRequest, node: string, reads: Adm
 }
 
 function nodeOf(pod: object | undefined): string | undefined {
-  return (pod as Pod | undefined)?.spec.nodeName; // called only for requests on pods
+  return (pod as Pod | undefined)?.spec.nodeName; // The cast is safe, because this is called only for pods.
 }

@@ -26,7 +26,8 @@ export async function checkToken(
   authorizer: Authorizer,
 ): Promise<void> {
   if (request.operation !== 'CREATE' || request.subresource !== 'token') return;
-  const spec = (request.object as BoundToken | undefined)?.spec; // a TokenRequest
+  // The cast is safe, because the body of the `token` subresource is a TokenRequest.
+  const spec = (request.object as BoundToken | undefined)?.spec;
   const { apiVersion, kind, name = '', uid = '' } = spec?.boundObjectRef ?? {};
   if (apiVersion !== 'v1' || kind !== 'Pod' || name === '') {
     throw refused(request, 'node requested token not bound to a pod');
@@ -38,7 +39,7 @@ export async function checkToken(
     const why = 'The object might have been deleted and then recreated';
     throw refused(request, `the UID in the bound object reference (${uid}) does not match the UID in record. ${why}`);
   }
-  const pod = found as Pod; // the queried resource determines the type
+  const pod = found as Pod; // The cast is safe, because the object was read from `pods`.
   if (pod.spec.nodeName !== node) throw refused(request, 'node requested token bound to a pod scheduled on a different node');
   await checkAudience(request, { pod, audiences: spec?.audiences ?? [], reads, authorizer });
 }

@@ -9,7 +9,7 @@ import { checkToken } from './check-token.js';
 
 type Check = (request: AdmissionRequest, node: string, reads: AdmissionReads, authorizer: Authorizer) => Promise<void> | void;
 
-/** By `group/resource`. */
+/** The check that restricts a kubelet's writes to each resource, keyed by `group/resource`. */
 const checks: ReadonlyMap<string, Check> = new Map<string, Check>([
   ['/pods', checkPod],
   ['/nodes', checkNode],

@@ -91,5 +91,5 @@ async function read<T extends KubernetesObject>(
 ): Promise<T | undefined> {
   if (name === '') return undefined;
   const found = (await reads.cached(resource)).get(namespace, name) ?? (await reads.live(resource, namespace, name));
-  return found as T | undefined; // the caller names the resource's type
+  return found as T | undefined; // The cast is unchecked: the caller must pass the type of the resource.
 }

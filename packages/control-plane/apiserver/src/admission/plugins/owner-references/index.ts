@@ -25,7 +25,8 @@ export function ownerReferencesPermissionEnforcement(authorizer: Authorizer): Ad
         }
       }
       const blocking = newBlocking(owners, before);
-      // An administrator may also name an owner whose kind is aggregated, or not served yet.
+      // Skip the per-owner checks for a user who may update all finalizers. That user may also refer to an
+      // owner whose kind is aggregated, or not served yet.
       if (blocking.length === 0 || (await denial(authorizer, request, anyFinalizers)) === undefined) return;
       for (const owner of blocking) await checkBlocking(authorizer, request, reads, owner);
     },
@@ -33,7 +34,8 @@ export function ownerReferencesPermissionEnforcement(authorizer: Authorizer): Ad
 }
 
 function ownersOf(object: AdmissionRequest['object'] | AdmissionRequest['old']): readonly OwnerReference[] {
-  return (object?.metadata?.ownerReferences ?? []) as readonly OwnerReference[]; // the object has passed validation
+  // The cast is safe, because the object has passed validation.
+  return (object?.metadata?.ownerReferences ?? []) as readonly OwnerReference[];
 }
 
 /** Returns the references that newly set `blockOwnerDeletion`. */

@@ -12,7 +12,7 @@ import { ownerReferencesPermissionEnforcement } from './index.js';
 const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'rs', uid: 'u1' };
 const blocking = { ...owner, blockOwnerDeletion: true };
 
-/** The plugin uses only the catalogue. */
+/** A stub of the storage reads. The plugin uses only `catalogue`, the list of served resources. */
 const reads: AdmissionReads = {
   catalogue: new LiveCatalogue(servedDefinitions),
   cached: () => Promise.reject(new Error('nothing is read')),

@@ -9,7 +9,10 @@ const annotation = 'scheduler.alpha.kubernetes.io/node-selector';
 
 /** Adds the namespace's node selector to new pods, and limits which labels they may select. */
 export function podNodeSelector(config: NodeSelectorConfig = new Map()): AdmissionPlugin {
-  /** @throws StatusError Forbidden when the pod contradicts the selector */
+  /**
+   * Returns the node selector of the pod's namespace, or the cluster default.
+   * @throws StatusError Forbidden if the pod's `nodeSelector` conflicts with it
+   */
   async function namespaceSelector(request: TypedRequest<Draft<Pod> | Pod>, reads: AdmissionReads): Promise<Labels> {
     const { namespace: name } = request;
     const namespace = await getObject(reads, resourceTypes.namespaces, '', name);

@@ -4,7 +4,7 @@ import { kinds } from '@flotilla/api';
 import { legacyAnnotation, legacyNamespace, resizeAddsResources } from '../../../requests/legacy-behaviors.js';
 import { failure, Registries } from '../../../testing/registries.js';
 
-test('a resize adds only CPU and memory to a container without limits, except in an upgraded cluster', async (t) => {
+test('a resize that adds a resource other than CPU or memory is rejected, unless an upgraded cluster retains that legacy behavior', async (t) => {
   const registries = new Registries();
   t.after(() => registries.close());
   const client = registries.at();

@@ -11,7 +11,7 @@ export function resizedResources(): AdmissionPlugin {
     on: ['UPDATE resize'],
 
     async validate(request, reads) {
-      // Both are validated pods, with the same containers in the same order.
+      // Containers are compared by index: validation ensures that the old and new pod list them in the same order.
       const { spec } = request.object;
       const { spec: before } = request.old;
       const errors = [

@@ -15,7 +15,7 @@ export function warningsOnPods(namespace: string, level: LevelVersion, found: It
   const checked = pods.slice(0, checkedPodsMax);
   const namesByReason = new Map<string, string[]>();
   for (const pod of checked) {
-    // The caller passes pods.
+    // The cast is safe, because the caller passes only pods.
     const reason = violationReasons(podSecurityViolations(level, pod as object));
     if (reason !== '') namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), pod.metadata.name ?? '']);
   }

@@ -66,7 +66,7 @@ function hasExemptRuntimeClass(storagePath: string, object: object | undefined, 
 
 async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads, config?: PodSecurityConfig): Promise<void> {
   const { object, old, notes } = request;
-  // The request's resource determines the type.
+  // The cast is safe, because the request is for a Namespace.
   const labels = (object as Draft<Namespace>).metadata?.labels ?? {};
   const { policy, errors } = podSecurityPolicyOf(labels, config?.defaults);
   const before = podSecurityPolicyOf(old?.metadata.labels, config?.defaults);
@@ -105,7 +105,8 @@ async function checkPod(request: AdmissionRequest, reads: AdmissionReads, defaul
     if (enforces) notes?.annotate(enforcedPolicy, 'privileged:latest');
     return;
   }
-  if (enforces && old !== undefined && !isSignificantUpdate(object as Draft<KubernetesObject>, old)) return; // `object` is always set on update
+  // The cast is safe, because an update always has an object.
+  if (enforces && old !== undefined && !isSignificantUpdate(object as Draft<KubernetesObject>, old)) return;
   const pod = podPartsOf(definition.storagePath, object);
   if (pod === undefined) return;
   if (errors.length > 0) {

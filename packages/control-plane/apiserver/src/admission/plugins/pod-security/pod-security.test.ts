@@ -13,7 +13,7 @@ describe('PodSecurity', () => {
     await client.namespace();
     const labels = { [label('enforce')]: 'baseline', [label('audit')]: 'baseline', [label('warn')]: 'baseline' };
     await client.create(kinds.namespaces, { metadata: { name: 'safe', labels } });
-    await client.list(kinds.namespaces); // a list waits for the watch cache
+    await client.list(kinds.namespaces); // Listing waits until the watch cache has the namespace.
   });
   after(() => registries.close());
 

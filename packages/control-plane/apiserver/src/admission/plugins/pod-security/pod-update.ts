@@ -3,7 +3,7 @@ import type { Container, Draft, KubernetesObject, Pod } from '@flotilla/api';
 /** Whether a pod update changes an image or a container list, and so needs a new check. */
 export function isSignificantUpdate(object: Draft<KubernetesObject>, before: KubernetesObject): boolean {
   const pod = object as Draft<Pod>;
-  const old = before as Pod; // callers pass pods
+  const old = before as Pod; // The cast is safe, because callers pass only pods.
   const changed = (container: Draft<Container>, previous: { readonly image?: string | undefined } | undefined) =>
     previous === undefined || container.image !== previous.image;
   for (const name of ['containers', 'initContainers'] as const) {

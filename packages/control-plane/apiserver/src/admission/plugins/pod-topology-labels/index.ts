@@ -15,7 +15,8 @@ export function podTopologyLabels(): AdmissionPlugin {
       operation === 'CREATE' && definition.storagePath === 'pods' && (subresource === '' || subresource === 'binding'),
 
     async mutate({ object }, reads) {
-      const draft = object as Draft<Pod> & Draft<Binding>; // handles() admits only Pods and Bindings
+      // The cast is safe, because this plugin handles only Pods and Bindings.
+      const draft = object as Draft<Pod> & Draft<Binding>;
       const nodeName = draft.target?.kind === 'Node' ? draft.target.name : draft.spec?.nodeName;
       if (nodeName === undefined) return;
       const { labels = {} } = (await reads.cached(nodes)).get('', nodeName)?.metadata ?? {};

@@ -26,10 +26,10 @@ export function priority(): AdmissionPlugin {
         if (!systemPriorityClasses.has(request.name)) return;
         throw refused(request, 'this is a system priority class and cannot be deleted');
       }
-      const wanted = request.object as Draft<PriorityClass>; // the request is for a PriorityClass
+      const wanted = request.object as Draft<PriorityClass>; // The cast is safe, because the request is for a PriorityClass.
       if (wanted.globalDefault !== true) return;
       for (const object of (await reads.cached(priorityClasses)).list()) {
-        // The queried resource determines the type.
+        // The cast is safe, because the object was read from `priorityclasses`.
         const { metadata, globalDefault } = object as PriorityClass;
         if (globalDefault !== true || metadata.name === wanted.metadata?.name) continue;
         throw refused(request, `PriorityClass ${metadata.name} is already marked as default. Only one default can exist`);
@@ -39,7 +39,7 @@ export function priority(): AdmissionPlugin {
     async mutate(request, reads) {
       const { object, old, definition } = request;
       if (definition.storagePath !== 'pods') return;
-      const pod = object as Draft<Pod>; // the storage path is `pods`
+      const pod = object as Draft<Pod>; // The cast is safe, because the request is for a pod.
       pod.spec ??= {};
       const { spec } = pod;
       if (old !== undefined) return keepPriority(spec, (old as Pod).spec);
@@ -75,7 +75,7 @@ type Resolved = Class & { readonly className: string };
 
 async function classOf(className: string, reads: AdmissionReads): Promise<Resolved | undefined> {
   const cached = (await reads.cached(priorityClasses)).get('', className);
-  // The queried resource determines the type.
+  // The cast is safe, because the object was read from `priorityclasses`.
   const found = (cached ?? (await reads.live(priorityClasses, '', className))) as PriorityClass | undefined;
   // System priority classes resolve even before their objects have been bootstrapped.
   const { value = systemPriorityClasses.get(className), preemptionPolicy } = found ?? {};
@@ -88,7 +88,7 @@ async function classOf(className: string, reads: AdmissionReads): Promise<Resolv
 async function defaultClass(reads: AdmissionReads): Promise<Resolved> {
   let lowest: Resolved = { className: '', value: 0 };
   for (const object of (await reads.cached(priorityClasses)).list()) {
-    // The queried resource determines the type.
+    // The cast is safe, because the object was read from `priorityclasses`.
     const { metadata, value, globalDefault, preemptionPolicy } = object as PriorityClass;
     if (globalDefault !== true || (lowest.className !== '' && value >= lowest.value)) continue;
     lowest = { className: metadata.name ?? '', value, ...(preemptionPolicy === undefined ? {} : { preemptionPolicy }) };

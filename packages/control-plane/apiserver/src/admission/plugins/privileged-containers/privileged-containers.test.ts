@@ -24,7 +24,8 @@ const rows: readonly (readonly [group: string, plural: string, object: object, r
 
 for (const [group, plural, object, refused] of rows) {
   test(`rejects ${refused.length} privileged containers in ${plural}`, () => {
-    const definition = definitionOf({ group, resource: plural }) as Definition; // every tested kind is built in
+    // The cast is safe, because every tested kind is built in.
+    const definition = definitionOf({ group, resource: plural }) as Definition;
     const plugin = privilegedContainers();
     // Fields that the plugin does not read are omitted.
     const request = {
