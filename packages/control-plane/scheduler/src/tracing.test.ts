@@ -4,7 +4,7 @@ import { makeNode, makePod } from '@flotilla/scheduling/testing';
 import { recordingTracer } from '@flotilla/tracing/testing';
 import { SimulatedCluster } from './testing/simulated-cluster.js';
 
-test("each attempt adds a span to the pod's trace, with the node or the failure reason", async (t) => {
+test("each scheduling attempt adds a span to the pod's trace, with the chosen node or the failure reason", async (t) => {
   const { tracer, spans } = recordingTracer();
   const cluster = new SimulatedCluster(1, undefined, undefined, tracer);
   t.after(() => cluster.stop());

@@ -70,7 +70,7 @@ for (const storageClass of ['later', 'made']) {
     cluster.scheduler.nodeAppeared(makeNode('b'));
     cluster.storage.setClaim('shared', wants(storageClass));
     for (const node of ['a', 'b']) cluster.storage.setVolume(`disk-${node}`, volumeOn(node));
-    cluster.storage.request = async () => {}; // the informer is behind
+    cluster.storage.request = async () => {}; // drop volume binding writes, as if the informer had not seen them yet
     cluster.create(user('one', 'shared'), user('two', 'shared'));
     await turns();
     assert.deepEqual(cluster.scheduler.cache.nodes.map(({ podCount }) => podCount).sort(), [0, 2]);
@@ -88,7 +88,7 @@ test('a pod is not bound if its volume was provisioned where its node cannot rea
   assert.equal(cluster.failures[0]?.message, `pv "far" node affinity doesn't match node "a"`);
 });
 
-test('a pod is requeued at once if its volume loses the reservation', async (context) => {
+test("a pod's binding fails immediately if its chosen volume is no longer reserved for its claim", async (context) => {
   const cluster = await start(context);
   cluster.storage.setClaim('data', wants('later'));
   cluster.storage.setVolume('disk', volumeOn('a'));

@@ -42,7 +42,8 @@ export class Alarms {
   async lower(type: AlarmType): Promise<boolean> {
     const memberId = this.#member.id;
     try {
-      await this.#member.linearizable(); // the alarm may be committed but not yet applied here
+      // Catch up first, because the alarm may be committed but not yet applied on this member.
+      await this.#member.linearizable();
       if (!this.isUp(type)) return true;
       await this.#member.propose(encodeCommand({ alarm: { action: 'deactivate', memberId, type } }));
       this.#log.info({ alarm: type, member: formatId(memberId) }, 'disarmed alarm');

@@ -25,7 +25,7 @@ test('parses the auto-compaction flags as etcd does', () => {
   assert.throws(() => parseAutoCompaction('periodic', 'soon'), /want a duration/);
 });
 
-test('periodic compaction keeps the history of its retention', async () => {
+test('periodic compaction keeps the revisions written within the retention period', async () => {
   const clock = new ManualClock();
   const member = new LoneMember();
   const stop = startAutoCompaction(member, { mode: 'periodic', retentionMs: 1_000 }, clock, silentLogger);

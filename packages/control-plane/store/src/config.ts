@@ -99,10 +99,10 @@ export interface StoreConfig {
 }
 
 interface TracingConfig {
-  /** `host:port` of a collector. */
+  /** The `host:port` of the OpenTelemetry collector that receives traces. */
   readonly address: string;
   readonly serviceName: string;
-  /** Empty to omit `service.instance.id`. */
+  /** The value of the `service.instance.id` trace attribute. If empty, the attribute is omitted. */
   readonly instanceId: string;
   readonly samplingRatePerMillion: number;
 }
@@ -259,7 +259,10 @@ function initialClusterOf({ name, initialAdvertisePeerUrls, initialCluster }: Ne
   return { cluster, own };
 }
 
-/** `n1=https://a:2380,n2=https://b:2380`; a name that repeats has several URLs. */
+/**
+ * Parses `--initial-cluster`, such as `n1=https://a:2380,n2=https://b:2380`. A repeated name gives that
+ * member several URLs.
+ */
 function parseInitialCluster(text: string): Map<string, string[]> {
   const cluster = new Map<string, string[]>();
   for (const part of splitList(text)) {

@@ -22,7 +22,7 @@ export async function canBeSpared(
   if (others.length < majority) return false;
   const hasRoom = (other: ClusterMember) =>
     ask(other, roomPath).then(
-      (answer) => (answer as Room).hasRoom, // the response of a Flotilla member
+      (answer) => (answer as Room).hasRoom, // The cast is safe, because every member responds with a `Room` at this path.
       () => false,
     );
   const answers = await Promise.all(others.map(hasRoom));

@@ -1,6 +1,6 @@
 import { ConfigError, type IgnoredSetting, parseFeatureGates } from '@flotilla/process';
 
-/** The other server feature gates of etcd 3.6. */
+/** The server feature gates of etcd 3.6 that are accepted but have no effect. */
 const withoutEffect = [
   ...['AllAlpha', 'AllBeta', 'CompactHashCheck', 'LeaseCheckpoint', 'LeaseCheckpointPersist', 'SetMemberLocalAddr'],
   ...['StopGRPCServiceOnDefrag', 'TxnModeWriteWithSharedBuffer'],

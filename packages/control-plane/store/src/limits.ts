@@ -45,7 +45,7 @@ export const logBytesFloor = 16_777_216;
  * syncs.
  */
 export const segmentsInLog = 8;
-/** Maximum size of the reusable buffer for encoding WAL records; more than a batch under load. */
+/** Maximum size of the reusable buffer for encoding WAL records. It is larger than a typical batch under load. */
 export const recordBytesKept = 1_048_576;
 
 /** Applied state is flushed to the database when it reaches this size or this age. */
@@ -65,13 +65,14 @@ export const pageEntriesMax = 4_096;
  */
 export const unflushedBytesCeiling = 67_108_864;
 /**
- * Size of the reserve file, which is released when the disk is full. The alarm and the rest of a
- * batch are small, but reopening LevelDB afterwards writes its memtables out as tables.
+ * Size of the ballast file that is deleted to free space when the disk is full. The NOSPACE alarm and the
+ * rest of the current batch need little of it; most is for reopening LevelDB, which writes its memtables out
+ * as tables.
  */
 export const reserveFileBytes = 16_777_216;
 /**
- * Free space required to reopen LevelDB after a failed write: it writes out up to two memtables of
- * 4 MiB each. Smaller than the reserve, because the WAL uses part of that first.
+ * Free space required to reopen LevelDB after a failed write: it writes out up to two memtables of 4 MiB
+ * each. This is less than `reserveFileBytes`, because the WAL uses part of the freed reserve first.
  */
 export const reopenBytesMin = 10_485_760;
 /** Pause between attempts to write to a full disk. */
@@ -114,21 +115,22 @@ export const requestTimeoutMs = 5_000;
 /** Interval between checks of the database size and the free disk space. */
 export const databaseBytesPeriodMs = 10_000;
 /**
- * Free space is checked early once WAL writes since the last check reach this fraction of it. Every
- * WAL byte is written again to LevelDB's log, to a table and, on compaction, to a merged table.
+ * Free disk space is checked ahead of schedule once WAL writes since the last check reach this fraction of
+ * the free space. The fraction is small because each WAL byte is written again to LevelDB's log, to a table
+ * and, on compaction, to a merged table.
  */
 export const spaceCheckFraction = 1 / 8;
-/** Minimum WAL bytes written between two early checks. */
+/** Minimum number of bytes written to the WAL before free disk space is checked ahead of schedule. */
 export const spaceCheckBytesMin = 1_048_576;
 /**
- * Bounds of the free space at which NOSPACE is raised. It must fit the alarm, the log entries of
- * the commands that free space, and the tables written by the resulting compaction.
+ * Upper and lower bounds of the free space threshold for the NOSPACE alarm. The remaining space must fit the
+ * alarm, the log entries of the commands that free space, and the tables written by the resulting compaction.
  */
 export const freeBytesCeiling = 67_108_864;
 export const freeBytesFloor = 33_554_432;
 /**
- * A NOSPACE alarm caused by the disk is disarmed at this multiple of the threshold, so that it does
- * not flap.
+ * A NOSPACE alarm for low disk space is disarmed once free space reaches this multiple of its threshold, so
+ * that it does not flap.
  */
 export const freeAgainFactor = 1.5;
 /** Retry delay for disarming the NOSPACE alarm. */

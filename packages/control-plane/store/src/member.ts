@@ -7,7 +7,7 @@ import type { AbortSignalLike, Cancel } from '@flotilla/base';
  * `S` is the replicated state machine: `MvccStore` in production, a simpler one in tests.
  */
 export interface Member<S extends StateMachine<unknown>> {
-  /** 64-bit, never zero; the same after every restart. */
+  /** The 64-bit member ID. It is never zero, and does not change across restarts. */
   readonly id: bigint;
   readonly clusterId: bigint;
   readonly name: string;
@@ -63,7 +63,7 @@ export interface Leadership {
 }
 
 export interface MemberStatus {
-  /** 0n if no leader is known. */
+  /** The leader's member ID, or 0n if no leader is known. */
   readonly leader: bigint;
   readonly isLearner: boolean;
   readonly raftTerm: number;
@@ -111,7 +111,7 @@ export type BackendPage = readonly (readonly [key: Uint8Array, value: Uint8Array
  */
 export interface Backend {
   get(key: Uint8Array): Uint8Array | undefined;
-  /** In key order, `from` ≤ key < `to`, as of the call. */
+  /** Iterates in key order over the entries with `from` ≤ key < `to`. Writes made after the call are not visible. */
   pages(from: Uint8Array, to: Uint8Array): AsyncIterable<BackendPage>;
   /**
    * Writes atomically. The backend takes ownership of the arrays: do not modify them afterwards.
@@ -119,7 +119,7 @@ export interface Backend {
   write(changes: readonly BackendChange[]): void;
 }
 
-/** `value: undefined` deletes. */
+/** A write to one backend key. An undefined `value` deletes the key. */
 export interface BackendChange {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;

@@ -31,7 +31,7 @@ export async function runStore(config: StoreConfig, context: DaemonContext): Pro
   const failed = new Promise<never>((_resolve, reject) => {
     onFatal = reject;
   });
-  failed.catch(() => {}); // the caller awaits it in a race
+  failed.catch(() => {}); // prevents an unhandled rejection before the caller awaits `failed`
   const openMachine = (backend: Parameters<typeof MvccStore.open>[0]) =>
     MvccStore.open(backend, { defer: (work) => void setImmediate(work) });
   let space: SpaceWatch | undefined;
@@ -99,7 +99,7 @@ function watchSpace(
 
 /**
  * Starts auto-compaction, corruption checks and scheduled snapshots.
- * @returns stops them and the disk space checks
+ * @returns a function that stops them, and the disk space checks too
  */
 function startBackground(
   { autoCompaction, snapshotSchedule, corruptionCheck }: StoreConfig,

@@ -90,7 +90,7 @@ export class SimulatedCluster {
   delete(name: string): void {
     const pod = this.pods.get(name);
     if (pod === undefined) return;
-    this.#deliverEvent(name); // events of one object keep their order
+    this.#deliverEvent(name); // deliver the pod's pending binding event before its deletion, as a watch would
     this.pods.delete(name);
     if ((pod.spec.nodeName ?? '') === '') this.scheduler.podVanished(pod);
     else this.scheduler.placedPodVanished(pod);
@@ -109,7 +109,7 @@ export class SimulatedCluster {
     return counts;
   }
 
-  /** Waits until no pod is active or assumed. */
+  /** Waits until the scheduler is idle: no pod is in the active queue or waiting for its binding to be confirmed. */
   async settle(): Promise<void> {
     for (let quiet = 0; quiet < 3; ) {
       await new Promise((resolve) => setImmediate(resolve));

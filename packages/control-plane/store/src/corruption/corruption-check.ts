@@ -5,7 +5,7 @@ import type { ClusterMember, Member } from '../member.js';
 import { formatId } from '../node/ids.js';
 import { findCorrupt, type MemberHash } from './find-corrupt.js';
 
-/** The peer endpoint for KV hashes. Using the peer listener requires no user and no client URL. */
+/** The path at which a member serves its KV hash. It is on the peer listener, so callers need no etcd user or client URL. */
 export const hashPath = '/members/hashkv';
 
 export interface CorruptionCheckOptions {
@@ -102,7 +102,8 @@ async function askAll(
   const answers = others.map(async (other): Promise<MemberHash[]> => {
     try {
       const answer = await ask(other, `${hashPath}?revision=${revision}`);
-      return [{ ...(answer as HashResult), memberId: other.id }]; // the peer's `answerHash` returns this type
+      // The cast is safe, because the peer builds its response with `answerHash`.
+      return [{ ...(answer as HashResult), memberId: other.id }];
     } catch (error) {
       log.warn({ peer: formatId(other.id), revision, reason: errorMessage(error) }, 'cannot fetch hash from remote peer');
       return [];

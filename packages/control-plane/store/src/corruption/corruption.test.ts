@@ -109,7 +109,7 @@ test('a corrupt member is detected, blocks writes cluster-wide, and fails its in
   await eventually(async () => assert.ok((await leader.metric('etcd_server_proposals_applied_total')) > 20));
   const victim = members.find((member) => member !== leader) as MemberProcess;
   await eventually(async () => assert.equal(await victim.get('k19'), 'value-19'));
-  await victim.stop('SIGTERM'); // flushes all applied state
+  await victim.stop('SIGTERM'); // a graceful stop flushes all applied state to the database
   await falsify(victim.dataDir, 'value-7', 'false-7');
   victim.start();
   const id = await eventually(async () => {

@@ -10,7 +10,7 @@ export interface MemberHash {
 export interface Comparison {
   /** The leader's hash, at the revision that was requested from all members. */
   readonly own: MemberHash;
-  /** Excludes members that did not respond or have not reached the revision. */
+  /** The other members' KV hashes. Members that did not respond or have not reached the revision are omitted. */
   readonly peers: readonly MemberHash[];
   /** The leader's revisions after all peers responded. No healthy member can be ahead of them. */
   readonly later: { readonly revision: number; readonly compactRevision: number };

@@ -38,7 +38,10 @@ export class AttributePublisher {
     this.#log = log;
   }
 
-  /** Call whenever a leader becomes known. */
+  /**
+   * Proposes this member's name and client URLs if the membership has other values. Call it whenever a leader
+   * becomes known.
+   */
   publish(): void {
     const { name, clientUrls } = this.#own;
     const known = this.#storage.membership.get(this.#id);
@@ -54,7 +57,8 @@ export class AttributePublisher {
 
   /** Applies a committed entry with any member's attributes. */
   apply(payload: Uint8Array): void {
-    const { id, name, clientUrls } = JSON.parse(Buffer.from(payload).toString()) as Published; // encoded by `publish`
+    // The cast is safe, because `publish` encoded this payload.
+    const { id, name, clientUrls } = JSON.parse(Buffer.from(payload).toString()) as Published;
     this.#storage.membership.published(parseId(id), name, clientUrls);
     this.#storage.membershipChanged = true;
   }

@@ -35,9 +35,7 @@ function flipBit(folder: string, text: string): string {
   throw new Error(`${text} is nowhere in ${folder}`);
 }
 
-/**
- * Stops the member with all its state in tables. LevelDB moves its log into tables on a restart.
- */
+/** Restarts and then stops the member, so that LevelDB has moved all its data from its log into table files. */
 async function restAsTables(member: MemberProcess): Promise<void> {
   await member.stop('SIGTERM');
   member.start();
@@ -45,7 +43,7 @@ async function restAsTables(member: MemberProcess): Promise<void> {
   await member.stop('SIGTERM');
 }
 
-/** Asserts that the victim has the same hash as the others, and votes again if it had stopped. */
+/** Asserts that the corrupted member has the same KV hash as the others, and has resumed voting if it had stopped. */
 async function assertHealed(members: readonly MemberProcess[], victim: MemberProcess): Promise<void> {
   const hashes = await eventually(async () => {
     const { header } = await victim.call('/v3/kv/range', { key: 'AA==' });

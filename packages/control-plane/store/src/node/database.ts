@@ -28,7 +28,7 @@ export type Change =
   | { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array }
   | { readonly type: 'del'; readonly key: Uint8Array };
 
-/** `from` ≤ key < `to` */
+/** A range of database keys that includes `from` and excludes `to`. */
 export interface KeyRange {
   readonly from: Uint8Array;
   readonly to: Uint8Array;

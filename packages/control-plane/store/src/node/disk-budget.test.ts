@@ -13,7 +13,7 @@ for (const [diskMiB, quotaMiB, logMiB, segmentMiB, memoryMiB, freeMiB] of [
   [64, 2_048, 16, 2, 8, 32],
   [100_000, 4, 16, 2, 8, 64],
 ] as const) {
-  test(`computes the budget for a disk of ${diskMiB} MiB with a quota of ${quotaMiB} MiB`, () => {
+  test(`computes the WAL and free space limits for a disk of ${diskMiB} MiB with a quota of ${quotaMiB} MiB`, () => {
     assert.deepEqual(diskBudget(diskMiB * mebibyte, quotaMiB * mebibyte), {
       logBytesMax: logMiB * mebibyte,
       segmentBytes: segmentMiB * mebibyte,

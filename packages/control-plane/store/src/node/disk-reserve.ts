@@ -30,7 +30,10 @@ export class DiskReserve {
     return this.#held;
   }
 
-  /** @returns false if the reserve is not held */
+  /**
+   * Deletes the reserve file to free its disk space.
+   * @returns false if there was no reserve file to delete
+   */
   async release(): Promise<boolean> {
     if (!this.#held) return false;
     this.#held = false;
@@ -59,7 +62,7 @@ export class DiskReserve {
       await file.sync();
       this.#held = true;
     } catch {
-      await this.#files.remove(fileName); // the disk is still full
+      await this.#files.remove(fileName); // the disk is still full, so delete the incomplete reserve file
     } finally {
       await file.close();
     }

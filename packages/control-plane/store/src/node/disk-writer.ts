@@ -34,7 +34,7 @@ export class DiskWriter {
     this.#options = options;
   }
 
-  /** True from a disk-full error until the reserve has been restored. */
+  /** True from a disk-full error until there is enough space to recreate the reserve file. */
   get full(): boolean {
     return this.#full;
   }
@@ -88,8 +88,9 @@ export class DiskWriter {
   }
 
   /**
-   * @returns true if the reserve was released; otherwise false, after the retry delay unless the
-   *   write is `asked`
+   * Handles a full disk by deleting the reserve file, or else by waiting for the retry delay. A write that a
+   * client is waiting for (`asked`) is not delayed.
+   * @returns true if the reserve file was deleted
    */
   async #makeRoom(kind: WriteKind, attempt: number): Promise<boolean> {
     const { reserve, log, onFull } = this.#options;
@@ -118,8 +119,8 @@ export class DiskWriter {
   }
 
   /**
-   * Called after a successful write to a full disk. Only restoring the reserve proves that there is
-   * space again, and that is tried at most once per `diskFullRetryMs`.
+   * Checks after a successful write whether the disk is no longer full. Only recreating the reserve file
+   * proves that, which is tried at most once per `diskFullRetryMs`.
    */
   async #recovered(): Promise<void> {
     const { reserve, clock, log } = this.#options;

@@ -44,7 +44,7 @@ interface DriverEvents {
   send(message: Message): void;
   /** Requests that a snapshot of the current database contents be sent. */
   sendSnapshot(message: SnapshotMessage): void;
-  /** A normal entry to apply. */
+  /** Applies a committed log entry that is not a membership change. */
   apply(entry: Entry): void;
   confChanged(change: ConfChange): void;
   /** All entries up to `index` have been applied. */
@@ -81,7 +81,7 @@ export class Driver<S extends StateMachine<unknown>> {
   #leader: NodeId = noNode;
   #leading = false;
   #snapshotRequests: SnapshotMessage[] = [];
-  /** The received state that belongs to the snapshot message last stepped into Raft. */
+  /** The snapshot data received from the leader, kept until Raft asks for that snapshot to be installed. */
   staged: StagedSnapshot | undefined;
 
   constructor(options: DriverOptions<S>) {
@@ -293,7 +293,7 @@ export class Driver<S extends StateMachine<unknown>> {
     this.#flushDue = false;
     if (flush || (compactTo ?? 0) > storage.flushed.index) await disk.run('state', () => storage.flush());
     if (this.#closed) return;
-    // At this point the database contents match `storage.flushed` exactly.
+    // Send the requested snapshots now, while the database contents match the metadata in `storage.flushed` exactly.
     for (const message of this.#snapshotRequests.splice(0)) this.#options.events.sendSnapshot(message);
     if (compactTo !== undefined) this.#compact(compactTo);
     if (storage.fenced && !raft.fenced) {
@@ -319,7 +319,7 @@ export class Driver<S extends StateMachine<unknown>> {
 
   #compact(index: number): void {
     const { raft, storage, log } = this.#options;
-    // A snapshot that arrived in the meantime replaces the log anyway.
+    // Skip the compaction if a snapshot has arrived in the meantime, because installing it replaces the whole log.
     if (raft.pendingSnapshot !== undefined || index > storage.flushed.index || index <= storage.logStart.index) return;
     storage.compact(raft.compact(index));
     log.info({ 'compact-index': index }, 'compacted Raft logs');

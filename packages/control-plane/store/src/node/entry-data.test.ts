@@ -21,7 +21,7 @@ test('encoded entries do not retain the memory of unrelated buffers', () => {
   let bytes = 0;
   for (let i = 0; i < 5_000; i++) {
     const data = encodeEntryData(entry(1_000));
-    Buffer.from('x'.repeat(3_000)); // simulates a request's garbage
+    Buffer.from('x'.repeat(3_000)); // a short-lived pooled buffer, like those that a request allocates
     memory.add(data.buffer);
     bytes += data.length;
   }

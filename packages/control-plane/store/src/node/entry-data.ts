@@ -13,7 +13,7 @@ export interface EntryData {
 
 const headerBytes = 17;
 
-/** The array index is the kind's number in the log. */
+/** The kinds of normal log entries. Each is stored in the log as its index in this array, so the order must not change. */
 const kinds = ['command', 'publish', 'relocate'] as const;
 
 export function encodeEntryData({ kind, proposer, id, payload }: EntryData): Uint8Array {

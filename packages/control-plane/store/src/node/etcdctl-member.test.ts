@@ -57,7 +57,7 @@ test('etcdctl member: adds, updates and removes a voter, whose process then exit
   await findLeader(members);
   const list = async () => JSON.parse(await etcdctl('member list -w json')).members as ListedMember[];
   const add = () => etcdctl(`member add n4 --peer-urls=http://${net}.4:2380`);
-  const added = await eventually(add); // refused while a member is not connected yet
+  const added = await eventually(add); // retry, because `member add` is rejected until all members are connected
   assert.match(added, /^Member +[0-9a-f]+ added to cluster +[0-9a-f]+\n\nETCD_NAME="n4"\n/);
   assert.match(added, /ETCD_INITIAL_CLUSTER_STATE="existing"/);
   await assert.rejects(add(), /Peer URLs already exists/);

@@ -19,7 +19,8 @@ export function encodeMessage(message: Message): Buffer {
   writer.id(message.from);
   writer.id(message.to);
   writer.number(message.term);
-  const codec = codecs[message.type] as Codec<Message['type']>; // the type of `codecs` matches codec to message
+  // The cast is safe, because `codecs` maps each message type to its own codec.
+  const codec = codecs[message.type] as Codec<Message['type']>;
   codec.write(writer, message);
   return writer.finish();
 }
@@ -39,7 +40,7 @@ function decodeMessage(reader: FrameReader): Message {
   const to = reader.id();
   const term = reader.number();
   const body = codecs[type].read(reader);
-  return { type, from, to, term, ...body } as Message; // the type of `codecs` matches body to type
+  return { type, from, to, term, ...body } as Message; // The cast is safe, because the codec for `type` decoded the body.
 }
 
 const none = { write() {}, read: () => ({}) };
@@ -158,7 +159,8 @@ const codecs: { readonly [Type in Message['type']]: Codec<Type> } = {
   },
 };
 
-const types = Object.keys(codecs) as Message['type'][]; // `codecs` has exactly one key per message type
+// The cast is safe, because `codecs` has exactly one key per message type.
+const types = Object.keys(codecs) as Message['type'][];
 
 function writeConf(writer: FrameWriter, conf: ConfState): void {
   for (const ids of [conf.voters, conf.votersOutgoing, conf.learners, conf.learnersNext]) {

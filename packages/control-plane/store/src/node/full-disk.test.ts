@@ -84,7 +84,8 @@ test('a cluster of three keeps writing with one full disk, and that member catch
   await eventually(async () => assert.match((await full.get('big-99')) ?? '', / x/), 40_000);
 });
 
-// The alarm leaves a quarter of the disk free, but LevelDB's compactions or another program can use that up.
+// Test recovery both with and without free space. NOSPACE is raised with a quarter of this disk still free,
+// but LevelDB's compactions or another program can use that up.
 for (const [name, net, isFilled] of [
   ['compaction and defrag free a small disk after NOSPACE', '127.21.38', false],
   ['compaction and defrag free a small disk that another program has filled after NOSPACE', '127.21.39', true],

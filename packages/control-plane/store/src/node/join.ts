@@ -54,5 +54,6 @@ function joiningOf(request: JoinRequest, cluster: DescribedCluster, url: string)
 }
 
 async function askMembers(url: string, tls: ReloadingTls | undefined): Promise<DescribedCluster> {
-  return (await getFromPeer(`${url}/members`, tls, dialTimeoutMs)) as DescribedCluster; // PeerListener's response
+  // The cast is safe, because `PeerListener` responds with this type at `/members`.
+  return (await getFromPeer(`${url}/members`, tls, dialTimeoutMs)) as DescribedCluster;
 }

@@ -3,7 +3,7 @@
  *
  * ```
  * 0x00 name               this member's metadata: identity, applied index, membership, vote, fence
- * 0x01 number u64         a mark of each of the last writes; see MarkedDatabase
+ * 0x01 number u64         sequence numbers of recent writes, to detect lost ones; see MarkedDatabase
  * 0x02 generation u32 key the applied state; installing a snapshot moves to the next generation
  * ```
  */

@@ -108,7 +108,7 @@ class LevelDatabase implements Database {
   }
 
   pages({ from, to }: KeyRange, snapshot?: DatabaseSnapshot): AsyncIterable<Page> {
-    // Callers pass only objects that `snapshot()` returned.
+    // The cast is safe, because callers pass only objects that `snapshot()` returned.
     const view = snapshot === undefined ? {} : { snapshot: snapshot as LevelSnapshot };
     return readAhead(this.#level.iterator({ gte: from, lt: to, highWaterMarkBytes: pageBytes, ...view }));
   }
@@ -148,7 +148,7 @@ class LevelDatabase implements Database {
   async #reopen(): Promise<void> {
     const { bavail, bsize } = await statfs(this.#folder);
     const level = this.#level as ClassicLevel;
-    // A failed open leaves the database closed, and without a description.
+    // Read LevelDB's list of live tables only if the database is open. An earlier failed reopen leaves it closed.
     const description = this.available ? level.getProperty('leveldb.sstables') : undefined;
     const abandoned = async (): Promise<TableFile[]> =>
       description === undefined ? [] : findAbandonedTables(this.#folder, description);
@@ -178,7 +178,7 @@ class LevelDatabase implements Database {
   async sizeBytes(): Promise<number> {
     let bytes = 0;
     for (const name of await readdir(this.#folder)) {
-      // A table may be deleted between readdir and stat.
+      // Tolerate a missing file, because LevelDB may delete a table between readdir and stat.
       bytes += await stat(join(this.#folder, name)).then(
         (found) => found.size,
         () => 0,

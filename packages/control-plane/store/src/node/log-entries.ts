@@ -43,7 +43,8 @@ export class LogEntries<S extends StateMachine<unknown>> {
   }
 
   command(payload: Uint8Array, signal?: AbortSignalLike): Promise<ReturnType<S['apply']>> {
-    return this.#propose('command', payload, signal) as Promise<ReturnType<S['apply']>>; // the result of `apply` for this command
+    // The cast is safe, because the proposal resolves with the state machine's `apply` result.
+    return this.#propose('command', payload, signal) as Promise<ReturnType<S['apply']>>;
   }
 
   async relocate(id: bigint, peerUrls: readonly string[]): Promise<void> {
@@ -76,7 +77,8 @@ export class LogEntries<S extends StateMachine<unknown>> {
 
   #relocated(payload: Uint8Array): void {
     const { storage, onRelocated } = this.#options;
-    const { id, peerUrls } = JSON.parse(Buffer.from(payload).toString()) as Relocation; // encoded by `relocate`
+    // The cast is safe, because `relocate` encoded this payload.
+    const { id, peerUrls } = JSON.parse(Buffer.from(payload).toString()) as Relocation;
     storage.membership.relocated(parseId(id), peerUrls);
     storage.membershipChanged = true;
     onRelocated();

@@ -2,15 +2,15 @@ import type { Change, Database, DatabaseSnapshot, KeyRange, Page } from './datab
 import { markKey } from './keys.js';
 
 /**
- * A mark is kept until this many more bytes are written: four times the size at which LevelDB
- * starts a new log file.
+ * A write's sequence number, stored to detect lost writes, is kept until this many more bytes are written.
+ * This is four times the size at which LevelDB starts a new log file.
  */
 const bytesMarked = 16_777_216;
 const noBytes = new Uint8Array(0);
 
 interface Mark {
   readonly number: number;
-  /** Size of the marked write. */
+  /** The size of the database write that has this sequence number. */
   readonly bytes: number;
 }
 
@@ -32,7 +32,7 @@ export class MarkedDatabase implements Database {
   private constructor(database: Database, numbers: readonly number[]) {
     this.#database = database;
     this.intact = numbers.every((number, i) => i === 0 || number === (numbers[i - 1] ?? 0) + 1);
-    // After a gap, the first write deletes the old marks, so that the gap is not detected again.
+    // If a write was lost, let the next write delete the old sequence numbers, so that the same gap is not reported again.
     this.#marks = numbers.map((number) => ({ number, bytes: this.intact ? 0 : bytesMarked }));
     this.#markedBytes = this.#marks.reduce((sum, { bytes }) => sum + bytes, 0);
     this.#last = numbers.at(-1) ?? 0;
@@ -77,8 +77,8 @@ export class MarkedDatabase implements Database {
     try {
       await this.write([]);
     } catch {
-      // After running out of space, LevelDB stops compacting and reports the error only to the next
-      // write. The write after that reopens the database.
+      // The compaction may have run out of space, which LevelDB reports only to the next write. Write again
+      // to reopen the database, then retry the compaction.
       await this.write([]);
       await this.#database.compact();
       await this.write([]);
@@ -107,7 +107,7 @@ export class MarkedDatabase implements Database {
     this.#markedBytes += bytes - old.reduce((sum, each) => sum + each.bytes, 0);
   }
 
-  /** Returns the oldest marks, which can be deleted once another `bytes` have been written. */
+  /** Returns the stored write sequence numbers that are old enough to delete once another `bytes` have been written. */
   #obsoleteMarks(bytes: number): readonly Mark[] {
     let left = this.#markedBytes + bytes;
     const kept = this.#marks.findIndex((mark) => {

@@ -47,7 +47,8 @@ export function readMetadata(database: Database): MemberMetadata | undefined {
   const vote = read(database, 'vote');
   const fence = read(database, 'fence');
   return {
-    identity: identity === undefined ? undefined : (JSON.parse(identity.toString()) as LogIdentity), // written by `identityChange`
+    // The cast is safe, because `identityChange` wrote this value.
+    identity: identity === undefined ? undefined : (JSON.parse(identity.toString()) as LogIdentity),
     applied: { index: applied.readDoubleBE(0), term: applied.readDoubleBE(8) },
     generation: applied.readUInt32BE(16),
     membership: Membership.decode(membership),

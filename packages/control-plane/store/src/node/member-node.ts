@@ -46,7 +46,7 @@ export interface MemberNodeOptions<S extends StateMachine<unknown>> {
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly snapshotCount: number;
-  /** See `DriverOptions`. */
+  /** The Raft log is compacted early when the WAL exceeds this size. */
   readonly logBytesMax: number;
   readonly unflushedBytesMax: number;
   /** Rejects membership changes that would put the quorum at risk. */
@@ -54,7 +54,7 @@ export interface MemberNodeOptions<S extends StateMachine<unknown>> {
   readonly requestBytesMax: number;
   readonly clock: Clock;
   readonly random: Random;
-  /** See `DriverOptions`. */
+  /** Runs `work` after all pending network input has been processed. Production uses setImmediate. */
   readonly defer: (work: () => void) => void;
   readonly log: Logger;
   /** The disk failed or an invariant was violated; the process must exit. */
@@ -98,7 +98,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     this.#raft = raft;
     this.#storage = storage;
     const timeoutMs = requestTimeoutMs + 2 * options.electionMs;
-    // The randomized timeout is at most twice the election timeout, and voting takes time too.
+    // Let requests wait long enough for an election: the randomized timeout of up to twice `electionMs`, plus the voting.
     const leaderWaitMs = 2.5 * options.electionMs;
     const firstId = BigInt(randomInt(random, 0, 2 ** 30)) << 32n;
     this.proposals = new Proposals(clock, { pendingMax: pendingProposalsMax, timeoutMs, leaderWaitMs }, firstId);
@@ -360,7 +360,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
     this.driver.staged = staged;
     const { term } = this.#raft;
     this.#runAndWake(() => this.#raft.step({ type: 'snapshot', from, to: this.id, term, snapshot: staged.meta }));
-    // Raft may ignore the snapshot if the log has caught up in the meantime.
+    // Discard the received snapshot if Raft ignored it, as it does when the log has caught up in the meantime.
     if (this.#raft.pendingSnapshot !== staged.meta) this.driver.staged = undefined;
   }
 

@@ -33,7 +33,7 @@ export class MemberStorage {
   /** The metadata as of when the storage was opened. */
   readonly metadata: MemberMetadata;
   membership: Membership;
-  /** Members or their attributes changed since the last flush. */
+  /** True if the members or their attributes have changed since the last flush. */
   membershipChanged = false;
   /** The state machine's applied index. The database may lag behind it. */
   applied: Applied;
@@ -125,12 +125,12 @@ export class MemberStorage {
     await dropOtherGenerations(this.database, generation);
   }
 
-  /** True while a fence on disk records that log entries were lost. */
+  /** True while the database holds a fence: a record that log entries were lost, which keeps this member from voting. */
   get fenced(): boolean {
     return this.#fence !== undefined;
   }
 
-  /** Removes the fence once the lost log entries have been recovered. */
+  /** Deletes the record of lost log entries that kept this member from voting. Call it once they have been recovered. */
   async liftFence(): Promise<void> {
     if (this.#fence === undefined) return;
     this.#fence = undefined;

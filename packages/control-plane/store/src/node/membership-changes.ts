@@ -22,7 +22,10 @@ interface ChangeContext {
  */
 export const inSyncPath = '/members/in-sync';
 
-/** Empty if the responding member is not the leader. */
+/**
+ * The response that says whether a learner has caught up with the leader. Empty if the responding member is
+ * not the leader.
+ */
 interface InSyncAnswer {
   readonly inSync?: boolean;
 }
@@ -77,6 +80,7 @@ export class MembershipChanges {
   }
 
   /**
+   * Transfers leadership to the member `target`.
    * @throws StoreError if this member is not the leader, or the target does not take over in time
    */
   async moveLeader(target: bigint, leadership: LeadershipWatch, clock: Clock, timeoutMs: number): Promise<void> {
@@ -93,7 +97,8 @@ export class MembershipChanges {
       const unsubscribe = leadership.subscribe(() => {
         if (leadership.leader !== target) return;
         cancelTimer();
-        queueMicrotask(() => unsubscribe()); // the listener may run before `subscribe` has returned
+        // Unsubscribe later, because this listener may run before `subscribe` has returned.
+        queueMicrotask(() => unsubscribe());
         resolve();
       });
     });
@@ -115,7 +120,8 @@ export class MembershipChanges {
     if (leader === undefined || leader.id === id) return false;
     // If the leader does not respond, assume that the learner is in sync.
     const asked = this.#ask(leader, `${inSyncPath}?id=${formatId(learner)}`).catch(() => ({}));
-    return ((await asked) as InSyncAnswer).inSync === false; // the leader's `answerInSync` returns this type
+    // The cast is safe, because the leader builds its response with `answerInSync`.
+    return ((await asked) as InSyncAnswer).inSync === false;
   }
 
   /**
@@ -127,7 +133,10 @@ export class MembershipChanges {
     return !change.steps.some(({ type, node }) => type === 'add-voter' && learners.includes(node) && this.#lagsBehind(node));
   }
 
-  /** Uses etcd's threshold of 90%. Always false on a non-leader, which tracks no progress. */
+  /**
+   * Whether the learner has replicated less than 90% of the committed log, etcd's threshold for promotion.
+   * Always false on a non-leader, which tracks no progress.
+   */
   #lagsBehind(learner: bigint): boolean {
     const { progress, committed } = this.#raft.status();
     return progress.size > 0 && (progress.get(learner)?.match ?? 0) < committed * 0.9;
@@ -151,5 +160,6 @@ export class MembershipChanges {
 }
 
 function decodeContext(context: Uint8Array): ChangeContext {
-  return JSON.parse(Buffer.from(context).toString()) as ChangeContext; // written by #propose
+  // The cast is safe, because `#propose` encoded this context.
+  return JSON.parse(Buffer.from(context).toString()) as ChangeContext;
 }

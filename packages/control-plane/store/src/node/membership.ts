@@ -16,7 +16,7 @@ interface StoredMembership {
   votersOutgoing: string[];
   learners: string[];
   learnersNext: string[];
-  /** Absent in data written by older versions. */
+  /** The IDs of members that were removed from the cluster. Absent in data written by older versions. */
   removed?: string[];
 }
 
@@ -70,7 +70,8 @@ export class Membership {
   }
 
   #add(id: bigint, context: Uint8Array): void {
-    const { peerUrls } = JSON.parse(Buffer.from(context).toString()) as AddedMember; // written by addMember
+    // The cast is safe, because `addMember` encoded this context.
+    const { peerUrls } = JSON.parse(Buffer.from(context).toString()) as AddedMember;
     this.#members.set(id, { id, name: '', peerUrls, clientUrls: [], isLearner: false });
   }
 
@@ -114,7 +115,8 @@ export class Membership {
   }
 
   static decode(bytes: Uint8Array): Membership {
-    const stored = JSON.parse(Buffer.from(bytes).toString()) as StoredMembership; // written by `encode`
+    // The cast is safe, because `encode` wrote these bytes.
+    const stored = JSON.parse(Buffer.from(bytes).toString()) as StoredMembership;
     const conf: ConfState = {
       voters: stored.voters.map(parseId),
       votersOutgoing: stored.votersOutgoing.map(parseId),

@@ -25,7 +25,7 @@ import { stateChange } from './state-storage.js';
 import { type OpenedLog, segmentName, WriteAheadLog } from './wal/write-ahead-log.js';
 
 export interface StorageParts {
-  /** Used only in error and log messages. */
+  /** The path of the data directory, used only in error and log messages. */
   readonly dataDir: string;
   readonly files: Files;
   readonly database: Database;
@@ -138,8 +138,8 @@ async function created(parts: StorageParts, bootstrap: Bootstrap): Promise<Opene
 
 /**
  * Creates the storage of a new member.
- * @param applied the entry that `pairs` is the state of; the log starts after it
- * @param pairs the backend's keys and values
+ * @param applied the last log entry that the initial state includes; the log starts after it
+ * @param pairs the keys and values of the initial state
  */
 export async function createStorage(
   { files, database }: Pick<StorageParts, 'files' | 'database'>,
@@ -185,7 +185,7 @@ async function fill(
   await database.write(changes);
 }
 
-/** Persists the repairs, if any, and returns the opened storage. */
+/** Writes the repairs from crash or corruption recovery to disk, if any, and returns the opened storage. */
 async function restart(
   parts: StorageParts,
   wal: WriteAheadLog,
@@ -201,7 +201,8 @@ async function restart(
     );
   }
   if (repaired) {
-    // Write the fence first: resetting the WAL removes the only other evidence of the lost entries.
+    // Record the loss of log entries (the fence) in the database first, because resetting the WAL erases the
+    // only other evidence.
     await database.write([
       ...[identityChange(identity), appliedChange(applied, generation), membershipChange(membership)],
       ...[voteChange(vote), fenceChange(fence)],
@@ -225,6 +226,7 @@ async function restart(
 }
 
 function isAlone({ memberId }: Identity, { membership }: MemberMetadata): boolean {
-  const known = membership.list(); // empty for a joined member, which recovers from the cluster
+  // An empty list means that this member joined an existing cluster, so it has peers to recover from.
+  const known = membership.list();
   return known.length > 0 && known.every((member) => member.id === memberId);
 }

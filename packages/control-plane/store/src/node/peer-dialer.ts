@@ -24,7 +24,9 @@ export function dialPeer(
     headers: identityHeaders(self, to),
     perMessageDeflate: false,
     handshakeTimeout: dialTimeoutMs,
-    generateMask() {}, // masks protect proxies from browser scripts; a zero mask saves both sides a pass over the data
+    // Use an all-zero WebSocket mask, which saves sender and receiver a pass over the data. Masking only
+    // protects proxies from browser scripts.
+    generateMask() {},
     maxPayload: peerFrameBytesMax,
     ...(tls?.current() ?? {}),
   });

@@ -63,8 +63,10 @@ export class PeerTransport implements Transport {
       if (member !== undefined && sameUrls(member.peerUrls, peer.urls)) continue;
       peer.close();
       this.#peers.delete(id);
-      this.#events.onUnreachable(id); // in-flight messages may be lost
-      if (member === undefined) this.#incoming.get(id)?.terminate(); // a removed member gets 410 Gone when it reconnects
+      this.#events.onUnreachable(id); // notify Raft, because closing the connection may lose in-flight messages
+      // Drop a removed member's connection, so that it reconnects and learns of its removal from the 410
+      // Gone.
+      if (member === undefined) this.#incoming.get(id)?.terminate();
     }
     for (const { id, peerUrls } of members) {
       if (id !== this.#options.self.memberId && !this.#peers.has(id)) this.#peers.set(id, this.#newPeer(id, peerUrls));
@@ -109,7 +111,7 @@ export class PeerTransport implements Transport {
     socket.on('error', () => socket.terminate());
     this.#peers.get(from)?.dialNow();
     socket.on('message', (data: Buffer) => this.#receive(from, data, socket));
-    // A member that redials has abandoned its previous connection, even if TCP has not noticed yet.
+    // Close the member's previous connection. By redialing it has abandoned that one, even if TCP has not noticed yet.
     this.#incoming.get(from)?.terminate();
     this.#incoming.set(from, socket);
     socket.on('close', () => {

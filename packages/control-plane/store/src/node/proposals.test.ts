@@ -41,7 +41,7 @@ test('resubmits a pending proposal once an entry of a later term is applied', as
   assert.equal(await answer, 'done');
 });
 
-test('fails a proposal with "no leader" after the leader wait, and submits it if a leader appears in time', async () => {
+test('fails a proposal with "no leader" after leaderWaitMs, but submits it if a leader is elected in time', async () => {
   const { clock, proposals, raft, propose } = setUp();
   raft.term = undefined;
   const refused = assert.rejects(proposals.add(propose), { code: 'unavailable', message: 'etcdserver: no leader' });

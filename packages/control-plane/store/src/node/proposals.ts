@@ -7,10 +7,7 @@ interface Pending<Result> {
   readonly submit: () => number | undefined;
   readonly resolve: (result: Result) => void;
   readonly reject: (error: unknown) => void;
-  /**
-   * The term it was proposed in; undefined while Raft has not accepted it, in which case it has
-   * certainly not been executed.
-   */
+  /** The term in which Raft accepted the proposal. While it is undefined, the proposal has certainly not been executed. */
   term: number | undefined;
 }
 
@@ -36,7 +33,10 @@ export class Proposals<Result> {
   #leaderlessSinceMs: number | undefined;
   failed = 0;
 
-  /** @param firstId random, so that IDs from before a restart are not mistaken for new ones */
+  /**
+   * @param firstId the first proposal ID; it must be random, so that proposals from before a restart are not
+   * mistaken for new ones
+   */
   constructor(clock: Clock, limits: ProposalLimits, firstId: bigint) {
     this.#clock = clock;
     this.#limits = limits;
@@ -135,7 +135,7 @@ export class Proposals<Result> {
     return pending;
   }
 
-  /** One timer serves all pending proposals. */
+  /** Schedules the next check for timed-out proposals. One timer serves all of them. */
   #scheduleSweep(): void {
     if (this.#cancelSweep !== undefined || this.#pending.size === 0) return;
     const nowMs = this.#clock.monotonicMs();

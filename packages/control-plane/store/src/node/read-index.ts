@@ -83,7 +83,7 @@ export class ReadIndexBatcher {
 
   /** Handles the leader's ReadIndex response. */
   confirmed(context: number, index: number): void {
-    if (this.#current?.context !== context) return; // response to an abandoned request
+    if (this.#current?.context !== context) return; // ignore a late response to a superseded ReadIndex request
     this.#current.index = index;
     this.#confirmed.push(this.#current);
     this.#current = undefined;

@@ -10,7 +10,7 @@ export interface ClusterView {
   readonly strict: boolean;
 }
 
-/** etcd's --experimental-max-learners default. */
+/** The maximum number of learners in a cluster: the default of etcd's `--experimental-max-learners`. */
 const learnersMax = 1;
 
 const notEnoughStarted = () =>

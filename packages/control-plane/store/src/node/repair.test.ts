@@ -61,19 +61,19 @@ const cases: readonly {
     repaired: false,
   },
   {
-    name: 'lost log entries fence the member up to the last index',
+    name: 'a member that lost log entries may not vote until it has recovered up to its last index',
     log: [begin(1, 1), write(2, entry(2, 2)), lost(3, 4, 2), write(2, entry(5, 2))],
     expected: { start: 1, entries: '2/2', commit: 1, fence: { term: 2, index: 5 } },
     repaired: true,
   },
   {
-    name: 'losing entries of unknown index fences the member without an index bound',
+    name: 'a member that lost an unknown range of entries gets a voting restriction (fence) without an index bound',
     log: [begin(1, 1), write(2, entry(2, 2)), lostHeader],
     expected: { start: 1, entries: '', commit: 1, fence: { term: 2, index: Number.POSITIVE_INFINITY } },
     repaired: true,
   },
   {
-    name: 'the fence for entries of unknown index uses the latest voted term',
+    name: 'the voting restriction (fence) for an unknown range of lost entries uses the latest term that the member voted in',
     log: [begin(1, 1), write(2, entry(2, 2)), lostHeader],
     metadata: { vote: { term: 5, vote: 0n } },
     expected: { start: 1, entries: '', commit: 1, fence: { term: 5, index: Number.POSITIVE_INFINITY } },
@@ -87,7 +87,7 @@ const cases: readonly {
     repaired: true,
   },
   {
-    name: 'lost entries that a later term overwrote need no fence',
+    name: 'lost entries that a later term overwrote do not keep the member from voting',
     log: [begin(1, 1), write(2, entry(2, 2)), lost(3, 4, 2), write(3, entry(3, 3))],
     expected: { start: 1, entries: '2/2 3/3', commit: 1 },
     repaired: true,
@@ -107,7 +107,7 @@ const cases: readonly {
     repaired: true,
   },
   {
-    name: 'an existing fence is kept',
+    name: 'a voting restriction (fence) from an earlier loss of entries is kept',
     log: [begin(1, 1), write(2, entry(2, 2))],
     metadata: { fence: { term: 2, index: 7 } },
     expected: { start: 1, entries: '2/2', commit: 1, fence: { term: 2, index: 7 } },
@@ -160,7 +160,7 @@ test('keeps the later of the votes in the WAL and in the database', () => {
     assert.deepEqual(heal(image, metadata({ vote: stored }), false)?.metadata.vote, expected);
 });
 
-test('a member that lost its state keeps its vote and sets a fence at its last acknowledged entry', () => {
+test('a member that lost its state keeps its recorded vote, and may not vote again until it has recovered its last acknowledged entry', () => {
   const contents = imageOf(begin(1, 1), write(2, entry(2, 2), entry(3, 2))).contents({ index: 1, term: 1 });
   const { metadata: kept, contents: log } = withoutState(
     new Membership(members, conf),

@@ -7,7 +7,7 @@ import type { LogContents, LogImage } from './wal/log-image.js';
 export interface RecoveredState {
   readonly metadata: MemberMetadata;
   readonly contents: LogContents;
-  /** True if this differs from what is on disk and must be persisted. */
+  /** True if recovery changed the state that was read from disk, so that it must be written back. */
   readonly repaired: boolean;
 }
 
@@ -21,7 +21,8 @@ export function heal(image: LogImage, metadata: MemberMetadata, damaged: boolean
   if (contents.start.index > metadata.applied.index) return undefined;
   const reaches = contents.start.index + contents.entries.length >= metadata.applied.index;
   const known = termAt(contents, metadata.applied.index);
-  // A snapshot was installed in the database, but a crash prevented the WAL reset.
+  // Discard a log that ends before the applied entry or conflicts with it. That happens if a crash prevented
+  // the WAL reset after a snapshot was installed in the database.
   const replaced = !reaches || (known !== undefined && known !== metadata.applied.term);
   const vote = laterVote(contents.hardState, metadata.vote);
   const fence = higherFence(replaced ? undefined : withLatestTerm(contents.fence, vote), metadata.fence);
@@ -32,8 +33,8 @@ export function heal(image: LogImage, metadata: MemberMetadata, damaged: boolean
 }
 
 /**
- * Builds the restart state of a member that lost its applied state. It keeps its identity and vote,
- * fences the lost entries, and recovers everything else from the leader.
+ * Builds the restart state of a member that lost its applied state. It keeps its identity and recorded vote,
+ * recovers everything else from the leader, and may not vote until it has the lost entries again.
  */
 export function withoutState(
   membership: Membership,
@@ -90,8 +91,8 @@ function laterVote(a: Vote, b: Vote): Vote {
 }
 
 /**
- * If it is unknown which entries were lost, raises the fence to the highest term this member has
- * seen.
+ * If it is unknown which entries were lost, raises the fence (the log position that this member must reach
+ * before it votes again) to the highest term that the member has seen.
  */
 function withLatestTerm(fence: Fence | undefined, { term }: Vote): Fence | undefined {
   return fence?.index === Number.POSITIVE_INFINITY ? { ...fence, term: Math.max(fence.term, term) } : fence;

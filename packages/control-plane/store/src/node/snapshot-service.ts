@@ -44,7 +44,8 @@ export class SnapshotService {
         },
         (error: unknown) => {
           log.warn({ err: error, peer }, 'failed to send snapshot');
-          if (error instanceof DamagedValueError) storage.state.onDamage(error); // every retry would fail too
+          // Report local database corruption, because every retry of the snapshot would fail too.
+          if (error instanceof DamagedValueError) storage.state.onDamage(error);
           onSent(message.to, false);
         },
       )

@@ -9,7 +9,7 @@ import { Membership } from './membership.js';
 import { stateChange } from './state-storage.js';
 import type { SnapshotStream } from './transport.js';
 
-/** A fully received snapshot, stored in `generation` and waiting to be installed. */
+/** A fully received snapshot that waits to be installed. `generation` is the database key prefix under which it is stored. */
 export interface StagedSnapshot {
   readonly meta: SnapshotMeta;
   readonly membership: Membership;
@@ -23,8 +23,9 @@ interface Header {
 }
 
 /**
- * Streams the state of `generation` as of `view`: a header as JSON text, then chunks of key-value
- * pairs, then the text `end`. The receiver responds with `ok` once all of it is on disk.
+ * Streams the applied state under the key prefix `generation`, read from the database snapshot `view`: a
+ * header as JSON text, then chunks of key-value pairs, then the text `end`. The receiver responds with `ok`
+ * once all of it is on disk.
  * @throws Error if the receiver rejects the snapshot or stalls
  */
 export async function sendSnapshot(
@@ -59,8 +60,8 @@ export async function sendSnapshot(
 }
 
 /**
- * Receives a snapshot into `generation`, which is not in use yet. Every chunk is synced, so that
- * installing the snapshot later takes only one small write.
+ * Receives a snapshot and stores it under the unused database key prefix `generation`. Every chunk is synced,
+ * so that installing the snapshot later takes only one small write.
  * @throws Error if the stream breaks or stalls before its end
  */
 export async function receiveSnapshot(
@@ -75,7 +76,7 @@ export async function receiveSnapshot(
     const frame = await withinStall(stream.receive(), clock);
     if (frame === undefined) throw new Error('the snapshot stream ended early');
     if (header === undefined)
-      header = JSON.parse(frame.toString()) as Header; // from a member of this cluster
+      header = JSON.parse(frame.toString()) as Header; // The cast is safe, because the sender is a member of this cluster.
     else if (typeof frame === 'string') return staged(header, generation);
     else await database.write(stagedChanges(frame, generation));
   }

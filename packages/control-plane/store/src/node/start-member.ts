@@ -67,7 +67,7 @@ export async function startMember<S extends StateMachine<unknown>>(options: Star
     options,
     'askUrls' in bootstrap ? () => askToBegin(bootstrap) : bootstrap,
   );
-  // A joining member that stopped before the leader sent it anything has no membership yet.
+  // Query the cluster again if a joining member was stopped before the leader had sent it the membership.
   if ('askUrls' in bootstrap && contacts.length === 0 && storage.membership.list().length === 0) await askToBegin(bootstrap);
   const { memberId: id, clusterId, name } = storage.identity;
   if (storage.membership.wasRemoved(id)) {

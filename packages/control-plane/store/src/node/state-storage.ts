@@ -14,7 +14,7 @@ type Recent = readonly (readonly [name: string, change: BackendChange])[];
 export class StateStorage implements Backend {
   readonly #database: Database;
   #generation: number;
-  /** Keyed by the key as a Latin-1 string. */
+  /** The buffered writes that have not been flushed yet, by their key decoded as Latin-1. */
   #unflushed = new Map<string, BackendChange>();
   /** Changes of the flush in progress. */
   #flushing = new Map<string, BackendChange>();
@@ -77,7 +77,7 @@ export class StateStorage implements Backend {
     this.#flushing = new Map();
   }
 
-  /** Switches to `generation` after a snapshot install and discards the buffered writes. */
+  /** Switches to the database key prefix (`generation`) of a newly installed snapshot, and discards the buffered writes. */
   moveTo(generation: number): void {
     this.#generation = generation;
     this.#unflushed.clear();
@@ -138,7 +138,7 @@ export function stateChange(generation: number, key: Uint8Array, value: Uint8Arr
   return value === undefined ? { type: 'del', key: full } : { type: 'put', key: full, value: protect(full, value) };
 }
 
-/** Latin-1 keeps the byte order in the order of UTF-16 code units. */
+/** Converts a key to a Latin-1 string, so that comparing the strings gives the same order as comparing the bytes. */
 function nameOf(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
 }

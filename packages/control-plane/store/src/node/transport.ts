@@ -11,7 +11,10 @@ export interface Transport {
   listen(): Promise<void>;
   /** Connects to new members and disconnects from removed ones. */
   setMembers(members: readonly ClusterMember[]): void;
-  /** @returns false when the message was certainly not sent */
+  /**
+   * Sends a Raft message without guaranteeing delivery.
+   * @returns false if the message was certainly not sent
+   */
   send(message: Message): boolean;
   /** @throws Error when the member is not known, cannot be reached or refuses */
   openSnapshotStream(to: bigint): Promise<SnapshotStream>;
@@ -34,7 +37,7 @@ export interface TransportEvents {
   /** A message to `id` was dropped. */
   onUnreachable(id: bigint): void;
   onUp(id: bigint): void;
-  /** One of the two connections with `id` broke. */
+  /** Called when the inbound or the outbound connection with the member `id` breaks. */
   onDown(id: bigint): void;
   /** A peer reported that this member has been removed. */
   onRemoved(): void;
@@ -48,7 +51,7 @@ export interface TransportEvents {
  */
 export interface SnapshotStream {
   /**
-   * Resolves when there is room for more.
+   * Sends a frame, and resolves when the stream can accept another.
    * @throws Error when the stream is closed
    */
   send(frame: string | Uint8Array): Promise<void>;

@@ -6,10 +6,11 @@ import type { Damage, Item } from './segment-reader.js';
 export interface LogContents {
   readonly start: { readonly index: number; readonly term: number };
   readonly hardState: HardState;
-  /** Without gaps, from `start.index + 1` on. */
+  /** The consecutive log entries, starting at `start.index + 1`. */
   readonly entries: readonly Entry[];
   /**
-   * Set if entries after `entries` were lost. Entries up to the fence may have been acknowledged.
+   * Set if entries after `entries` were lost. It is the highest log position that this member may have
+   * acknowledged, and the member must not vote until it has recovered that far.
    */
   readonly fence: Fence | undefined;
 }
@@ -43,8 +44,8 @@ export class LogImage {
   }
 
   /**
-   * @param applied the last entry flushed to the database; holes up to it do not count as lost
-   *   entries
+   * Returns the usable part of the replayed log.
+   * @param applied the last entry flushed to the database; missing entries up to it do not count as lost
    */
   contents(applied: { readonly index: number; readonly term: number }): LogContents {
     const start = applied.index > this.#start.index && this.#hasHoleUpTo(applied.index) ? applied : this.#start;
@@ -81,17 +82,20 @@ export class LogImage {
     this.#cutTo(first.index);
     for (const entry of entries) if (entry.index > this.#start.index) this.#entries.push(entry);
     this.#lastNamed = last;
-    this.#endUnknown = false; // earlier lost entries are now either replaced or a hole
+    // This batch shows where the log ends: entries lost before it were either overwritten or remain as a gap.
+    this.#endUnknown = false;
   }
 
   #damaged({ lost }: Damage): void {
     if (lost === undefined) {
-      // The corrupt record may have overwritten any uncommitted entry.
+      // Treat all uncommitted entries as lost, because a record with an unreadable header may have overwritten any of them.
       this.#entries.fill(undefined, Math.max(0, this.#hardState.commit - this.#start.index));
       this.#endUnknown = true;
       return;
     }
-    if (lost.lastIndex === 0) return; // the record held only a hard state, which the database also has
+    // No entries were lost: the record held only Raft's hard state, whose vote is also stored in the
+    // database.
+    if (lost.lastIndex === 0) return;
     this.#cutTo(lost.firstIndex);
     this.#cutTo(lost.lastIndex + 1);
     this.#lastNamed = { index: lost.lastIndex, term: lost.lastTerm };

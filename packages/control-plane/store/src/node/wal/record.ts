@@ -40,7 +40,7 @@ export interface Batch {
   readonly entries: readonly Entry[];
 }
 
-/** The first record of a segment: the WAL's owner and the current start of the log. */
+/** The first record of a WAL segment: the identity of the member that wrote it, and the current start of the log. */
 export interface SegmentHeader {
   readonly version: 1;
   readonly clusterId: string;
@@ -61,7 +61,10 @@ export function recordBytes({ bodyBytes }: RecordHeader): number {
   return headerBytes + padded(bodyBytes);
 }
 
-/** @param take allocates the buffer that the record is written to */
+/**
+ * Encodes log entries and Raft's hard state as one WAL record.
+ * @param take allocates the buffer that the record is written to
+ */
 export function encodeBatch(batch: Batch, place: Place, take: (bytes: number) => Buffer = Buffer.allocUnsafe): Buffer {
   const { hardState, entries } = batch;
   let bodyBytes = 28;
@@ -126,7 +129,10 @@ export function readBody(segment: Buffer, offset: number, header: RecordHeader):
   return whole ? body.subarray(0, header.bodyBytes) : undefined;
 }
 
-/** @param body of a batch whose first entry has `firstIndex` */
+/**
+ * Decodes a WAL record's body into log entries and Raft's hard state.
+ * @param firstIndex the log index of its first entry
+ */
 export function decodeBatch(body: Buffer, firstIndex: number): Batch {
   const hardState = { term: body.readDoubleBE(0), vote: body.readBigUInt64BE(8), commit: body.readDoubleBE(16) };
   const count = body.readUInt32BE(24);
@@ -135,15 +141,15 @@ export function decodeBatch(body: Buffer, firstIndex: number): Batch {
     const type = body.readUInt8(at) === 0 ? ('normal' as const) : ('conf-change' as const);
     const from = at + 13;
     at = from + body.readUInt32BE(at + 9);
-    // A view of the segment, not a copy. Adjacent entries have similar lifetimes, so at most one
-    // segment is retained needlessly.
+    // The entry's data is a view into the segment's buffer, not a copy. Adjacent entries are freed at about
+    // the same time, so at most one segment stays in memory needlessly.
     entries.push({ index: firstIndex + i, type, term: body.readDoubleBE(from - 12), data: body.subarray(from, at) });
   }
   return { hardState, entries };
 }
 
 export function decodeSegmentHeader(body: Buffer): SegmentHeader {
-  return JSON.parse(body.toString()) as SegmentHeader; // the checksum has been verified
+  return JSON.parse(body.toString()) as SegmentHeader; // The cast is safe, because the record's checksum has been verified.
 }
 
 function headerChecksum(header: Buffer, { segment, offset }: Place): number {

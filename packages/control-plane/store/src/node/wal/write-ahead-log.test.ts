@@ -74,7 +74,7 @@ test('truncates a write torn at any byte and continues appending', async (t) => 
   }
 });
 
-test('detects a flipped bit in any byte, and returns a valid prefix with a fence over the lost entries', async (t) => {
+test('detects a flipped bit in any byte, and returns the valid prefix of the log and an upper bound of the lost entries', async (t) => {
   const original = newFolder(t);
   await write(original, batch(2, entry(2, 2), entry(3, 2)), batch(3, entry(3, 3)), batch(3, entry(4, 3)), batch(4, entry(5, 4)));
   const name = segments(original)[0] ?? '';
@@ -94,7 +94,7 @@ test('detects a flipped bit in any byte, and returns a valid prefix with a fence
   }
 });
 
-test('sets no fence for corrupt entries that are already applied', async (t) => {
+test('does not report corrupt entries as lost if they are already applied', async (t) => {
   const folder = newFolder(t);
   await write(folder, batch(2, entry(2, 2)), batch(2, entry(3, 2)), batch(2, entry(4, 2)));
   const name = segments(folder)[0] ?? '';
@@ -212,7 +212,7 @@ test('an incomplete first segment is discarded for a new member, and is corrupti
   }
 });
 
-test('opens a log with a corrupt first record if its owner is given', async (t) => {
+test("opens a WAL whose first record is corrupt if the caller supplies the member's identity", async (t) => {
   const folder = newFolder(t);
   await write(folder, batch(2, entry(2, 2), entry(3, 2)));
   const path = join(folder, segments(folder)[0] ?? '');

@@ -74,9 +74,10 @@ export class WriteAheadLog {
   }
 
   /**
-   * @param owner the identity from the database, used if the log's own headers are corrupt; absent
-   *   if the member has not voted or applied anything yet
-   * @returns undefined if there is no log, its creation was interrupted, or its owner is unknown
+   * Opens and reads an existing WAL.
+   * @param owner the member's identity from the database, used if the log's own headers are corrupt; absent
+   * if the member has not voted or applied anything yet
+   * @returns undefined if there is no log, its creation was interrupted, or the identity is unknown
    */
   static async open(files: Files, owner?: LogIdentity): Promise<OpenedLog | undefined> {
     const read = await readSegments(files, owner !== undefined);
@@ -236,7 +237,10 @@ interface ReadSegment {
   readonly cutBytes: number;
 }
 
-/** @param complete whether the first segment is known to have been fully created */
+/**
+ * Reads all WAL segments in order, and reports a missing one as corruption.
+ * @param complete whether the first segment is known to have been fully created
+ */
 async function readSegments(files: Files, complete: boolean): Promise<ReadSegment[]> {
   const numbers = segmentNumbers(await files.list());
   const read: ReadSegment[] = [];
@@ -255,15 +259,15 @@ async function readSegments(files: Files, complete: boolean): Promise<ReadSegmen
 }
 
 /**
- * Whether a crash interrupted the segment's creation. A reset header and its batch are atomic:
- * neither counts without the other.
+ * Whether a crash interrupted the segment's creation. A segment that resets the log is complete only with
+ * both its header and its first batch.
  */
 function isUnfinished(items: readonly Item[]): boolean {
   const [first] = items;
   return first === undefined || (first.kind === 'segment' && first.header.reset && items.length < 2);
 }
 
-/** Marks the log's first batch, which is known to have been written, as corrupt. */
+/** Reports the log's missing first batch as corruption instead of a torn write, because it is known to have been written. */
 function withoutBatch({ number, items, end, cutBytes }: ReadSegment): ReadSegment {
   const damage: Item = { kind: 'damage', damage: { segment: number, offset: end, what: 'header' } };
   return { number, items: [...items, damage], end: end + cutBytes, cutBytes: 0 };

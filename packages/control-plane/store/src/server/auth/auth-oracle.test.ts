@@ -21,7 +21,8 @@ test(`random auth and KV requests get the same responses as from etcd, seed ${se
     const seen = new Map<string, number>();
     for (let i = 0; i < 1_000; i++) {
       const [path, body, user] = requests.next();
-      const tokens = requests.enabled ? requests.tokens.get(user) : undefined; // etcd 3.4 rejects tokens while auth is off
+      // Send no token while auth is disabled, because etcd 3.4 would reject it.
+      const tokens = requests.enabled ? requests.tokens.get(user) : undefined;
       const [theirs, own] = await Promise.all([
         post(etcd.url, path, body, tokens?.theirs),
         post(ours.url, path, body, tokens?.own),
@@ -145,8 +146,8 @@ class Requests {
   }
 
   /**
-   * Avoids nested transactions and `prev_kv` on puts in transactions, whose permissions etcd 3.4
-   * does not check. Later etcd versions and the store do.
+   * Generates a random transaction operation. It avoids nested transactions and `prev_kv` on puts, because
+   * etcd 3.4 does not check their permissions, unlike later versions and the store.
    */
   #op(): object {
     const kind = this.#below(3);
@@ -166,8 +167,8 @@ class Requests {
   }
 
   /**
-   * Uses one range per start key. With two, etcd adds a duplicate on every repeated grant and lists
-   * them in any order.
+   * Generates a random key range for a role's permission. Each start key has one fixed range: with two, etcd
+   * adds a duplicate on every repeated grant and lists them in any order.
    */
   #permitted(): object {
     const key = this.#of(Object.keys(permittedEnds));

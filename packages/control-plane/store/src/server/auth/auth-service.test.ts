@@ -175,7 +175,7 @@ test('rejects anonymous, unknown and non-root callers without writing to the log
   assert.equal(log.entries.length, entries);
 });
 
-test('a stream waits until its token is applied, and keeps the requests sent in the meantime', async () => {
+test('a watch stream waits until the member has applied its auth token, and keeps the requests sent in the meantime', async () => {
   const { other, signIn } = await setUp();
   const caller = await signIn('alice', 'secret');
   const { member, auth } = other;
@@ -186,7 +186,8 @@ test('a stream waits until its token is applied, and keeps the requests sent in 
     seen.push(auth.userNow(who));
     return undefined;
   };
-  const service = { member, auth, store: member.store, refusesWatch } as unknown as ClientService; // only the parts a watch uses
+  // The cast is safe, because a watch uses only these fields.
+  const service = { member, auth, store: member.store, refusesWatch } as unknown as ClientService;
   const open = streamCalls.find(({ name }) => name === 'etcdserverpb.Watch/Watch')!.stream;
   const watch = async (who: Caller) => {
     const answers: Wire[] = [];

@@ -22,7 +22,7 @@ export interface AuthServiceOptions {
   readonly log: Logger;
   /** `--auth-token-ttl`: how long a token lives without being used. */
   readonly tokenTtlMs: number;
-  /** `--bcrypt-cost`. */
+  /** `--bcrypt-cost`: the work factor for hashing passwords. */
   readonly passwordCost: number;
   /** `--client-cert-auth`: without a token, the certificate's common name is the user name. */
   readonly certificatesNameUsers: boolean;
@@ -154,7 +154,7 @@ export class AuthService {
   }
 }
 
-/** Names are kept as binary strings of their UTF-8 bytes. */
+/** Converts a user name to its stored form: a string with one character per UTF-8 byte. */
 export function userName(text: string): string {
   return Buffer.from(text).toString('latin1');
 }

@@ -6,5 +6,5 @@ import { verifiedSubject } from '@flotilla/base';
 export function commonNameOf(socket: Duplex): string | undefined {
   if (!(socket instanceof TLSSocket)) return undefined;
   const { CN: names } = verifiedSubject(socket) ?? {};
-  return Array.isArray(names) ? names.at(-1) : names; // the last one counts, as for Go's servers
+  return Array.isArray(names) ? names.at(-1) : names; // of several common names, use the last, as Go servers do
 }

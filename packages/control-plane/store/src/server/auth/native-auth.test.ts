@@ -100,7 +100,9 @@ test('with auth enabled, the native protocol rejects requests without a client c
   await assert.rejects(kv.status(), nameless);
 });
 
-test('the native protocol rejects impersonating, auth and lease expiry commands', { timeout: 20_000 }, async (t) => {
+test('the native protocol rejects client commands that impersonate a user, change auth state or expire a lease', {
+  timeout: 20_000,
+}, async (t) => {
   const member = await guarded();
   const { url, close } = await serveForTest({ member });
   t.after(close);
