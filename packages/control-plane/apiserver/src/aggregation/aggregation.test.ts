@@ -369,7 +369,7 @@ test('forwards requests although another EndpointSlice of the Service has no end
   const metadata = { name: 'sample-empty', labels: { 'kubernetes.io/service-name': 'sample' } };
   const body = { metadata, addressType: 'IPv4', endpoints: null, ports: [{ port: 443 }] };
   assert.equal((await server.call(path, { method: 'POST', body })).code, 201);
-  await server.call(path); // waits for the watch cache
+  await server.call(path); // Listing waits until the watch cache has the new EndpointSlice.
   const { code } = await server.call(`${flunders}/namespaces/default/flunders`);
   await server.call(`${path}/sample-empty`, { method: 'DELETE' });
   assert.equal(code, 200);

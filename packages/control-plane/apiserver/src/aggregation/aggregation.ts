@@ -25,7 +25,7 @@ export interface AggregationOptions {
   readonly random: Random;
   readonly log: Logger;
   readonly signal: AbortSignal;
-  /** Loads every CustomResourceDefinition written so far into the catalogue. */
+  /** Adds every CustomResourceDefinition written so far to this server's list of served resources. */
   catchUp(signal: AbortSignal): Promise<void>;
 }
 
@@ -137,7 +137,7 @@ export class Aggregation {
     const [, group, version] =
       /^\/apis\/([^/]+)\/([^/]+)/.exec(path) ?? /^\/openapi\/v3\/apis\/([^/]+)\/([^/]+)\/?$/.exec(path) ?? [];
     const extension = this.#extensions.get(`${version}.${group}`);
-    // `/apis/k8s.io/v1.metrics` has the same APIService name as `/apis/metrics.k8s.io/v1`.
+    // Compare the group too, because `/apis/k8s.io/v1.metrics` maps to the same APIService name as `/apis/metrics.k8s.io/v1`.
     return extension?.service.spec.group === group ? extension : undefined;
   }
 
@@ -152,7 +152,8 @@ export class Aggregation {
     } else if (neverProxied.has(name)) {
       this.#report(service, notProxied);
     } else if (before === undefined || JSON.stringify(before.spec) !== JSON.stringify(service.spec)) {
-      // Requests keep flowing until the first check ends, as after a restart or a new caBundle.
+      // Keep the last known availability until the first check finishes, so that a restart or a new caBundle
+      // does not interrupt requests.
       const { documents, available = isReportedAvailable(service) } = this.#extensions.get(name) ?? {};
       this.#drop(name);
       const client = new ExtensionClient(service, this.#options.proxyClient);
@@ -169,8 +170,8 @@ export class Aggregation {
   }
 
   /**
-   * Brings the next check forward if the status contradicts the last successful one, as after a
-   * conflicting status update or a failed check of another API server.
+   * Rechecks an APIService early if its status says unavailable although this server's last check succeeded.
+   * That happens after a conflicting status update, or if another API server's check failed.
    */
   #verifyOutage(name: string): void {
     const { clock, signal } = this.#options;
@@ -221,7 +222,7 @@ export class Aggregation {
         if (hasNewDocuments) extension.documents = documents;
         extension.available = available;
         extension.failures = available ? 0 : extension.failures + 1;
-        // Pooled connections may lead to a host that is down.
+        // Close idle connections after a failed check, because they may lead to a host that is down.
         if (!available) extension.client.closeIdleConnections();
         if (changed) this.#changed();
         this.#report(this.#known.get(name) ?? extension.service, condition);

@@ -1,12 +1,12 @@
 import type { Clock } from '@flotilla/base';
 
-/** As in Kubernetes' admission plugins. */
+/** How long a name stays in `RecentNames`. Kubernetes' admission plugins use the same TTL. */
 const ttlMs = 30_000;
 
 /** Names that expire 30 s after they were added. */
 export class RecentNames {
   readonly #clock: Clock;
-  /** In order of expiry. */
+  /** Each name's expiry time. The entries are ordered by it, earliest first. */
   readonly #expiresAtMs = new Map<string, number>();
 
   constructor(clock: Clock) {

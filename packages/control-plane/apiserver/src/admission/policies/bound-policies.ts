@@ -24,7 +24,7 @@ export const mutatingResources: PolicyResources = {
   bindings: 'mutatingadmissionpolicybindings',
 };
 
-/** The name and spec of a binding of either kind. */
+/** The name and spec of a ValidatingAdmissionPolicyBinding or MutatingAdmissionPolicyBinding. */
 export interface Binding {
   readonly name: string;
   readonly policyName?: string;
@@ -40,7 +40,10 @@ export function policyResourcesOf(definition: Definition): PolicyResources | und
   return [validatingResources, mutatingResources].find(({ policies, bindings }) => plural === policies || plural === bindings);
 }
 
-/** Policies and bindings bypass policies, so that a broken one can be fixed. */
+/**
+ * Whether admission policies apply to the request. Writes of policies and their bindings are exempt, so that
+ * a broken one can be fixed.
+ */
 export function isSubjectToPolicies({ definition }: AdmissionRequest): boolean {
   return policyResourcesOf(definition) === undefined;
 }
@@ -63,7 +66,7 @@ export async function boundPolicies<Policy>(
 function groupByPolicy(bindings: Iterable<KubernetesObject>): ReadonlyMap<string, readonly Binding[]> {
   const byPolicy = new Map<string, Binding[]>();
   for (const object of bindings) {
-    // The queried resource determines the type.
+    // The cast is safe, because the objects are stored policy bindings.
     const { spec } = object as { readonly spec?: Omit<Binding, 'name'> };
     const binding = { ...spec, name: object.metadata.name ?? '' };
     const known = byPolicy.get(binding.policyName ?? '');

@@ -44,7 +44,7 @@ function checkerOf({ group, plural }: Definition): Checker | undefined {
 }
 
 function checkValidatingPolicy(object: Draft<KubernetesObject>): readonly FieldError[] {
-  const policy = compilePolicy(object as KubernetesObject); // the object has passed validation
+  const policy = compilePolicy(object as KubernetesObject); // The cast is safe, because the object has passed validation.
   return [
     ...checkComposition(policy),
     ...policy.validations.flatMap((validation, index) => [
@@ -56,7 +56,8 @@ function checkValidatingPolicy(object: Draft<KubernetesObject>): readonly FieldE
 }
 
 function checkMutatingPolicy(object: Draft<KubernetesObject>): readonly FieldError[] {
-  const policy = compileMutatingPolicy(object as KubernetesObject); // the object has passed validation
+  // The cast is safe, because the object has passed validation.
+  const policy = compileMutatingPolicy(object as KubernetesObject);
   return [
     ...checkComposition(policy),
     ...policy.mutations.flatMap(({ field, expression }, index) =>
@@ -73,7 +74,7 @@ function checkComposition({ conditions, variables }: Composition): readonly Fiel
 }
 
 function checkWebhooks(object: Draft<KubernetesObject>): readonly FieldError[] {
-  // The object has passed validation as a webhook configuration.
+  // The cast is safe, because the object has passed validation as a webhook configuration.
   const { webhooks = [] } = object as { readonly webhooks?: readonly { readonly matchConditions?: readonly MatchCondition[] }[] };
   return webhooks.flatMap(({ matchConditions }, at) => {
     const conditions = compileConditions(matchConditions, admissionVariables({ authorizer: true }));

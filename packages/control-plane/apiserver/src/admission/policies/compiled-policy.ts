@@ -14,7 +14,7 @@ export interface CompiledPolicy extends Composition {
 }
 
 export function compilePolicy(object: KubernetesObject): CompiledPolicy {
-  // The queried resource determines the type.
+  // The cast is safe, because callers pass only ValidatingAdmissionPolicies.
   const { metadata, spec = {} } = object as ValidatingAdmissionPolicy;
   const composition = compileComposition(spec);
   const full = policyScope(spec, composition, true);

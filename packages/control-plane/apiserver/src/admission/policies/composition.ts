@@ -23,7 +23,7 @@ export type PolicySpec = Pick<
 /** The input of one evaluation of a policy. */
 export interface Subject {
   readonly request: AdmissionRequest;
-  /** The version in which the policy sees the object. */
+  /** The API version of the resource to which the object is converted for the policy's expressions. */
   readonly shown: Definition;
   readonly namespace: KubernetesObject | undefined;
   readonly params: KubernetesObject | undefined;
@@ -32,7 +32,7 @@ export interface Subject {
 /** The compiled match conditions and variables of a policy. */
 export interface Composition {
   readonly conditions: Conditions;
-  /** By name. Each variable can refer to the earlier ones. */
+  /** The compiled `spec.variables` by name. Each can refer to the earlier ones. */
   readonly variables: ReadonlyMap<string, Compiled>;
   readonly variablesType: CelType;
 }
@@ -52,7 +52,10 @@ function declaredVariables({ paramKind }: PolicySpec, authorizer: boolean): Read
   return admissionVariables({ params: paramKind === undefined ? undefined : celTypes.dyn, authorizer });
 }
 
-/** Compiles `spec.variables` in their order: the type of `variables` grows with each. */
+/**
+ * Compiles `spec.variables` in order. Each becomes a field of the CEL `variables` type, so that later ones
+ * can refer to it.
+ */
 export function composeVariables(
   { variables = [] }: PolicySpec,
   declared: ReadonlyMap<string, CelType>,

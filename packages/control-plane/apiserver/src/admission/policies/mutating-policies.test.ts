@@ -36,7 +36,7 @@ function matching(...resources: string[]) {
   return { resourceRules: [{ operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources }] };
 }
 
-/** Creates an object until the end of the test. The list waits for the cache that admission reads. */
+/** Creates an object that is deleted when the test ends, and waits until the watch cache that admission reads has it. */
 async function create(path: string, object: Loose): Promise<void> {
   const reply = await post(path, object);
   assert.equal(reply.code, 201, reply.text);
@@ -136,7 +136,7 @@ for (const [name, mutation, message] of failures) {
   });
 }
 
-test('a JSON patch that adds an unknown field is an internal error, and the result is validated', async () => {
+test('a JSON patch mutation returns 500 if it adds an unknown field, and 422 if it sets an invalid value', async () => {
   const expression = '[JSONPatch{op: "add", path: "/spec/" + object.metadata.name, value: -1}]';
   await install('p', { failurePolicy: 'Ignore', mutations: [patch(expression)] });
   const unknown = await dryRun(deployments, deployment());
@@ -209,7 +209,7 @@ test('a failing policy blocks writes of webhook configurations, but not deletes 
   assert.equal((await dryRun(policies, policy('other', { mutations: [apply('Object{}')] }))).code, 201);
 });
 
-test('a validating policy applies to webhook configurations, unless the cluster keeps the legacy behavior', async () => {
+test('a validating policy applies to webhook configurations, unless the lenient-validating-policies annotation is set', async () => {
   const spec = { matchConstraints: matching('mutatingwebhookconfigurations'), validations: [{ expression: 'false' }] };
   await create(`${base}/validatingadmissionpolicies`, { metadata: { name: 'v' }, spec });
   const binding = { policyName: 'v', validationActions: ['Deny'] };

@@ -45,7 +45,10 @@ export function mutatingPolicies(access: Access): AdmissionPlugin {
   };
 }
 
-/** Rules and selectors see the object before any policy changes it. Match conditions see it after. */
+/**
+ * Finds the policies that match a request. Resource rules and selectors are matched before any policy mutates
+ * the object; `matchConditions` are evaluated later, on the mutated object.
+ */
 async function matchPolicies(
   compiled: CompiledOnce<MutatingPolicy>,
   request: AdmissionRequest,

@@ -48,7 +48,7 @@ export interface CompiledMutation {
 export class MutationError extends Error {}
 
 export function compileMutatingPolicy(object: KubernetesObject): MutatingPolicy {
-  // The queried resource determines the type.
+  // The cast is safe, because callers pass only MutatingAdmissionPolicies.
   const { metadata, spec = {} } = object as MutatingAdmissionPolicy;
   const composition = compileComposition(spec);
   const scope = policyScope(spec, composition, true);
@@ -80,7 +80,7 @@ function applyConfiguration(result: Value, target: object, { request, shown }: S
   const { kind } = request;
   if (request.operation === 'CONNECT') throw untyped(`no corresponding type for ${groupVersionKindText(kind ?? shown)}`);
   const schema = kind === undefined ? applySchemaOf(shown) : applySchemaOfModel(kind.kind);
-  // A configuration cannot change the object's type.
+  // Drop `apiVersion` and `kind`, because an apply configuration must not change them.
   const { apiVersion: _apiVersion, kind: _kind, ...config } = isRecord(fields) ? fields : {};
   const problems = configProblems(schema, config);
   if (problems.length > 0) throw untyped(problems.length === 1 ? problems.join('') : ['errors:', ...problems].join('\n  '));
@@ -92,7 +92,7 @@ function applyConfiguration(result: Value, target: object, { request, shown }: S
   try {
     return mergeApplied(schema, target, config);
   } catch (error) {
-    // The object has not been validated yet, so one of its list items may lack its key.
+    // The merge can fail because the object has not been validated yet: a list item may lack its merge key.
     throw new MutationError(`error applying patch: failed to convert original object to typed object: ${errorMessage(error)}`);
   }
 }
@@ -108,7 +108,7 @@ function applyJsonPatch(result: Value, target: object, { shown }: Subject): unkn
     if (!(error instanceof StatusError)) throw error;
     const malformed = error.code === 422 ? 'an operation has an unknown op, or a path that is not a JSON pointer' : error.message;
     const why = error.cause === undefined ? malformed : errorMessage(error.cause);
-    // A failed `test` operation is how a patch declines to apply.
+    // A failed JSON Patch `test` operation is not an error: the patch is skipped, and the object stays unchanged.
     if (/^testing value .* failed: test failed$/s.test(why)) return target;
     throw new MutationError(`JSON Patch: ${why}`);
   }

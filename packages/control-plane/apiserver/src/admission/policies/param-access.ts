@@ -7,7 +7,7 @@ import type { Access } from '../matching/access-memo.js';
 import { type Binding, policyResourcesOf, validatingResources } from './bound-policies.js';
 import type { PolicySpec } from './composition.js';
 
-/** A read of params that the author of a policy or binding must be allowed. */
+/** The permission to read parameter objects that a user needs in order to write an admission policy or binding. */
 interface ParamRead {
   readonly field: string;
   readonly paramKind: ParamKind | undefined;
@@ -51,7 +51,7 @@ export function paramAccess(access: Access): AdmissionPlugin {
 }
 
 function specOf(object: object | undefined): PolicySpec & Omit<Binding, 'name'> {
-  // A validated policy or binding.
+  // The cast is safe, because the object is a validated policy or binding.
   return (object as { readonly spec?: PolicySpec } | undefined)?.spec ?? {};
 }
 
@@ -81,7 +81,10 @@ async function bindingRead(request: AdmissionRequest, policies: string, reads: A
   return { field: 'spec.paramRef', paramKind: specOf(policy).paramKind, verb, namespace, name, lacks };
 }
 
-/** Resolves a `paramKind`. A part that is unknown becomes a wildcard, which needs a wildcard rule. */
+/**
+ * Maps a `paramKind` to the group, version and resource to authorize. Any of these that is unknown becomes
+ * `*`, so the user then needs a wildcard permission.
+ */
 function paramResource(paramKind: ParamKind | undefined, { catalogue }: AdmissionReads) {
   if (paramKind === undefined) return { apiGroup: '*', apiVersion: '*', resource: '*' };
   const { group, version } = parseApiVersion(paramKind.apiVersion ?? '');

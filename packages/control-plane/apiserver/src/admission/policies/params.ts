@@ -67,7 +67,7 @@ async function findParams(
   const cache = await reads.cached(definition);
   if (name === '')
     return [...cache.list(definition.namespaced ? namespace : undefined)].filter((object) => selects(selector, object));
-  // An object that was created just before the request may not be cached yet.
+  // On a cache miss, read the store, because the params object may have just been created.
   const found = cache.get(namespace, name) ?? (await reads.live(definition, namespace, name));
   return found === undefined ? [] : [found];
 }

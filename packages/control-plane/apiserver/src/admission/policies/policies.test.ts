@@ -35,7 +35,7 @@ describe('ValidatingAdmissionPolicy', () => {
     }
   }
 
-  /** A list waits until the cache that admission reads has every earlier write. */
+  /** Waits until the watch caches that admission reads have every earlier write, by sending list requests. */
   async function settled(): Promise<void> {
     for (const plural of ['validatingadmissionpolicies', 'validatingadmissionpolicybindings'])
       await server.call(`${base}/${plural}`);
@@ -45,7 +45,7 @@ describe('ValidatingAdmissionPolicy', () => {
   const refused = (message: string) =>
     `configmaps "x" is forbidden: ValidatingAdmissionPolicy 'p' with binding 'b' denied request: ${message}`;
 
-  test('looks up the params for a Namespace in that namespace', async () => {
+  test('for a request on a Namespace object, a paramRef without a namespace is resolved in that namespace', async () => {
     const spec = {
       paramKind: { apiVersion: 'v1', kind: 'ConfigMap' },
       matchConstraints: { resourceRules: [{ ...rule, resources: ['namespaces'] }] },

@@ -8,7 +8,8 @@ export interface PolicyStatusOptions extends StatusWriterContext {
   readonly catalogue: Catalogue;
 }
 
-const definition = kinds.validatingAdmissionPolicies as unknown as Definition; // erases the kind's object type
+// The cast widens the kind-specific definition to the generic type.
+const definition = kinds.validatingAdmissionPolicies as unknown as Definition;
 
 /**
  * Writes type checking results to each policy's status. Kubernetes does this in a controller; it
@@ -20,7 +21,7 @@ export function keepPolicyStatuses(context: PolicyStatusOptions): Promise<void> 
   let tail: Promise<void> = Promise.resolve();
   const follower = {
     set(object: KubernetesObject) {
-      // The request's resource determines the type.
+      // The cast is safe, because this watch delivers only ValidatingAdmissionPolicies.
       const policy = object as ValidatingAdmissionPolicy;
       if (policy.status?.observedGeneration === policy.metadata?.generation) return;
       tail = tail.then(() =>
@@ -36,5 +37,5 @@ function withTypeChecking(policy: ValidatingAdmissionPolicy, catalogue: Catalogu
   const expressionWarnings = typeWarnings(policy.spec ?? {}, catalogue);
   const typeChecking = expressionWarnings.length === 0 ? {} : { expressionWarnings };
   const status = { ...policy.status, observedGeneration: policy.metadata?.generation, typeChecking };
-  return { ...policy, status } as KubernetesObject; // a stored policy has its metadata
+  return { ...policy, status } as KubernetesObject; // The cast is safe, because a stored policy always has metadata.
 }

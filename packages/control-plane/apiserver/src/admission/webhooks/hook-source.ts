@@ -35,7 +35,7 @@ export class HookSource {
 }
 
 function hooksOf(object: KubernetesObject): readonly Hook[] {
-  // The queried resource determines the type.
+  // The cast is safe, because the object is a stored webhook configuration.
   const { webhooks = [], metadata } = object as Configuration;
   const configuration = metadata.name ?? '';
   return webhooks.map((webhook, index) => ({

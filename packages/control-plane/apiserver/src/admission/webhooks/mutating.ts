@@ -74,7 +74,7 @@ async function patchObject(
     const why = 'attempted to modify the object, which is not supported for this operation';
     throw statusErrors.internalError(`admission webhook ${JSON.stringify(webhook.name)} ${why}`);
   }
-  // The draft lacks only fields that the server sets later.
+  // The cast is safe, because the incoming object lacks only fields that the server sets later.
   const before = cloneJson(object) as KubernetesObject;
   try {
     const target = request.kind === undefined ? await convertObject(before, definition, shown) : before;

@@ -76,7 +76,8 @@ export function readAdmissionResponse(review: Review, answer: unknown, mutating:
   return {
     allowed,
     status: isRecord(status) ? readRejection(status) : undefined,
-    // A denial stands even if its patch cannot be decoded.
+    // Decode the patch only if the request is allowed, so that an invalid patch cannot turn a denial into an
+    // ignorable call failure.
     patch: allowed && patch !== undefined ? decodePatch(patch) : [],
     warnings: Array.isArray(warnings) ? warnings.filter((warning) => typeof warning === 'string' && warning !== '') : [],
     auditAnnotations: isRecord(auditAnnotations)
@@ -85,7 +86,7 @@ export function readAdmissionResponse(review: Review, answer: unknown, mutating:
   };
 }
 
-/** Many JSON serializers write null for an unset field, and Go reads it as absent. */
+/** Removes null fields. Many JSON serializers write null for an unset field, and Kubernetes treats it as absent. */
 function withoutNulls(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(record).filter(([, value]) => value !== null));
 }
@@ -127,7 +128,7 @@ function decodePatch({ type, base64 }: EncodedPatch): readonly unknown[] {
   const undecodable = (why: string) => new UnsupportedPatchError(`received undecodable patch in webhook response: ${why}`);
   let operations: unknown;
   try {
-    // Go writes an empty list of operations as null.
+    // Treat null as an empty patch, because Go webhooks encode an empty list of operations that way.
     operations = parseJson(Buffer.from(base64, 'base64').toString('utf8')) ?? [];
   } catch (error) {
     throw undecodable(errorMessage(error));
@@ -150,7 +151,7 @@ export function rejection(name: string, status: Rejection | undefined): StatusEr
   const deniedBy = `admission webhook ${JSON.stringify(name)} denied the request`;
   const { code, message, reason, details } = status ?? { code: 0, message: '', reason: '', details: undefined };
   const why = message !== '' ? `: ${message}` : reason !== '' ? `: ${reason}` : ' without explanation';
-  // Node.js cannot send a status above 599 over HTTP/2.
+  // Replace a code outside 400-599 with 400: a denial must be an error, and Node.js cannot send a status above 599 over HTTP/2.
   const isFailure = Number.isInteger(code) && code >= 400 && code <= 599;
   return new StatusError(isFailure ? code : 400, reason, deniedBy + why, details);
 }

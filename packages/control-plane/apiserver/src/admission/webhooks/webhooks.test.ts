@@ -57,7 +57,7 @@ describe('admission webhooks', () => {
     }
   }
 
-  /** A list waits until the cache that admission reads has every earlier write. */
+  /** Waits until the watch cache that admission reads has every earlier write, by listing the webhook configurations. */
   async function settled(kind: 'validating' | 'mutating', count: number): Promise<void> {
     const list = await server.call(`/apis/admissionregistration.k8s.io/v1/${kind}webhookconfigurations`);
     assert.equal(list.json.items.length, count);
@@ -350,7 +350,7 @@ describe('admission webhooks', () => {
     });
   });
 
-  test('a denial with the reason NotFound ends a server-side apply', async () => {
+  test('a server-side apply that a webhook denies with NotFound fails with 404 and is not retried', async () => {
     await call('POST', maps, configMap('applied'));
     hook.reset(() => ({ allowed: false, status: { code: 404, reason: 'NotFound' } }));
     await withHooks('validating', [{ rules: [{ ...configMapRule, operations: ['UPDATE'] }] }], async () => {
@@ -477,7 +477,7 @@ describe('admission webhooks', () => {
 
   const rulesFor = (...resources: string[]) => [{ operations: ['*'], apiGroups: ['*'], apiVersions: ['*'], resources }];
 
-  test('a patch to a TokenRequest determines the token', async () => {
+  test("a webhook's patch to a TokenRequest changes the lifetime and audiences of the issued token", async () => {
     const accounts = '/api/v1/namespaces/default/serviceaccounts';
     await call('POST', accounts, { metadata: { name: 'patched' } });
     const shorten = (value: number) => ({ op: 'replace', path: '/spec/expirationSeconds', value });

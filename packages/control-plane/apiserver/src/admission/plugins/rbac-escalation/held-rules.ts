@@ -22,7 +22,8 @@ export async function heldRules({ user, namespace, signal }: AdmissionRequest, r
   ]);
   const policy = new PolicyIndex();
   for (const binding of [...clusterBindings.list(), ...(namespace === '' ? [] : bindings.list(namespace))]) {
-    policy.setBinding(binding as unknown as StoredBinding); // the queried resource determines the type
+    // The cast is safe, because the object was read from an RBAC binding resource.
+    policy.setBinding(binding as unknown as StoredBinding);
   }
   for (const { roleKind, roleName } of policy.grants(user, namespace)) {
     const role = roleKind === 'ClusterRole' ? clusterRoles.get('', roleName) : roles.get(namespace, roleName);

@@ -42,7 +42,7 @@ export function rbacEscalation(authorizer: Authorizer): AdmissionPlugin {
 }
 
 async function checkRole(request: AdmissionRequest, reads: AdmissionReads, authorizer: Authorizer): Promise<void> {
-  const role = request.object as RoleLike; // a validated Role or ClusterRole
+  const role = request.object as RoleLike; // The cast is safe, because the object is a validated Role or ClusterRole.
   if (await may(request, 'escalate', request.definition.plural, request.name, authorizer)) return;
   const held = await heldRules(request, reads);
   confirmNoEscalation(request, role.rules ?? [], held);
@@ -53,11 +53,13 @@ async function checkRole(request: AdmissionRequest, reads: AdmissionReads, autho
 }
 
 async function checkBinding(request: AdmissionRequest, reads: AdmissionReads, authorizer: Authorizer): Promise<void> {
-  const { roleRef } = request.object as unknown as BindingLike; // a validated binding
+  // The cast is safe, because the object is a validated RoleBinding or ClusterRoleBinding.
+  const { roleRef } = request.object as unknown as BindingLike;
   const plural = roleRef.kind === 'ClusterRole' ? 'clusterroles' : 'roles';
   if (await may(request, 'bind', plural, roleRef.name, authorizer)) return;
   const namespace = plural === 'roles' ? request.namespace : '';
-  // The cache may lack rules that the binding would grant. The resource determines the type.
+  // Read the role from the store, because a cached copy may lack rules that the binding would grant. The cast
+  // is safe, because `plural` is `roles` or `clusterroles`.
   const role = (await reads.live({ group, plural }, namespace, roleRef.name)) as RoleLike | undefined;
   // As in Kubernetes, the error has the binding's resource but the role's name.
   if (role === undefined) throw statusErrors.notFound({ group, resource: request.definition.plural }, roleRef.name);
@@ -105,7 +107,7 @@ async function may(
  */
 function changesOnlyGcFields(draft: unknown, old: KubernetesObject): boolean {
   const bare = (object: unknown) => {
-    const { metadata, ...rest } = object as KubernetesObject; // every API object has metadata
+    const { metadata, ...rest } = object as KubernetesObject; // The cast is safe, because every API object has metadata.
     const { finalizers: _f, ownerReferences: _o, managedFields: _m, resourceVersion: _r, ...kept } = metadata;
     return { ...rest, metadata: kept };
   };

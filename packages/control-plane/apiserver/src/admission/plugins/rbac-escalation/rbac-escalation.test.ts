@@ -8,7 +8,7 @@ import { pathMatches } from '../../../auth/authorizers/rbac/rule-matching.js';
 import type { Loose } from '../../../testing/registries.js';
 import { rbacEscalation } from './index.js';
 
-/** Objects by resource. */
+/** The RBAC objects of a test case, by plural resource name. */
 type Policy = Readonly<Record<string, readonly Loose[]>>;
 
 const role = (name: string, resource: string) => ({
@@ -61,7 +61,7 @@ test('a user cannot grant a permission right after losing it', async () => {
   await assert.rejects(create(role('new', 'pods'), readsPods, {}), /not currently held/);
 });
 
-test('a binding is checked against the stored rules of its role', async () => {
+test('the escalation check for a binding reads its role from the store, not from the cache', async () => {
   const withShared = (resource: string) => ({ ...readsPods, roles: [role('own', 'pods'), role('shared', resource)] });
   await assert.rejects(create(binding('shared'), withShared('pods'), withShared('secrets')), /Resources:\["secrets"\]/);
   await create(binding('shared'), withShared('secrets'), withShared('pods'));

@@ -18,7 +18,7 @@ export function resourceQuota(clock: Clock): AdmissionPlugin {
     name: 'ResourceQuota',
     handles({ operation, definition, subresource, object, old, isRetry }) {
       if (!definition.namespaced || isEvent(definition)) return false;
-      // A retried create was charged at its first attempt.
+      // Skip a create that the server retries internally, because its quota was charged the first time.
       if (operation === 'CREATE') return subresource === '' && isRetry !== true;
       if (operation !== 'UPDATE') return false;
       if (growing[definition.storagePath] === subresource) return true;
@@ -30,7 +30,8 @@ export function resourceQuota(clock: Clock): AdmissionPlugin {
 
 /** Setting `activeDeadlineSeconds` moves a pod into the Terminating quota scope. */
 function isTerminating(object: unknown): boolean {
-  return (object as Draft<Pod>).spec?.activeDeadlineSeconds !== undefined; // only called for pods
+  // The cast is safe, because this is called only for pods.
+  return (object as Draft<Pod>).spec?.activeDeadlineSeconds !== undefined;
 }
 
 /** Events are exempt from quota: they are numerous and expire automatically. */

@@ -28,7 +28,7 @@ test('a failed quota update fails only the requests that consume quota', async (
   );
 });
 
-test('caches written quotas only for the most recently used namespaces', async () => {
+test('the ResourceQuotas that this server has updated are cached only for the most recently used namespaces', async () => {
   const ledger = new QuotaLedger(new ManualClock());
   let usedBefore = '';
   const reads = readsWith(async (_resource, [{ seen, wanted }]) => {

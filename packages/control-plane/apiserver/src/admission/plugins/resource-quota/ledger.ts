@@ -14,8 +14,8 @@ import { listCached } from '../typed-reads.js';
 
 const { resourceQuotas } = resourceTypes;
 /**
- * Bounds the cache of written quotas, which would otherwise retain deleted namespaces. An evicted
- * entry costs at most one conflict.
+ * The maximum number of namespaces for which this server caches its own ResourceQuota updates. Without a
+ * limit, deleted namespaces would stay cached. An eviction causes at most one write conflict.
  */
 const rememberedNamespacesMax = 100;
 
@@ -43,13 +43,15 @@ export class QuotaLedger {
     this.#clock = clock;
   }
 
-  /** @throws StatusError if a quota rejects the request */
+  /**
+   * Adds the request's usage to the ResourceQuotas of its namespace.
+   * @throws StatusError if a quota rejects the request
+   */
   async charge(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
-    // The queried resource determines the type.
     const cached = await listCached(reads, resourceQuotas, request.namespace);
     if (cached.length === 0) return;
     const result = chargeRequest(cached, request, this.#clock.wallMs());
-    // A request that consumes no quota must not wait for a batch, or fail with it.
+    // Return early if the request consumes no quota, so that it neither waits for a batch of quota updates nor fails with it.
     if ('quotas' in result && result.quotas.every((quota, index) => quota === cached[index])) return;
     return this.#enqueue(request, reads);
   }
@@ -111,7 +113,10 @@ export class QuotaLedger {
     return { refusals, charged };
   }
 
-  /** @returns false if a quota was modified concurrently and nothing was written */
+  /**
+   * Writes the changed ResourceQuotas in one transaction.
+   * @returns false if one was modified concurrently and nothing was written
+   */
   async #write(before: readonly ResourceQuota[], charged: readonly ResourceQuota[], reads: AdmissionReads): Promise<boolean> {
     const changes = charged.flatMap((wanted, index) => {
       const seen = before[index];
@@ -119,7 +124,7 @@ export class QuotaLedger {
     });
     if (changes.length === 0) return true;
     const written = await reads.replace(resourceQuotas, changes);
-    // The queried resource determines the type.
+    // The cast is safe, because the written objects are ResourceQuotas.
     for (const object of written ?? []) this.#remember(object as ResourceQuota);
     return written !== undefined;
   }
@@ -128,7 +133,6 @@ export class QuotaLedger {
    * Returns the newest quotas known without a store read: the cached ones or this server's writes.
    */
   async #known(namespace: string, reads: AdmissionReads): Promise<readonly ResourceQuota[]> {
-    // The queried resource determines the type.
     const cached = await listCached(reads, resourceQuotas, namespace);
     const written = this.#written.get(namespace);
     if (written === undefined) return cached;
@@ -154,7 +158,7 @@ export class QuotaLedger {
     const stored = await Promise.all(
       quotas.map(({ metadata }) => reads.live(resourceQuotas, metadata.namespace ?? '', metadata.name ?? '')),
     );
-    // The queried resource determines the type.
+    // The cast is safe, because the objects were read from `resourcequotas`.
     return stored.filter((quota) => quota !== undefined) as ResourceQuota[];
   }
 }

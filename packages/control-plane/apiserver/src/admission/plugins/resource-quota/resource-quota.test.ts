@@ -24,7 +24,7 @@ describe('ResourceQuota', () => {
     const zero = Object.fromEntries(Object.keys(hard).map((key) => [key, '0']));
     const status = { hard, used: used ?? zero };
     await client.patch(kinds.resourceQuotas, name, { status }, { namespace, subresource: 'status' });
-    // Waits for each server's cache.
+    // Listing waits until each API server's watch cache has the quota.
     for (const server of [0, 1, 2]) await registries.at(server).list(kinds.resourceQuotas);
   }
   const usedOf = async (namespace: string, name = 'q') =>
@@ -109,7 +109,7 @@ describe('ResourceQuota', () => {
   });
 
   test('charges a Service once, even if it loses a node port to a concurrent create', async () => {
-    // The test range has four ports, so concurrent picks collide.
+    // The test server's node port range has only four ports, so concurrent allocations collide.
     const own = new Registries();
     after(() => own.close());
     const owner = own.at();
@@ -117,7 +117,7 @@ describe('ResourceQuota', () => {
     const hard = { services: '4' };
     await owner.create(kinds.resourceQuotas, { metadata: { name: 'q' }, spec: { hard } });
     await owner.patch(kinds.resourceQuotas, 'q', { status: { hard, used: { services: '0' } } }, { subresource: 'status' });
-    await owner.list(kinds.resourceQuotas); // a list waits for the watch cache
+    await owner.list(kinds.resourceQuotas); // Listing waits until the watch cache has the quota.
     const spec = { type: 'NodePort', ports: [{ port: 80 }] };
     await Promise.all(['a', 'b', 'c', 'd'].map((name) => owner.create(kinds.services, { metadata: { name }, spec })));
     assert.deepEqual((await owner.get(kinds.resourceQuotas, 'q')).status.used, hard);

@@ -28,7 +28,7 @@ export function serviceAccount({ clock, random }: Tools): AdmissionPlugin {
     },
 
     async mutate(request, reads) {
-      const pod = request.object as Draft<Pod>; // handles() lets only pods through
+      const pod = request.object as Draft<Pod>; // The cast is safe, because this plugin handles only pods.
       if (request.operation !== 'CREATE') return;
       if (isMirror(pod)) return checkMirror(request, pod);
       pod.spec ??= {};
@@ -43,7 +43,7 @@ export function serviceAccount({ clock, random }: Tools): AdmissionPlugin {
     },
 
     async validate(request, reads) {
-      const pod = request.object as Draft<Pod>; // handles() lets only pods through
+      const pod = request.object as Draft<Pod>; // The cast is safe, because this plugin handles only pods.
       if (request.operation === 'CREATE' && isMirror(pod)) return checkMirror(request, pod);
       const { serviceAccountName: name = '' } = pod.spec ?? {};
       if (name === '') {
@@ -72,13 +72,13 @@ async function accountOf(
 ): Promise<ServiceAccount> {
   const { namespace, signal } = request;
   const cached = (await reads.cached(serviceAccounts)).get(namespace, name);
-  // The queried resource determines the type.
+  // The cast is safe, because the object was read from `serviceaccounts`.
   if (cached !== undefined) return cached as ServiceAccount;
   const attempts = name === defaultName ? defaultAccountAttempts : 1;
   const delayMs = defaultAccountRetryMinMs + random.next() * (defaultAccountRetryMaxMs - defaultAccountRetryMinMs);
   for (let attempt = 1; ; attempt++) {
     const stored = await reads.live(serviceAccounts, namespace, name);
-    // The queried resource determines the type.
+    // The cast is safe, because the object was read from `serviceaccounts`.
     if (stored !== undefined) return stored as ServiceAccount;
     if (attempt === attempts) break;
     await sleep(clock, delayMs, signal);

@@ -3,9 +3,9 @@ import { podSpecPath, templateHolders } from '../pod-templates.js';
 
 /** An IP or CIDR field that predates strict IP validation. */
 export interface AddressField {
-  /** `[]` stands for every item of a list. */
+  /** The field path, such as `spec.hostAliases[].ip`, where `[]` means every item of a list. */
   readonly path: string;
-  /** Returns why the value is ambiguous, if it is. */
+  /** Returns why programs could parse this IP or CIDR differently, or undefined if it is unambiguous. */
   ambiguity(text: string): string | undefined;
 }
 
@@ -17,7 +17,7 @@ const ofPodSpec = (at: string) => ips(`${at}.dnsConfig.nameservers[]`, `${at}.ho
 const ofPeers = (at: string) => cidrs(`${at}.ipBlock.cidr`, `${at}.ipBlock.except[]`);
 const ofLoadBalancer = ips('status.loadBalancer.ingress[].ip');
 
-/** The fields by the storage path of their resource. */
+/** The IP and CIDR fields to validate strictly, by the storage path of their resource. */
 export const addressFields: ReadonlyMap<string, readonly AddressField[]> = new Map([
   ...[...templateHolders].map((holder) => [holder, ofPodSpec(podSpecPath(holder))] as const),
   ['pods', [...ofPodSpec('spec'), ...ips('status.podIPs[].ip', 'status.hostIPs[].ip')]],

@@ -57,7 +57,7 @@ describe('strict IP and CIDR validation', () => {
     await client.create(kinds.networkPolicies, { ...policy('2001:DB8:0::/64'), metadata: { name: 'upper-case' } });
   });
 
-  test('an upgraded cluster warns, and its stored values stay valid after it opts in', async () => {
+  test('an upgraded cluster only warns about ambiguous CIDRs, and stored ones stay valid after strict validation is enabled', async () => {
     const keep = async (value: string | null) => {
       await client.patch(kinds.namespaces, legacyNamespace, {
         metadata: { annotations: { [legacyAnnotation(ambiguousIps)]: value } },
@@ -75,7 +75,7 @@ describe('strict IP and CIDR validation', () => {
   });
 });
 
-test('the StrictIPCIDRValidation feature gate overrides the legacy behavior', async () => {
+test("the StrictIPCIDRValidation feature gate overrides an upgraded cluster's tolerance of ambiguous IPs", async () => {
   const request: Loose = { operation: 'CREATE', definition: kinds.nodes, object: { spec: { podCIDRs: ['10.0.0.1/24'] } } };
   const annotations = { [legacyAnnotation(ambiguousIps)]: 'true' };
   const reads: Loose = { cached: () => ({ get: () => ({ metadata: { annotations } }) }) };

@@ -30,7 +30,7 @@ export function unsupportedFeatures(): AdmissionPlugin {
 function warningsOf({ definition: { group, storagePath }, object }: AdmissionRequest): readonly string[] {
   if (group === 'resource.k8s.io') return [`${noAllocation}: the object is stored, but its scheduler allocates no devices`];
   if (storagePath === 'services/specs') {
-    const { spec } = object as Draft<Service>; // the request is for a Service
+    const { spec } = object as Draft<Service>; // The cast is safe, because the request is for a Service.
     return spec?.ipFamilyPolicy === 'PreferDualStack'
       ? ['spec.ipFamilyPolicy: dual-stack is not supported by Flotilla; the Service is IPv4 only']
       : [];

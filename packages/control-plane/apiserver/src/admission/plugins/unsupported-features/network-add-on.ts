@@ -20,7 +20,6 @@ export async function networkAddOnWarnings(spec: Draft<PodSpec>, path: string, r
   const volume = (spec.volumes ?? []).findIndex(({ hostPath }) => cniPath.test(hostPath?.path ?? ''));
   const container = (spec.containers ?? []).findIndex(({ image }) => addOnImage.test(image ?? ''));
   if (volume < 0 && container < 0) return [];
-  // The request's resource determines the type.
   const nodes = await listCached(reads, resourceTypes.nodes);
   if (!nodes.some(({ status }) => runtimeWithoutCni.test(status?.nodeInfo?.containerRuntimeVersion ?? ''))) return [];
   const field = volume >= 0 ? `volumes[${volume}].hostPath` : `containers[${container}].image`;
