@@ -36,7 +36,7 @@ export function syncMetrics({ registry }: Metrics, clock: Pick<Clock, 'wallMs'>)
   };
 }
 
-/** Values are read at scrape time. */
+/** Registers the proxy's metrics whose values are read at scrape time. */
 export function registerMetrics(
   metrics: Metrics,
   proxier: { readonly stats: { readonly rules: number; readonly failed: number } },

@@ -11,7 +11,8 @@ const internal = '127.0.0.77';
 const external = '203.0.113.7';
 
 /**
- * Syncs a Service that holds `port`, and also wants 6443.
+ * Syncs a LoadBalancer Service with two ports: `port`, which is assigned to it on the nodes' addresses, and
+ * 6443, which is not.
  * @returns its load balancer rules and events
  */
 async function sync(port: number, protocol: 'TCP' | 'UDP', labels: Readonly<Record<string, string>> = {}) {
@@ -67,7 +68,7 @@ async function sync(port: number, protocol: 'TCP' | 'UDP', labels: Readonly<Reco
   return seen;
 }
 
-test("serves only the assigned ports, on this node's addresses, unless the node is excluded", async () => {
+test("serves only a LoadBalancer Service's assigned ports on the node's addresses, and none if the node has the exclusion label", async () => {
   assert.deepEqual(
     await sync(18_081, 'TCP'),
     [internal, external].map((ip) => `tcp/${ip}:18081 from 192.0.2.0/24`),
@@ -76,7 +77,7 @@ test("serves only the assigned ports, on this node's addresses, unless the node 
 });
 
 for (const protocol of ['TCP', 'UDP'] as const)
-  test(`leaves a ${protocol} port to the program that listens on it, and reports that`, async (t) => {
+  test(`skips a LoadBalancer's ${protocol} port with a warning if a host program listens on it`, async (t) => {
     const sockets = new Sockets();
     t.after(() => sockets.close());
     const { port } = await (protocol === 'TCP' ? sockets.serve('0.0.0.0') : sockets.serveUdp(internal, ''));

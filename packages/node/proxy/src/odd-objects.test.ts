@@ -20,7 +20,8 @@ import { Sockets } from './testing/sockets.js';
 import { addresses, addresses6, makeTestHosts, namespacesMissing } from './testing/test-hosts.js';
 import { WarningReporter } from './warnings.js';
 
-// No object that the API accepts may affect other objects. `SEED=n` generates different ones.
+// These tests generate unusual objects that the API accepts, and check that the proxy still handles ordinary
+// ones. Set `SEED=n` to generate different objects.
 
 const seed = Number(process.env['SEED'] ?? 1);
 const rounds = 12;
@@ -74,7 +75,7 @@ async function checkServices(dataPlane: DataPlane, clusterIP: string, targets: r
   assert.deepEqual([...warned].sort(), ['odd EndpointSlice', 'odd Service']);
 }
 
-test(`edge-case Services and slices do not affect others in nftables mode, seed ${seed}`, { skip }, async (t) => {
+test(`edge-case Services and EndpointSlices do not break other Services in nftables mode, seed ${seed}`, { skip }, async (t) => {
   const { podA, podB, run } = await makeTestHosts(t);
   const errors: unknown[] = [];
   const loopback = new UserspaceDataPlane({ ...deps, claim });
@@ -86,7 +87,7 @@ test(`edge-case Services and slices do not affect others in nftables mode, seed 
   assert.deepEqual(errors, []);
 });
 
-test(`edge-case Services and slices do not affect others in userspace mode, seed ${seed}`, { skip }, async (t) => {
+test(`edge-case Services and EndpointSlices do not break other Services in userspace mode, seed ${seed}`, { skip }, async (t) => {
   const plane = new UserspaceDataPlane({ ...deps, claim });
   const sockets = new Sockets();
   t.after(() => Promise.all([plane.close(), sockets.close()]));
@@ -94,7 +95,7 @@ test(`edge-case Services and slices do not affect others in userspace mode, seed
   await checkServices(plane, '127.72.9.1', targets, () => sockets.ask('127.72.9.1', 8_080));
 });
 
-test(`edge-case policies and pods do not affect others, seed ${seed}`, { skip }, async (t) => {
+test(`edge-case NetworkPolicies and pods do not break enforcement for other pods, seed ${seed}`, { skip }, async (t) => {
   const { podA, podB, run } = await makeTestHosts(t);
   const errors: unknown[] = [];
   const storage = new FakeStorage();

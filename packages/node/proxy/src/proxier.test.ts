@@ -5,7 +5,7 @@ import { silentLogger } from '@flotilla/base';
 import type { RuleFailure } from './dataplane/data-plane.js';
 import { Proxier } from './proxier.js';
 
-test('reports a failed rule once, and again when the error changes', async () => {
+test('warns once about a Service rule that cannot be applied, and again when its error changes', async () => {
   const warnings: unknown[] = [];
   const metadata = {
     namespace: 'default',

@@ -21,7 +21,7 @@ export interface ProxierDeps {
   readonly dataPlane: DataPlane;
   readonly healthPorts: Pick<HealthPorts, 'sync'>;
   readonly nodeName: string;
-  /** `--nodeport-addresses` */
+  /** The values of `--nodeport-addresses`, which select the host addresses that serve node ports. */
   readonly nodePortRanges: readonly string[];
   /** False: node ports are not served on loopback addresses. */
   readonly loopbackNodePorts?: boolean;
@@ -60,7 +60,8 @@ export class Proxier {
     const addresses = nodePortAddresses(node, nodePortRanges, hostAddresses()).filter(
       (address) => this.#deps.loopbackNodePorts !== false || !isLoopback(address),
     );
-    // A userspace proxy binds its addresses, so it needs local ones and detects conflicts itself.
+    // Only nftables mode can serve non-local load balancer IPs, and only it needs a check for occupied ports.
+    // Userspace mode binds each address, which detects conflicts.
     const usesDnat = dataPlane.name === 'nftables';
     const rules = this.#planner.plan({
       services,

@@ -6,7 +6,9 @@ type Endpoint = Pick<HealthOptions, 'address' | 'port'>;
 type AddressFlags = Pick<Options, 'bindAddress' | 'healthzPort' | 'healthzBindAddress' | 'metricsBindAddress'>;
 
 /**
- * One port serves health and metrics, unless one of kube-proxy's two flags is set. Then metrics have their own port, as they do there.
+ * Returns the listen addresses for health checks and metrics. They share one port, unless
+ * `--healthz-bind-address` or `--metrics-bind-address` is set. Then metrics have their own port, as in
+ * kube-proxy.
  * @throws ConfigError
  */
 export function endpointsOf(flags: AddressFlags): { readonly health: Endpoint; readonly metrics?: Endpoint } {

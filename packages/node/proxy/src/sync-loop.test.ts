@@ -62,7 +62,7 @@ test('does not sync after close', async () => {
   assert.equal(clock.pending, 0);
 });
 
-test('neither a rule that keeps failing nor constant changes count as lag', async () => {
+test('lagMs does not grow when syncs keep failing partially or changes keep arriving', async () => {
   const { loop, advance, clock } = setUp(Array(100).fill(false));
   loop.changed();
   await advance(1_000);

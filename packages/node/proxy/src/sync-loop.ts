@@ -31,7 +31,10 @@ export class SyncLoop {
     this.#deps = deps;
   }
 
-  /** How long the oldest change has been waiting for a run that does not throw; 0 if none is. A run that returns false has applied all it can. */
+  /**
+   * How long the oldest unapplied change has been waiting for a sync, or 0 if there is none. A sync that
+   * returns false counts as having applied it; one that throws does not.
+   */
   get lagMs(): number {
     return this.#dirtySinceMs === undefined ? 0 : this.#deps.clock.monotonicMs() - this.#dirtySinceMs;
   }
@@ -58,7 +61,7 @@ export class SyncLoop {
   #schedule(delayMs: number): void {
     if (this.#closed) return;
     this.#cancel?.();
-    // Even an immediate run waits for the handlers of the same event to finish.
+    // Use a timer even without a delay, so that all handlers of the triggering event finish before the sync starts.
     this.#cancel = this.#deps.clock.after(Math.max(0, delayMs), () => {
       this.#running = this.#run();
     });

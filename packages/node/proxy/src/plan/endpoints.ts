@@ -6,7 +6,7 @@ import { type Protocol, type Target, targetKey } from './rule.js';
 
 /** An endpoint of one Service port, from the Service's EndpointSlices. */
 export interface PortEndpoint extends Target {
-  /** See `targetKey`. */
+  /** Identifies the endpoint as `ip:port`, as `targetKey` formats it. */
   readonly key: string;
   readonly nodeName: string | undefined;
   readonly ready: boolean;
@@ -77,12 +77,18 @@ export function portEndpoints(
   return [...found.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-/** A new pod may get the IP of one that is still listed as terminating. The new pod's conditions apply. */
+/**
+ * Ranks endpoints with the same IP: non-terminating ones win, then ready ones. A new pod may get the IP of
+ * one that is still listed as terminating.
+ */
 function rank({ terminating, ready }: PortEndpoint): number {
   return (terminating ? 0 : 2) + (ready ? 1 : 0);
 }
 
-/** Explains what `portEndpoints` skips in a slice. */
+/**
+ * Returns warnings about an EndpointSlice's unsupported address type or invalid ports and addresses, which
+ * the proxy skips.
+ */
 export function sliceWarnings(slice: EndpointSlice): readonly Warning[] {
   const warning = (message: string) => ({ object: slice, reason: 'InvalidEndpoints', message });
   if (slice.addressType !== 'IPv4' && slice.addressType !== 'IPv6')

@@ -17,7 +17,7 @@ export interface ServiceAddresses {
   readonly clusterIP: readonly Ip[];
   readonly externalIP: readonly Ip[];
   readonly loadBalancerIP: readonly Ip[];
-  /** Undefined if all clients are allowed. */
+  /** The client CIDRs that may use the load balancer IPs. Undefined if all clients are allowed. */
   readonly sourceRanges: readonly Subnet[] | undefined;
   /** Explains each address that was skipped. */
   readonly problems: readonly string[];
@@ -41,12 +41,13 @@ export function serviceAddresses(service: Service, nodeIps: readonly Ip[]): Serv
   const externalIps = parseAll('external IP', spec.externalIPs ?? []);
   for (const ip of externalIps)
     if (!hasFamily(ip)) problems.push(`external IP ${ip} is not proxied: the Service has no ${familyOf(ip)} cluster IP`);
-  // With ipMode Proxy, the load balancer delivers to the nodes' own addresses (KEP-1860).
+  // Skip ingress IPs with `ipMode: Proxy`, because such a load balancer sends traffic to the nodes' own addresses (KEP-1860).
   const ingress = spec.type === 'LoadBalancer' ? (status?.loadBalancer?.ingress ?? []) : [];
   const virtualIps = ingress.flatMap(({ ip = '', ipMode }) => (ip === '' || ipMode === 'Proxy' ? [] : [ip]));
   const loadBalancerIP = parseAll('load balancer IP', virtualIps).filter(hasFamily);
   const allowed = parseSourceRanges(service, problems);
-  // A node that holds the load balancer IP connects to it from that same IP.
+  // If the source ranges include this node, also allow the load balancer IP as a client: a node that holds
+  // that IP connects to it from the same IP.
   const fromNode = loadBalancerIP
     .filter((ip) => nodeIps.some((own) => familyOf(own) === familyOf(ip) && allowed?.some((range) => isInCidr(own, range))))
     .map((ip) => subnetOf(`${ip}/${familyOf(ip) === 'IPv4' ? 32 : 128}`));
@@ -54,7 +55,7 @@ export function serviceAddresses(service: Service, nodeIps: readonly Ip[]): Serv
   return { clusterIP, externalIP: externalIps.filter(hasFamily), loadBalancerIP, sourceRanges, problems };
 }
 
-/** An invalid range allows no client. */
+/** Parses `loadBalancerSourceRanges` or its annotation. An invalid range matches no client, and is added to `problems`. */
 function parseSourceRanges({ spec, metadata }: Service, problems: string[]): readonly Subnet[] | undefined {
   const { loadBalancerSourceRanges: listed = [] } = spec;
   const given = listed.length > 0 ? listed : (metadata.annotations?.[sourceRangesAnnotation]?.split(',') ?? []);
@@ -85,7 +86,10 @@ export function frontendsOf(
   ];
 }
 
-/** The frontends on this node's own addresses, if the node load balancer has assigned the port. */
+/**
+ * The node addresses on which a LoadBalancer Service's port is served. Empty unless Flotilla's built-in load
+ * balancer has assigned the port to this Service.
+ */
 export function nodeFrontendsOf(
   service: Service,
   clusterIp: Ip,

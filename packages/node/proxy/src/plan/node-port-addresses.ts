@@ -20,7 +20,7 @@ export function nodePortAddresses(
     const shared = own.length > 0 && !own.some(isLoopback) ? [ipOf('127.0.0.1')] : [];
     return [...new Set([...own, ...shared])].sort();
   }
-  // A link-local IPv6 address cannot be bound without its interface.
+  // Exclude link-local IPv6 addresses, which cannot be bound without naming their interface.
   const candidates = [...own, ...hostAddresses.flatMap((text) => parseIp(text) ?? [])].filter((ip) => !isInCidr(ip, 'fe80::/10'));
   const chosen = new Set(ranges.flatMap((range) => parseIp(range) ?? candidates.filter((ip) => isInCidr(ip, range))));
   return [...chosen].sort();

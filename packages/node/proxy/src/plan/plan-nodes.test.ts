@@ -37,9 +37,9 @@ test('plans a route to every other node that has a pod CIDR and an internal IP, 
 for (const [title, given, ranges, expected] of [
   ['a routable node IP also adds 127.0.0.1', node('n', undefined, '192.0.2.1'), [], ['127.0.0.1', '192.0.2.1']],
   ['a loopback node IP does not add 127.0.0.1', node('n', undefined, '127.10.1.1'), [], ['127.10.1.1']],
-  ['an unknown node has none', undefined, [], []],
+  ['there are none while the Node object is missing', undefined, [], []],
   ['a CIDR selects interface addresses', node('n', undefined, '192.0.2.1'), ['198.51.100.0/24'], ['198.51.100.9']],
-  ['a single address is taken as it is', node('n', undefined, '127.10.1.1'), ['127.0.0.5'], ['127.0.0.5']],
+  ['a plain IP in --nodeport-addresses is used as given', node('n', undefined, '127.10.1.1'), ['127.0.0.5'], ['127.0.0.5']],
   ['an IPv6 CIDR selects interface addresses', node('n', undefined, 'fd00::1', 'fe80::1'), ['::/0'], ['fd00::1']],
   [
     'the external IP is used if there is no internal one',
@@ -47,7 +47,7 @@ for (const [title, given, ranges, expected] of [
     [],
     ['127.0.0.1', '203.0.113.9'],
   ],
-  ['primary is the default', node('n', undefined, '127.10.1.1'), ['primary'], ['127.10.1.1']],
+  ['--nodeport-addresses=primary selects the default addresses', node('n', undefined, '127.10.1.1'), ['primary'], ['127.10.1.1']],
 ] as const) {
   test(`node port addresses: ${title}`, () => {
     assert.deepEqual(nodePortAddresses(given, ranges, ['127.0.0.1', '192.0.2.1', '198.51.100.9']), expected);
@@ -66,7 +66,7 @@ test('parses IPv4 CIDRs, tests membership and rejects malformed ones', () => {
   }
 });
 
-test('a node cannot take the routes of other nodes or of networks outside the cluster', () => {
+test("plans no route for a pod CIDR that overlaps another node's or extends beyond the cluster CIDR", () => {
   const nodes = [
     node('a-own', '10.244.1.0/24', '192.0.2.1'),
     node('b-fine', '010.244.2.9/24', 'text', '192.0.2.2'),

@@ -22,9 +22,9 @@ export interface PodRoute {
 }
 
 export interface RoutePlan {
-  /** Sorted by node name. */
+  /** The routes to other nodes' pod CIDRs, sorted by node name. */
   readonly routes: readonly PodRoute[];
-  /** The node of each destination. */
+  /** The Node that owns each routed pod CIDR. */
   readonly nodes: ReadonlyMap<Subnet, Node>;
   readonly warnings: readonly Warning[];
 }
@@ -85,12 +85,15 @@ export function nodeIps(node: Node | undefined): readonly Ip[] {
   return internal.length > 0 ? internal : addressesOf(node, 'ExternalIP');
 }
 
-/** The addresses on which a node serves LoadBalancer Services. A NAT delivers to the internal one. */
+/**
+ * The addresses on which a node serves LoadBalancer Services. Internal IPs are included, because behind NAT,
+ * traffic to the external IP arrives there.
+ */
 export function loadBalancerIps(node: Node | undefined): readonly Ip[] {
   return node !== undefined && servesLoadBalancers(node) ? [...internalIps(node), ...addressesOf(node, 'ExternalIP')] : [];
 }
 
-/** The IPv4 ranges among `podCidrs`. */
+/** A node's IPv4 pod CIDRs. */
 export function ownRanges(node: Node | undefined): readonly Ipv4Range[] {
   return podCidrs(node).flatMap((range) => parseIpv4Range(range) ?? []);
 }
@@ -101,7 +104,7 @@ export function podCidrs(node: Node | undefined): readonly Subnet[] {
   return (podCIDRs.length > 0 ? podCIDRs : [podCIDR]).flatMap((text) => parseSubnet(text) ?? []);
 }
 
-/** The API accepts any text as a node's address. */
+/** A node's IPs of one address type. Invalid ones are skipped, because the API accepts any text as an address. */
 function addressesOf(node: Node | undefined, wanted: string): readonly Ip[] {
   return (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === wanted ? (parseIp(address) ?? []) : []));
 }

@@ -16,7 +16,7 @@ function service(name: string, spec: Partial<ServiceSpec>, created = '2026-01-01
   };
 }
 
-/** `['10.244.1.2', 'node-1', { ready: false }]` is one endpoint. */
+/** Builds an EndpointSlice. Each endpoint is given as its IP, its node name and optionally its conditions. */
 function slice(serviceName: string, endpoints: readonly (readonly [string, string, Conditions?])[], port = 8080): EndpointSlice {
   return {
     apiVersion: 'discovery.k8s.io/v1',
@@ -37,7 +37,7 @@ function rulesOf(inputs: Partial<RuleInputs>) {
   return new RulePlanner().plan({ services: [], slices: [], ...place, ...inputs });
 }
 
-/** `tcp/10.96.0.10:80 -> 10.244.1.2:8080,…` per rule. */
+/** Plans the Service rules, and formats each as its address and endpoints: `tcp/10.96.0.10:80 -> 10.244.1.2:8080,…`. */
 function plan(inputs: Partial<RuleInputs>): string[] {
   return rulesOf(inputs).map((rule) => `${ruleKey(rule)} -> ${rule.targets.map(targetKey).join(',')}`);
 }
@@ -169,7 +169,7 @@ const cases: Record<string, { services: Service[]; slices?: EndpointSlice[]; rul
     slices: [{ ...two, metadata: { ...two.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } }],
     rules: ['tcp/10.96.0.10:80 -> 10.244.1.2:8080,10.244.2.2:8080'],
   },
-  'addresses with leading zeros are decimal': {
+  'IPv4 octets with leading zeros are parsed as decimal, not octal': {
     services: [service('web', { clusterIP: '010.096.0.10' })],
     rules: ['tcp/10.96.0.10:80 -> '],
   },
@@ -188,7 +188,7 @@ for (const [title, { services, slices = [], rules }] of Object.entries(cases)) {
   test(title, () => assert.deepEqual(plan({ services, slices }), rules));
 }
 
-test('a rule lists ready and unready endpoints as known, and has the default affinity timeout', () => {
+test('a Service rule tracks unready endpoints as well as ready ones, and session affinity defaults to three hours', () => {
   const unready = slice('web', [
     ['10.244.1.2', 'node-1', { ready: false }],
     ['10.244.1.3', 'node-1'],
@@ -306,7 +306,7 @@ test('skips conflicting, invalid and oversized input with a warning on the offen
   );
 });
 
-test('source ranges that include the node allow the load balancer IP as a client', () => {
+test('if loadBalancerSourceRanges include the node, the load balancer IP is also allowed as a source address', () => {
   const rangesWith = (range: string) => {
     const balancer = service('web', { type: 'LoadBalancer', loadBalancerSourceRanges: [range] });
     const services = [{ ...balancer, status: { loadBalancer: { ingress: [{ ip: '203.0.113.1' }] } } }];

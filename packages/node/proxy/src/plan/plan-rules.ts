@@ -18,7 +18,7 @@ interface ServicePlan {
 
 interface Plan extends Pick<RuleInputs, 'services' | 'slices'> {
   readonly surroundings: string;
-  /** By `<namespace>/<service>`. */
+  /** The planned rules of each Service, by `<namespace>/<service>`. */
   readonly plans: Map<string, ServicePlan>;
   readonly rules: readonly Rule[];
   readonly conflicts: readonly Warning[];
@@ -29,7 +29,10 @@ interface Claim {
   readonly rule: Rule;
 }
 
-/** Addresses that the API server allocates come before those that a user or a load balancer controller writes. */
+/**
+ * Decides conflicts over an address and port; the lowest value wins. Addresses that the API server allocates
+ * beat those that a user or a load balancer controller writes.
+ */
 const precedence: Readonly<Record<RuleKind, number>> = { clusterIP: 0, nodePort: 1, loadBalancerIP: 2, externalIP: 3 };
 
 /**
@@ -39,7 +42,7 @@ const precedence: Readonly<Record<RuleKind, number>> = { clusterIP: 0, nodePort:
 export class RulePlanner {
   #last: Plan | undefined;
 
-  /** Why parts of the last plan's Services and slices have no rules. */
+  /** Warnings about the Service and EndpointSlice fields that the last call to `plan` skipped. */
   get warnings(): readonly Warning[] {
     const warnings = [...(this.#last?.conflicts ?? [])];
     for (const plan of this.#last?.plans.values() ?? []) for (const warning of plan.warnings) warnings.push(warning);
@@ -113,7 +116,8 @@ function withOtherEndpoints(last: Plan, { services, slices, ...surroundings }: R
       plan.slices.map((slice) => current.get(slice) ?? slice),
       surroundings,
     );
-    if (next.rules.size !== plan.rules.size) return undefined; // the Service crossed the size limit
+    // A different rule count means that the Service crossed `serviceEntriesMax`, which requires a full plan.
+    if (next.rules.size !== plan.rules.size) return undefined;
     last.plans.set(name, next);
     for (const [key, rule] of plan.rules) replaced.set(rule, next.rules.get(key) ?? rule);
   }
@@ -131,7 +135,10 @@ function planOne(service: Service, slices: readonly EndpointSlice[], surrounding
   return { service, slices, rules, warnings: planned.warnings };
 }
 
-/** Compares by identity: informers return the same object until it changes. */
+/**
+ * Returns the previous plan if the Service and its EndpointSlices are unchanged. Object identity suffices,
+ * because informers return the same object until it changes.
+ */
 function reuse(plan: ServicePlan | undefined, service: Service, slices: readonly EndpointSlice[]): ServicePlan | undefined {
   if (plan?.service !== service || plan.slices.length !== slices.length) return undefined;
   return plan.slices.every((slice, i) => slice === slices[i]) ? plan : undefined;

@@ -13,7 +13,7 @@ export interface NodeContext extends Place {
   readonly nodePortAddresses: readonly Ip[];
   /** The addresses in this node's status. */
   readonly nodeIps?: readonly Ip[];
-  /** This node's addresses for the node load balancer. */
+  /** The addresses of this node on which it serves LoadBalancer Services. */
   readonly loadBalancerIps?: readonly Ip[];
 }
 
@@ -49,7 +49,8 @@ export function planService(service: Service, slices: readonly EndpointSlice[], 
   for (const port of service.spec.ports ?? []) {
     const protocol = parseProtocol(port.protocol);
     const number = parsePort(port.port);
-    if (protocol === undefined || number === undefined) continue; // API validation rejects such ports
+    // No warning is needed, because API validation rejects an invalid protocol or port number.
+    if (protocol === undefined || number === undefined) continue;
     for (const ip of addresses.clusterIP) {
       const onNode = nodeFrontendsOf(service, ip, port, surroundings.loadBalancerIps ?? []);
       const frontends = [...frontendsOf(addresses, ip, port, surroundings.nodePortAddresses), ...onNode];
@@ -65,12 +66,12 @@ export function planService(service: Service, slices: readonly EndpointSlice[], 
   return { rules, warnings };
 }
 
-/** `<namespace>/<name>` */
+/** Identifies a Service as `<namespace>/<name>`. */
 export function serviceName(service: Service): string {
   return `${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`;
 }
 
-/** ExternalName and headless Services exist only in DNS. */
+/** Whether the proxy handles a Service. ExternalName and headless Services need no rules, because they exist only in DNS. */
 function isProxied(service: Service): boolean {
   const { type, clusterIP } = service.spec;
   if (type === 'ExternalName' || clusterIP === undefined || clusterIP === '' || clusterIP === 'None') return false;
@@ -98,7 +99,7 @@ function planPort(
     protocol,
     clusterAddress,
     service: `${serviceName(service)}${port.name ? `:${port.name}` : ''}`,
-    // If another node has an endpoint, a load balancer should try that node instead of giving up.
+    // Drop instead of rejecting if another node has an endpoint, so that a load balancer tries that node instead of giving up.
     refusal: anywhere.length > 0 ? 'drop' : 'reject',
     known,
     serving: serving.length === known.size ? known : new Set(serving),

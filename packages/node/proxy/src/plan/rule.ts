@@ -38,9 +38,9 @@ export interface Rule {
   /** Set for a load balancer IP that is this node's own address. */
   readonly isNodeAddress?: true;
   readonly port: Port;
-  /** The cluster IP and port of the same Service port, whose session affinity all its rules share. */
+  /** The cluster IP and port of this Service port. All addresses of the Service port use it as their session affinity key. */
   readonly clusterAddress: Target;
-  /** `<namespace>/<name>` and, when the port has a name, `:<port name>`. */
+  /** The Service that the rule belongs to, as `<namespace>/<name>`, followed by `:<port name>` if the port has a name. */
   readonly service: string;
   /** The endpoints for new connections, sorted. */
   readonly targets: readonly Target[];

@@ -66,7 +66,10 @@ export function allowsFlow(
   return allows('egress', client, target.ip) && allows('ingress', target.ip, client);
 }
 
-/** An empty list of policies, peers or ports restricts nothing. */
+/**
+ * True if any item matches or the list is empty, because an empty list of NetworkPolicies, peers or ports
+ * restricts nothing.
+ */
 function noneOrSome<T>(list: readonly T[], matches: (item: T) => boolean): boolean {
   return list.length === 0 || list.some(matches);
 }

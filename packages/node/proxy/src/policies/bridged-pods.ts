@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type Cidr, cidrContains, errorMessage, parseCidr } from '@flotilla/base';
 import type { RunCommand } from '../command.js';
 
-/** By the family of the interface's address. */
+/** The sysctl that passes bridged traffic through netfilter, for each IP family. */
 const settings = { IPv4: 'bridge-nf-call-iptables', IPv6: 'bridge-nf-call-ip6tables' } as const;
 
 /**

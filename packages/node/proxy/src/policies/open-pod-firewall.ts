@@ -34,7 +34,8 @@ export async function openPodFirewall(
   if (problem !== undefined) return warn(problem);
   const podRanges = { ...(podRange && { IPv4: podRange.text }), ...(podRange6 && { IPv6: podRange6 }) };
   const cause = await ttlProblem(deps.run);
-  // A rootless node has a network namespace of its own, so the TTL of all its packets can be raised instead.
+  // If nftables cannot set TTL 255, which marks this node's own connections for other nodes, raise the
+  // default TTL. That is safe, because a rootless node has its own network namespace.
   if (cause !== undefined)
     await deps
       .run('sh', ['-c', 'echo 255 >/proc/sys/net/ipv4/ip_default_ttl'])

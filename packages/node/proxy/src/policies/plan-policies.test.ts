@@ -105,7 +105,7 @@ test('a policy does not isolate unselected pods or the other direction', () => {
   assert.ok(lines.includes('egress/10.244.1.2 drop') && !lines.some((line) => line.startsWith('ingress')));
 });
 
-test("an unknown pod IP gets only the policies common to the node's isolated pods", () => {
+test("an IP that no pod status shows yet is allowed only by the NetworkPolicies common to the node's isolated pods", () => {
   const unknown = (policies: readonly NetworkPolicy[], pods: readonly Pod[]) => {
     const contents = new PolicyPlanner('IPv4').plan({
       policies,
@@ -132,7 +132,7 @@ test("an unknown pod IP gets only the policies common to the node's isolated pod
   assert.deepEqual(unknown(policies, [c!, restarted]), ['jump egress/shop/dns; drop', ''], 'its status may show its previous IP');
 });
 
-test('reuses the contents of unchanged pods', () => {
+test('replanning reuses the rendered nftables objects of unchanged pods', () => {
   const planner = new PolicyPlanner('IPv4');
   const inputs = { policies: [policy('shop/p', { podSelector: all })], namespaces: [], nodeName: 'node-1', nodeRanges: [] };
   const before = planner.plan({ ...inputs, pods: [web] });

@@ -28,8 +28,8 @@ export function closedPolicy(object: NetworkPolicy, direction: Direction, error:
 }
 
 /**
- * Plans the contents, by owner, that enforce NetworkPolicies for this node's pods in one IP family.
- * Pods on other nodes matter only as peers. Unchanged contents keep their object identity.
+ * Plans the nftables chains, sets and elements that enforce NetworkPolicies for this node's pods in one IP
+ * family. Pods on other nodes matter only as peers. Unchanged results keep their object identity.
  */
 export class PolicyPlanner {
   /** The warnings of the last plan. */
@@ -78,7 +78,8 @@ function planPolicies(
       const name = policyChainName(policy, direction);
       const closed = { ...nothing, chains: [{ name, rules: [] }] };
       try {
-        labelSelectorRequirements(policy.spec.podSelector ?? {}); // throws if `isolatedBy` could not apply it
+        // Throws for an invalid `podSelector`, so that the policy fails closed with a warning.
+        labelSelectorRequirements(policy.spec.podSelector ?? {});
         const rules = policyRules(policy, direction, selected, groups, addSet);
         plan.set(name, { ...nothing, chains: [{ name, rules }], fallback: closed });
       } catch (error) {
@@ -99,7 +100,8 @@ function planPolicies(
     const message = `several pods on ${nodeName} report the IP ${ip}, so it is allowed only what the NetworkPolicies of all of them allow`;
     if (sharing.length > 1) for (const { pod } of sharing) warnings.push({ object: pod, reason: 'DuplicatePodIP', message });
   }
-  // Any pod may have a new sandbox, as after a reboot, and with it an IP that its status does not show yet.
+  // While a pod is starting, an unknown IP may belong to any local pod: each may have a new sandbox, as after
+  // a reboot, with an IP that its status does not show yet.
   const coming = local.some(({ isStarting }) => isStarting) ? local : [];
   return plan.set(
     'unknown',
@@ -114,7 +116,11 @@ export function everythingClosed(family: IpFamily, podRange: string): ReadonlyMa
   return new Map([['unknown', unknownContents(family, [podRange], () => [])]]);
 }
 
-/** @param coming the policies of each pod that may have an unknown IP, undefined for those without a policy */
+/**
+ * Builds the chains for IPs in this node's pod CIDRs that no pod status shows yet.
+ * @param coming the policy chains of each pod that may have such an IP; undefined for a pod that no policy
+ * selects
+ */
 function unknownContents(
   family: IpFamily,
   ranges: readonly string[],
@@ -163,7 +169,10 @@ function unknownRules(
   ];
 }
 
-/** For an IP that may belong to any of several pods: the policies that all the isolated ones have. */
+/**
+ * Returns the policy chains that all isolated pods in the list have in common. Used for an IP that may belong
+ * to any of those pods.
+ */
 function commonPolicies(pods: readonly Isolation[]): Isolation {
   const [first, ...others] = pods.filter((policies) => policies !== undefined);
   return first?.filter((policy) => others.every((policies) => policies.includes(policy)));

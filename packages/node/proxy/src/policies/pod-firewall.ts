@@ -20,9 +20,12 @@ export interface PodFirewallDeps extends PolicyWarningsDeps, KernelTableDeps {
   readonly nodes: Pick<ObjectReader<Node>, 'get'>;
   /** The cluster CIDR of each IP family. */
   readonly podRanges: Readonly<Partial<Record<IpFamily, string>>>;
-  /** False where the kernel forbids setting the TTL. */
+  /** Whether nftables marks this node's own connections to pods with TTL 255. False where the kernel forbids that. */
   readonly setsTtl?: boolean;
-  /** Returns undefined until the informers have synced. */
+  /**
+   * Returns the host processes that NetworkPolicies can select like pods: cluster DNS and the gateway.
+   * Undefined until the informers have synced.
+   */
   readonly systemPeers?: () => readonly SystemPeer[] | undefined;
 }
 
@@ -46,13 +49,19 @@ export class PodFirewall {
   readonly #bridged: BridgedPods;
   readonly #loop: SyncLoop;
   readonly #reporter: WarningReporter;
-  /** The reason why policies are not enforced, and the controller that stops its events. */
+  /** Why NetworkPolicies are not enforced, and the AbortController that stops the `NotEnforced` events about it. */
   #warning: { readonly problem: string; readonly stop: AbortController } | undefined;
   #signal = new AbortController().signal;
   #peers: Peers | undefined;
-  /** For relayed connections; built on demand, dropped at every change. */
+  /**
+   * A pod index per IP family, for checking NetworkPolicies in userspace mode. Built on demand, and cleared
+   * at every change.
+   */
   readonly #groups = new Map<IpFamily, PodGroups>();
-  /** `on` while pod traffic is blocked until policies sync; `over` if listing is forbidden. */
+  /**
+   * The startup wait for NetworkPolicies: `on` while pod traffic is blocked until they sync, and `over` if
+   * the proxy gave up because it may not list them.
+   */
   #wait: 'off' | 'on' | 'over' = 'off';
 
   constructor(deps: PodFirewallDeps) {
@@ -95,7 +104,7 @@ export class PodFirewall {
   /** Runs until the signal aborts, and leaves the kernel rules in place. */
   async run(signal: AbortSignal): Promise<void> {
     this.#signal = signal;
-    this.#openIfForbidden(signal).catch(() => {}); // rejects only when the signal aborts
+    this.#openIfForbidden(signal).catch(() => {}); // Ignore a rejection, which happens only when the signal aborts.
     this.changed();
     this.#changedWhenSynced(this.#policies);
     await this.#factory.run(signal);
@@ -196,7 +205,7 @@ export class PodFirewall {
 
   /** Requests a sync after the initial list, since an empty list calls no handler. */
   #changedWhenSynced(informer: { synced(signal: AbortSignal): Promise<void> }): void {
-    informer.synced(this.#signal).then(this.changed, () => {}); // rejects only on shutdown
+    informer.synced(this.#signal).then(this.changed, () => {}); // Ignore a rejection, which happens only on shutdown.
   }
 }
 

@@ -16,7 +16,7 @@ export interface NetworkPod {
   readonly pod: Pod;
   /** The pod's IP in the groups' family, if its status has one. */
   readonly ip: Ip | undefined;
-  /** The pod's status has no IP yet. */
+  /** True if the pod's status has no IP yet. */
   readonly isStarting: boolean;
   readonly isLocal: boolean;
 }
@@ -82,13 +82,14 @@ export class PodGroups {
     try {
       return this.select(namespace, spec.podSelector);
     } catch {
-      // The selector is invalid.
+      // The `podSelector` is invalid, so fail closed: select every pod in the namespace.
       return this.select(namespace, undefined);
     }
   }
 
   /**
-   * The host processes that the peers of a rule select.
+   * Returns the host processes (cluster DNS and the gateway) that a NetworkPolicy rule's peers select as if
+   * they were pods in kube-system.
    * @param namespace the policy's namespace
    */
   selectSystem(peers: readonly NetworkPolicyPeer[], namespace: string | undefined): readonly SystemPeer[] {

@@ -20,7 +20,10 @@ import { allowedListeners, type SystemPeer } from './system-peers.js';
 
 export type Direction = 'ingress' | 'egress';
 
-/** nft limits names to 255 characters, which a namespace plus a policy name can exceed. */
+/**
+ * Longer chain names are truncated and get a hash suffix. nft limits names to 255 characters, which a
+ * namespace plus a policy name can exceed.
+ */
 const nameLengthMax = 200;
 const commentLengthMax = 100;
 

@@ -11,7 +11,9 @@ import { PodGroups } from './pod-groups.js';
 import { PolicyTable } from './policy-table.js';
 import { systemPeers } from './system-peers.js';
 
-test('selectors match cluster DNS and the gateway, and nothing else of their node', { skip: namespacesMissing }, async (t) => {
+test('NetworkPolicy selectors match the cluster DNS and gateway host processes, but no other traffic of their node', {
+  skip: namespacesMissing,
+}, async (t) => {
   const { podA, podB, neighbour, run, runInNeighbour } = await makeTestHosts(t);
   const {
     outside: node,
@@ -31,7 +33,8 @@ test('selectors match cluster DNS and the gateway, and nothing else of their nod
   const deps = { clock: systemClock, log: silentLogger };
   const table = new PolicyTable('IPv4', all, { ...deps, run });
   await new PolicyTable('IPv4', all, { ...deps, run: runInNeighbour }).open();
-  // A node port on the gateway's node: the pod sees the same source address as for the gateway.
+  // Simulate a node port on the gateway's node. Its masqueraded traffic reaches the pod from the same source
+  // address as the gateway's own.
   await runInNeighbour('sh', ['-c', 'echo 1 >/proc/sys/net/ipv4/ip_forward']);
   await runInNeighbour('nft', [
     `table ip node-port {

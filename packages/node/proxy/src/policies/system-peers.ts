@@ -9,9 +9,12 @@ export const systemNamespace = 'kube-system';
 /** A host process that policy peers select as if it were a pod in kube-system. */
 export interface SystemPeer {
   readonly labels: Readonly<Record<string, string>>;
-  /** Where it listens. An egress rule opens these ports and nothing else of the host. */
+  /**
+   * The addresses and ports on which the host process listens. An egress rule that selects it allows these
+   * and no other ports of the host.
+   */
   readonly listeners: readonly Listener[];
-  /** The addresses from which it connects to pods. */
+  /** The source addresses from which the host process connects to pods. */
   readonly sources: readonly Ip[];
 }
 
@@ -31,7 +34,10 @@ export function isSystemSlice({ metadata }: EndpointSlice): boolean {
   return components.some(({ slice }) => slice === `${metadata.namespace}/${metadata.name}`);
 }
 
-/** Cluster DNS and the gateway, from their EndpointSlices. */
+/**
+ * Describes cluster DNS and the gateway, which run as host processes, as NetworkPolicy peers based on their
+ * EndpointSlices.
+ */
 export function systemPeers(sliceOf: (key: string) => EndpointSlice | undefined, nodes: readonly Node[]): readonly SystemPeer[] {
   return components.map(({ slice: key, labels, connectsToPods }) => {
     const slice = sliceOf(key);

@@ -3,7 +3,10 @@ import { sleep } from '@flotilla/base';
 import type { ApiClient, Informer, InformerFactory } from '@flotilla/client';
 
 const retryMs = 1_000;
-/** How often a proxy that watches full pods checks for `networkpods`, which an upgrade may add. */
+/**
+ * How often a proxy that watches full Pods checks whether the API server now offers `networkpods`, Flotilla's
+ * reduced view of Pods. An upgrade may add it.
+ */
 const recheckMs = 10_000;
 
 interface PodWatch {
@@ -15,7 +18,10 @@ interface PodWatch {
   use(pods: Informer<Pod>): void;
 }
 
-/** Watches the `networkpods` view, or whole pods while the API server does not offer it to this proxy. */
+/**
+ * Watches `networkpods`, Flotilla's reduced view of Pods, or full Pods while the API server does not offer
+ * that view to this proxy.
+ */
 export function watchPods({ client, factory, fieldSelector, signal, use }: PodWatch): void {
   let type: ResourceType<Pod> = networkPods;
   let informer = factory.informer(type, { fieldSelector });
@@ -38,7 +44,11 @@ export function watchPods({ client, factory, fieldSelector, signal, use }: PodWa
   });
 }
 
-/** @returns undefined if the API server did not respond */
+/**
+ * Chooses the resource to watch: the reduced `networkpods` view if this proxy can list it, or full Pods if it
+ * is missing or forbidden.
+ * @returns undefined after any other error
+ */
 async function usableType(client: ApiClient, signal: AbortSignal): Promise<ResourceType<Pod> | undefined> {
   try {
     await client.resource(networkPods).list({ limit: 1, signal });

@@ -14,7 +14,7 @@ export interface ListedRoute {
 export function serviceClash(routes: readonly ListedRoute[], range: Ipv4Range): ListedRoute | undefined {
   return routes.find((route) => {
     const network = overlapping(route, range);
-    // A wider network behind a gateway, such as a VPN's `10.0.0.0/8`, is like a default route.
+    // A route to a wider network through a gateway, such as a VPN's `10.0.0.0/8`, is no more a conflict than the default route.
     return network !== undefined && (isConnectedRoute(route) || network.size <= range.size);
   });
 }
@@ -42,14 +42,16 @@ export async function refuseServiceClash(range: Ipv4Range, run: RunCommand): Pro
 }
 
 /**
- * Like `refuseServiceClash`, for the cluster CIDR.
- * @param own see `podClash`
+ * Throws a ConfigError if a subnet that the host is connected to overlaps the cluster CIDR.
+ * @param own this node's pod CIDRs, which may be on a bridge and are no conflict
  */
 export async function refusePodClash(range: Ipv4Range, own: readonly Ipv4Range[], run: RunCommand): Promise<void> {
   const routes = await listRoutes(run);
-  // A node without a pod CIDR gets its pod addresses from a network plugin, whose bridge holds a part of the range.
+  // On a node without a pod CIDR, do not count bridges as conflicts: a CNI plugin allocates its pod IPs, and
+  // puts part of the cluster CIDR on a bridge.
   const links = own.length > 0 ? '' : await run('ip', ['-j', 'link', 'show', 'type', 'bridge']);
-  const bridges = (JSON.parse(links || '[]') as readonly { readonly ifname?: string }[]).map(({ ifname }) => ifname); // iproute2's format
+  // The cast is safe, because this is the JSON format of `ip -j link show`.
+  const bridges = (JSON.parse(links || '[]') as readonly { readonly ifname?: string }[]).map(({ ifname }) => ifname);
   const isPluginBridge = (route: ListedRoute) =>
     bridges.includes(route.dev) && (parseIpv4Range(route.dst)?.size ?? range.size) <= range.size;
   refuse(
@@ -70,7 +72,8 @@ function refuse(flag: string, range: Ipv4Range, clash: ListedRoute | undefined):
 }
 
 async function listRoutes(run: RunCommand): Promise<readonly ListedRoute[]> {
-  return JSON.parse((await run('ip', ['-j', '-4', 'route', 'show'])) || '[]') as readonly ListedRoute[]; // iproute2's own format
+  // The cast is safe, because this is the JSON format of `ip -j route show`.
+  return JSON.parse((await run('ip', ['-j', '-4', 'route', 'show'])) || '[]') as readonly ListedRoute[];
 }
 
 /**

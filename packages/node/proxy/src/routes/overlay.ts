@@ -103,7 +103,7 @@ export class Overlay {
    */
   async #uplink(peers: readonly Ip[]): Promise<{ readonly dev: SafeText; readonly prefsrc: Ip }> {
     for (const peer of peers) {
-      // `ip` fails if there is no route.
+      // `ip route get` fails if there is no route to the peer. In that case, try the next peer.
       const [way] = parseRouteRows(await this.#run('ip', ['-j', '-4', 'route', 'get', peer]).catch(() => ''));
       const prefsrc = parseIp(way?.prefsrc ?? '');
       if (way?.dev !== undefined && way.type !== 'local' && prefsrc !== undefined) return { dev: safeName(way.dev), prefsrc };
@@ -117,7 +117,7 @@ export class Overlay {
 }
 
 function parseRouteRows(text: string): readonly RouteRow[] {
-  return JSON.parse(text || '[]') as readonly RouteRow[]; // iproute2's own format
+  return JSON.parse(text || '[]') as readonly RouteRow[]; // The cast is safe, because this is the JSON format of `ip -j route`.
 }
 
 /** The VXLAN network identifier (VNI), which separates this overlay from others on the port. */

@@ -55,7 +55,7 @@ export class RouteTable {
     for (const route of wanted) {
       const old = present.get(route.destination);
       if (old?.via === route.via && old.tunnel === route.tunnel) continue;
-      // `replace` would also overwrite a route that another program owns.
+      // Use `add` for a new destination, because `replace` would overwrite a route that another program owns.
       const verb = old === undefined ? 'add' : 'replace';
       await attempt('route set', verb, route);
     }
@@ -79,7 +79,7 @@ export class RouteTable {
     try {
       await this.#run('ip', ['-4', 'route', 'get', firstAddress(range)]);
     } catch {
-      // No route. Any other problem also fails the next command.
+      // Assume that the lookup failed for lack of a route, and add one. Any other problem also fails this command.
       await this.#run('ip', ['-4', 'route', 'replace', subnet, 'dev', 'lo', ...tag]);
     }
   }
@@ -89,7 +89,7 @@ export class RouteTable {
     for (const version of ['-4', '-6'] as const) {
       for (const table of ['main', 'local'] as const) {
         const flushed = this.#run('ip', [version, 'route', 'flush', 'table', table, ...tag]);
-        // A kernel without IPv6 has no such routes.
+        // Ignore an IPv6 failure, because a kernel without IPv6 has no IPv6 routes to remove.
         await (version === '-4' ? flushed : flushed.catch(() => undefined));
       }
     }
@@ -97,7 +97,7 @@ export class RouteTable {
 
   async #list(): Promise<readonly PodRoute[]> {
     const show = (version: '-4' | '-6') => this.#run('ip', ['-j', version, 'route', 'show', ...tag]);
-    // A kernel without IPv6 has no such routes.
+    // Treat an IPv6 failure as an empty list, because the kernel may lack IPv6.
     const texts = await Promise.all([show('-4'), show('-6').catch(() => '')]);
     return texts.flatMap(parseRoutes);
   }
@@ -119,7 +119,8 @@ function family(destination: Subnet): '-4' | '-6' {
 /** Reads `ip -j route show`; a single host is printed without its prefix length. */
 export function parseRoutes(text: string): readonly PodRoute[] {
   if (text.trim() === '') return [];
-  const rows = JSON.parse(text) as readonly { dst?: string; gateway?: string; dev?: string }[]; // iproute2's own format
+  // The cast is safe, because this is the JSON format of `ip -j route show`.
+  const rows = JSON.parse(text) as readonly { dst?: string; gateway?: string; dev?: string }[];
   return rows.flatMap(({ dst, gateway, dev }) => {
     const via = parseIp(gateway ?? '');
     if (dst === undefined || via === undefined) return [];

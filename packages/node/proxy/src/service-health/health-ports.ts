@@ -16,7 +16,7 @@ export interface HealthPortFailure {
 /** Serves the health check node ports: 200 if the proxy is healthy and this node has ready endpoints, else 503. */
 export class HealthPorts {
   readonly #isProxyHealthy: () => boolean;
-  /** By `address:port`. */
+  /** The open health check listeners, by `address:port`. */
   readonly #ports = new Map<string, Port>();
 
   constructor(isProxyHealthy: () => boolean) {

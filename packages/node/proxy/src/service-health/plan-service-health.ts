@@ -8,7 +8,7 @@ import { parseProtocol } from '../plan/rule.js';
 export interface ServiceHealth {
   readonly namespace: string;
   readonly name: string;
-  /** `spec.healthCheckNodePort` */
+  /** The Service's `spec.healthCheckNodePort`, on which this node answers the load balancer's probes. */
   readonly port: number;
   readonly localEndpoints: number;
 }
@@ -22,7 +22,7 @@ export function planServiceHealth(
   if (asked.length === 0) return [];
   const groups = groupSlices(slices);
   return asked.map((service) => {
-    // Only endpoints that the node has rules for count.
+    // Count only endpoints that the proxy forwards to: those that match a Service port and the cluster IP's family.
     const family = ipFamily(service.spec.clusterIP ?? '') ?? 'IPv4';
     const endpoints = (service.spec.ports ?? []).flatMap(({ name = '', protocol }) =>
       portEndpoints(groups.get(serviceName(service)) ?? [], { name, protocol: parseProtocol(protocol) ?? 'TCP' }, family).filter(

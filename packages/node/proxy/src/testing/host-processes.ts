@@ -8,7 +8,7 @@ import { createMetrics, systemClock, systemRandom } from '@flotilla/process';
 import type { Options } from '../config.js';
 import { daemon } from '../main.js';
 
-/** An object with its resource and namespace: `['services', 'default', { … }]`. */
+/** An object to create in the fake API server, as `[resource, namespace, object]`. */
 export type Made = readonly ['services' | 'endpointSlices' | 'nodes' | 'pods' | 'networkPolicies', string, object];
 
 type Task = { readonly api: readonly Made[]; readonly folder: string } | { readonly proxy: Options };
@@ -44,7 +44,8 @@ async function runTask(task: Task): Promise<void> {
     const cluster = await FakeCluster.start();
     for (const [kind, namespace, object] of task.api) {
       const { metadata } = cluster.storage.create(kinds[kind], namespace, object as KubernetesObject);
-      if (kind === 'pods') cluster.storage.update(kinds.pods, namespace, metadata.name, object, true); // create drops the status
+      // Write a pod's status separately, because `create` drops it.
+      if (kind === 'pods') cluster.storage.update(kinds.pods, namespace, metadata.name, object, true);
     }
     process.send?.(cluster.writeKubeconfig(task.folder));
   } else {

@@ -1,7 +1,8 @@
 import type { Namespace, NetworkPolicy, NetworkPolicySpec, Pod } from '@flotilla/api';
 
 /**
- * @param name with its namespace: `shop/web`
+ * Builds a Pod for NetworkPolicy tests.
+ * @param name the namespace and name, such as `shop/web`
  * @param ip undefined for a pending pod without an IP
  */
 export function pod(name: string, ip: string | undefined, labels: Record<string, string>, more: Partial<Pod['spec']> = {}): Pod {

@@ -15,7 +15,7 @@ interface Answer {
   readonly error?: { readonly message: string; readonly code?: string };
 }
 
-/** `Sockets` in the network namespace of another process. */
+/** Returns a `Sockets` test helper whose servers and clients run in the network namespace of the given PID. */
 export async function remoteSockets(namespaceOf: number): Promise<Sockets> {
   const child = fork(fileURLToPath(import.meta.url), {
     execPath: 'nsenter',
