@@ -33,36 +33,39 @@ function ingress(
   return { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec };
 }
 
-// These rules include the examples from Kubernetes' Ingress documentation.
 const table = tableOf(
-  ingress('foo.bar.com', [
-    ['/foo', 'Exact', 'exact'],
-    ['/aaa/bb/', 'Prefix', 'bb'],
-    ['/aaa', 'Prefix', 'aaa'],
-    ['/aaa/bb', 'Exact', 'exact-bb'],
+  ingress('shop.test', [
+    ['/cart', 'Prefix', 'cart'],
+    ['/cart/item/', 'Prefix', 'item'],
+    ['/cart/item', 'Exact', 'item-index'],
+    ['/login', 'Exact', 'login'],
   ]),
-  ingress('*.foo.com', [['/', 'Prefix', 'wild']]),
-  ingress('foo.bar.com', [['/aaa', 'Prefix', 'younger']]),
+  ingress('*.tenants.test', [['/', 'Prefix', 'tenant']]),
+  ingress('shop.test', [['/cart', 'Prefix', 'younger']]),
   ingress('Own.Example', [['/api', 'ImplementationSpecific', 'api']], 'rest'),
   ingress('', [['/anywhere', 'Prefix', 'anywhere']]),
 );
 
 const cases: readonly (readonly [string, string, string | undefined])[] = [
-  ['foo.bar.com', '/foo', 'exact'],
-  ['foo.bar.com', '/foo/', 'rest'],
-  ['foo.bar.com', '/aaa', 'aaa'],
-  ['foo.bar.com', '/aaa/ccc', 'aaa'],
-  ['foo.bar.com', '/aaa/bb', 'exact-bb'],
-  ['foo.bar.com', '/aaa/bb/c', 'bb'],
-  ['foo.bar.com', '/aaa/bbb', 'aaa'],
-  ['foo.bar.com', '/aaabb', 'rest'],
-  ['bar.foo.com', '/x', 'wild'],
-  ['baz.bar.foo.com', '/x', 'rest'],
-  ['foo.com', '/x', 'rest'],
+  // A wildcard matches exactly one label, and takes precedence over a rule without a host.
+  ['tenants.test', '/anywhere', 'anywhere'],
+  ['tenants.test', '/home', 'rest'],
+  ['oak.tenants.test', '/anywhere', 'tenant'],
+  ['oak.tenants.test', '/home', 'tenant'],
+  ['www.oak.tenants.test', '/home', 'rest'],
+  // The longest prefix of whole segments wins, then the older Ingress.
+  ['shop.test', '/cart/item/7', 'item'],
+  ['shop.test', '/cart/itemized', 'cart'],
+  ['shop.test', '/cart/total', 'cart'],
+  ['shop.test', '/cart', 'cart'],
+  ['shop.test', '/cartoons', 'rest'],
+  // An exact path takes precedence over a prefix, and a trailing slash is significant.
+  ['shop.test', '/cart/item', 'item-index'],
+  ['shop.test', '/login', 'login'],
+  ['shop.test', '/login/', 'rest'],
+  // Hosts are case-insensitive, and ImplementationSpecific matches a prefix.
   ['own.example', '/api/1', 'api'],
   ['own.example', '/else', 'rest'],
-  ['bar.foo.com', '/anywhere', 'wild'],
-  ['foo.com', '/anywhere', 'anywhere'],
 ];
 
 for (const [host, path, service] of cases) {

@@ -10,29 +10,38 @@ const hour = 60 * minute;
 const day = 24 * hour;
 const year = 365 * day;
 
-const ages: readonly [number, string][] = [
-  [-2 * second, '<invalid>'],
-  [-500, '0s'],
-  [0, '0s'],
-  [119 * second, '119s'],
-  [2 * minute, '2m'],
-  [2 * minute + 5 * second, '2m5s'],
-  [10 * minute, '10m'],
-  [179 * minute, '179m'],
-  [3 * hour, '3h'],
-  [3 * hour + 5 * minute, '3h5m'],
-  [8 * hour + 5 * minute, '8h'],
-  [47 * hour, '47h'],
-  [2 * day, '2d'],
-  [2 * day + hour, '2d1h'],
-  [8 * day + hour, '8d'],
-  [2 * year, '2y'],
-  [2 * year + day, '2y1d'],
-  [9 * year, '9y'],
-];
+const unitMs = { y: year, d: day, h: hour, m: minute, s: second };
+const precisions = [
+  { units: ['y'], from: 8 * year, until: 40 * year },
+  { units: ['y', 'd'], from: 2 * year, until: 8 * year },
+  { units: ['d'], from: 8 * day, until: 2 * year },
+  { units: ['d', 'h'], from: 2 * day, until: 8 * day },
+  { units: ['h'], from: 8 * hour, until: 2 * day },
+  { units: ['h', 'm'], from: 3 * hour, until: 8 * hour },
+  { units: ['m'], from: 10 * minute, until: 3 * hour },
+  { units: ['m', 's'], from: 2 * minute, until: 10 * minute },
+  { units: ['s'], from: second, until: 2 * minute },
+] as const;
 
-for (const [durationMs, wanted] of ages)
-  test(`formats an age of ${durationMs} ms as ${wanted}`, () => assert.equal(ageText(durationMs), wanted));
+for (const { units, from, until } of precisions) {
+  test(`rounds an age down to ${units.join(' and ')} and omits a zero count`, () => {
+    const samples = Array.from({ length: 37 }, (_, step) => from + Math.floor(((until - from) * step) / 37));
+    for (const ageMs of [...samples, until - 1]) {
+      let restMs = ageMs;
+      let expected = '';
+      for (const unit of units) {
+        if (restMs >= unitMs[unit]) expected += `${Math.floor(restMs / unitMs[unit])}${unit}`;
+        restMs %= unitMs[unit];
+      }
+      assert.equal(ageText(ageMs), expected, `${ageMs} ms`);
+    }
+  });
+}
+
+test('an age tolerates less than two seconds of clock skew', () => {
+  for (const ageMs of [640, 0, -640, -1640]) assert.equal(ageText(ageMs), '0s');
+  for (const ageMs of [-2000, -day]) assert.equal(ageText(ageMs), '<invalid>');
+});
 
 test('the age of a missing or invalid timestamp is <unknown>', () => {
   assert.equal(sinceText(undefined, 0), '<unknown>');

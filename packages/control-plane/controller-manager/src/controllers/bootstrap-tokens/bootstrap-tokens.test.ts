@@ -25,10 +25,11 @@ const token = (id: string, expiration: string, members: object = {}): Secret => 
 });
 const later = '2099-01-01T00:00:00Z';
 
-test("the detached JWS signature matches kubeadm's", () => {
+test('signs with a detached HS256 JWS whose key ID is the token ID', () => {
+  // The expected signature comes from `openssl dgst -sha256 -hmac`.
   assert.equal(
-    detachedSignature('', { id: 'joshua', secret: 'my voice is my passcode' }),
-    'eyJhbGciOiJIUzI1NiIsImtpZCI6Impvc2h1YSJ9..7Ui1ALizW4jXphVUB7xUqC9vLYLL9RZeOFfVLoB7Tgk',
+    detachedSignature('kind: Config\n', { id: 'k3x9qa', secret: '7hw2m5c8r1zt4bne' }),
+    'eyJhbGciOiJIUzI1NiIsImtpZCI6ImszeDlxYSJ9..zS7u9YBAdlXCSE-hK6hDh9C2CSKwBxhcJcxNDddpztA',
   );
 });
 
