@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import { FakeCluster, testClock, testRandom } from '@flotilla/client/testing';
-import { runElected } from './index.js';
+import { leaseLock, runElected } from './index.js';
 
 async function setUp(t: TestContext) {
   const cluster = await FakeCluster.start();
@@ -43,4 +43,13 @@ test('with leader election disabled, leads immediately without API requests', as
   await runElected({ ...options, enabled: false }, lead, new AbortController().signal);
   assert.ok(led);
   assert.deepEqual(cluster.requests, []);
+});
+
+test('reads the Lease while lists fail', async (t) => {
+  const { leases } = await setUp(t);
+  t.mock.method(leases, 'list', () => Promise.reject(new Error('the watch cache lags')));
+  const lock = leaseLock(leases, 'kube-system', 'example');
+  assert.equal(await lock.get(t.signal), undefined);
+  await lock.create({ holderIdentity: 'a' }, t.signal);
+  assert.equal((await lock.get(t.signal))?.spec?.holderIdentity, 'a');
 });

@@ -70,8 +70,7 @@ class Candidate {
   readonly stop = new AbortController();
   readonly run: Promise<void>;
 
-  constructor(identity: string, lease: FakeLease, clock: ManualClock) {
-    const lock = lease.lockFor(identity);
+  constructor(identity: string, lease: FakeLease, clock: ManualClock, lock = lease.lockFor(identity)) {
     const onLeading = (leading: boolean) => {
       this.leading = leading;
     };
@@ -166,7 +165,7 @@ test('a candidate whose acquire response is lost leads at its next attempt, befo
   await settled();
   assert.equal(lease.current?.spec?.holderIdentity, 'a');
   lease.unanswered.clear();
-  await pass(clock, 7_000);
+  await pass(clock, 7_500);
   assert.equal(a.leading, true);
   a.stop.abort();
   await settled();
@@ -216,4 +215,32 @@ test("a write that leaves the lease's spec unchanged does not renew it", async (
   assert.equal(standby.leading, true);
   standby.stop.abort();
   await standby.run;
+});
+
+test('acquires and keeps the lease while every request takes 4 s', async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  const lock = lease.lockFor('a');
+  const leader = new Candidate('a', lease, clock, {
+    ...lock,
+    get: (signal) => sleep(clock, 4_000, signal).then(() => lock.get(signal)),
+    create: (spec, signal) => sleep(clock, 4_000, signal).then(() => lock.create(spec, signal)),
+    update: (last, spec, signal) => sleep(clock, 4_000, signal).then(() => lock.update(last, spec, signal)),
+  });
+  await pass(clock, 40_000);
+  assert.equal(leader.leading, true);
+});
+
+test('renews again immediately after a renewal times out', async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  const leader = new Candidate('a', lease, clock);
+  await settled();
+  lease.unanswered.add('a');
+  await pass(clock, 2_000);
+  const unanswered = lease.current;
+  lease.unanswered.clear();
+  await pass(clock, 5_000);
+  assert.notEqual(lease.current, unanswered);
+  assert.equal(leader.leading, true);
 });

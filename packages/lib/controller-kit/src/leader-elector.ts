@@ -1,7 +1,7 @@
 import { equalJson, hasReason, type Lease, type Persisted } from '@flotilla/api';
 import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
 import { microTimestamp } from './condition.js';
-import { withDeadline } from './deadline.js';
+import { DeadlineError, withDeadline } from './deadline.js';
 import type { LeaseLock } from './lease-lock.js';
 
 export interface LeaderElectorOptions {
@@ -28,8 +28,8 @@ export class LeadershipLostError extends Error {
 /** After lost leadership, how long `lead` may take to release local resources such as addresses. */
 const cleanupMs = 500;
 const jitterFactor = 1.2;
-/** An attempt that hangs times out early, leaving time to retry on another connection. */
-const attemptsPerDeadline = 3;
+/** A request that hangs times out early, leaving time to retry on another connection. */
+const requestsPerDeadline = 2;
 
 /**
  * Elects at most one leader among the processes that share a Lease. Expiry is measured on the local
@@ -135,10 +135,9 @@ export class LeaderElector {
 
   /** Makes one attempt to acquire or renew the lease. */
   async #attempt(signal: AbortSignal): Promise<boolean> {
-    const { lock, clock, log } = this.#options;
-    const limitMs = this.#renewDeadlineMs / attemptsPerDeadline;
+    const { lock, log } = this.#options;
     try {
-      return await withDeadline(clock, limitMs, signal, (limited) => this.#take(limited));
+      return await this.#take(signal);
     } catch (error) {
       const level = hasReason(error, 'Forbidden', 'Unauthorized') ? 'warn' : 'debug';
       if (!signal.aborted) log[level]({ lease: lock.name, err: error }, 'failed to update the lease');
@@ -148,20 +147,24 @@ export class LeaderElector {
 
   async #take(signal: AbortSignal): Promise<boolean> {
     const { lock } = this.#options;
-    const lease = await lock.get(signal);
+    const lease = await this.#request(signal, (limited) => lock.get(limited));
     this.#observe(lease);
     if (lease === undefined) {
-      await this.#write(() => lock.create(this.#spec(undefined), signal));
+      await this.#write(signal, (limited) => lock.create(this.#spec(undefined), limited));
       return true;
     }
     if (!this.#canTake(lease)) return false;
-    await this.#write(() => lock.update(lease, this.#spec(lease), signal));
+    await this.#write(signal, (limited) => lock.update(lease, this.#spec(lease), limited));
     return true;
   }
 
-  async #write(send: () => Promise<Persisted<Lease>>): Promise<void> {
+  #request<T>(signal: AbortSignal, send: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    return withDeadline(this.#options.clock, this.#renewDeadlineMs / requestsPerDeadline, signal, send);
+  }
+
+  async #write(signal: AbortSignal, send: (signal: AbortSignal) => Promise<Persisted<Lease>>): Promise<void> {
     const sentMs = this.#options.clock.monotonicMs();
-    this.#observe(await send());
+    this.#observe(await this.#request(signal, send));
     this.#writeSentMs = sentMs;
   }
 
@@ -198,15 +201,16 @@ export class LeaderElector {
 
   /** Usually a single update without a read, because only the holder writes the lease. */
   async #renewOnce(signal: AbortSignal): Promise<boolean> {
-    const { lock, clock } = this.#options;
+    const { lock } = this.#options;
     const last = this.#observed;
     if (last === undefined || !this.#isOurs(last)) return this.#attempt(signal);
     try {
-      const update = (limited: AbortSignal) => lock.update(last, this.#spec(last), limited);
-      await this.#write(() => withDeadline(clock, this.#renewDeadlineMs / attemptsPerDeadline, signal, update));
+      await this.#write(signal, (limited) => lock.update(last, this.#spec(last), limited));
       return true;
     } catch (error) {
-      return hasReason(error, 'Conflict', 'NotFound') ? this.#attempt(signal) : false;
+      // An update that timed out may have been written.
+      const mayBeStale = error instanceof DeadlineError || hasReason(error, 'Conflict', 'NotFound');
+      return mayBeStale && !signal.aborted ? this.#attempt(signal) : false;
     }
   }
 

@@ -1,4 +1,4 @@
-import type { Lease, Persisted } from '@flotilla/api';
+import { hasReason, type Lease, type Persisted } from '@flotilla/api';
 import { Informer, type ResourceClient } from '@flotilla/client';
 
 type LeaseSpec = NonNullable<Lease['spec']>;
@@ -22,9 +22,13 @@ export function leaseLock(leases: ResourceClient<Lease>, namespace: string, name
   return {
     name: `${namespace}/${name}`,
     async get(signal) {
-      // A list instead of `get`, so that a Lease that does not exist yet is not an error.
-      const list = await leases.list({ namespace, fieldSelector: `metadata.name=${name}`, signal });
-      return list.items[0];
+      // Unlike a list, a get does not depend on the watch cache, which may lag under load.
+      try {
+        return await leases.get(name, { namespace, signal });
+      } catch (error) {
+        if (hasReason(error, 'NotFound')) return undefined;
+        throw error;
+      }
     },
     create: (spec, signal) => leases.create({ ...typed, metadata: { name, namespace }, spec }, { signal }),
     update: (last, spec, signal) => leases.update({ ...last, spec }, { signal }),
