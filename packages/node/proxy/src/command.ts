@@ -14,6 +14,9 @@ export class CommandError extends Error {
   }
 }
 
+/** A host program timed out, was killed, or lacked the resources to start. A retry may succeed. */
+export class InterruptedCommandError extends CommandError {}
+
 /**
  * Runs `ip`, `nft` or `conntrack`. To prevent injection, the types accept only literals and validated values
  * as arguments and input.
@@ -41,10 +44,14 @@ export const runUnchecked: RunUnchecked = (program, args, input = '') =>
     child.stdin.on('error', () => {}); // Ignore EPIPE, which occurs if the program exits before reading all input.
     child.once('error', (error) => {
       const missing = 'code' in error && error.code === 'ENOENT';
-      reject(new CommandError(missing ? `${program} is not installed` : `${program}: ${error.message}`, missing));
+      const isExhausted = 'code' in error && error.code === 'EAGAIN';
+      if (isExhausted) reject(new InterruptedCommandError(`${program}: ${error.message}`));
+      else reject(new CommandError(missing ? `${program} is not installed` : `${program}: ${error.message}`, missing));
     });
     child.once('close', (code, signal) => {
       if (code === 0) resolve(Buffer.concat(output).toString());
+      else if (signal === 'SIGTERM' || signal === 'SIGKILL')
+        reject(new InterruptedCommandError(`${[program, ...args].join(' ')}: timed out or was killed (${signal})`));
       else reject(new CommandError(`${[program, ...args].join(' ')}: ${problem.trim() || `exited with ${signal ?? code}`}`));
     });
     child.stdin.end(input);

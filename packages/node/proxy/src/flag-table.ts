@@ -16,7 +16,7 @@ export const flagTable: FlagTable = [
   ignoredFlags('the node is identified by its name', 'boot-id-file machine-id-file'),
   ignoredFlags('set OOMScoreAdjust in the systemd unit', 'oom-score-adj'),
   ignoredFlags(
-    'conntrack sysctls are left as they are',
+    'the TCP timeouts are fixed; set other conntrack limits with sysctl',
     `conntrack-max-per-core=0 conntrack-min conntrack-tcp-be-liberal=false conntrack-tcp-timeout-close-wait
      conntrack-tcp-timeout-established conntrack-udp-timeout conntrack-udp-timeout-stream`,
   ),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Persisted, Service } from '@flotilla/api';
+import type { Node, Persisted, Service } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
 import type { RuleFailure } from './dataplane/data-plane.js';
 import { Proxier } from './proxier.js';
@@ -84,4 +84,38 @@ test('a LoadBalancer that cannot bind its port gets an event that names its node
     'SyncLoadBalancerFailed node-1: permission denied; use 127.0.0.1:30080 instead',
     'FailedToStartServiceHealthcheck node-1: in use',
   ]);
+});
+
+test('keeps its node port addresses after the Node is deleted', async () => {
+  const nodes = new Map<string, Persisted<Node>>();
+  nodes.set('node-1', {
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: 'node-1', uid: '1', resourceVersion: '1', creationTimestamp: '' },
+    spec: {},
+    status: { addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] },
+  });
+  const served: string[] = [];
+  const proxier = new Proxier({
+    services: { list: () => [] },
+    slices: { list: () => [] },
+    nodes,
+    dataPlane: { name: 'userspace', servesServiceRange: true, close: async () => {}, apply: async () => [] },
+    healthPorts: {
+      sync: async (_wanted, addresses) => {
+        served.push(addresses.join());
+        return [];
+      },
+    },
+    nodeName: 'node-1',
+    nodePortRanges: [],
+    loopbackNodePorts: false,
+    hostAddresses: () => [],
+    warn: () => {},
+    log: silentLogger,
+  });
+  await proxier.sync();
+  nodes.clear();
+  await proxier.sync();
+  assert.deepEqual(served, ['192.0.2.1', '192.0.2.1']);
 });

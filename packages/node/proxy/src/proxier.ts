@@ -43,6 +43,8 @@ export class Proxier {
   readonly #deps: ProxierDeps;
   readonly #planner = new RulePlanner();
   readonly #warnings: WarningReporter;
+  /** The last known Node. Node ports stay open while it is deleted and registered again. */
+  #node: Node | undefined;
   /** The number of rules in the last sync, and how many of them failed. */
   readonly stats = { rules: 0, failed: 0 };
 
@@ -54,7 +56,8 @@ export class Proxier {
   /** @returns false if a rule or health check port failed, so that the sync should be retried */
   async sync(): Promise<boolean> {
     const { nodes, nodeName, nodePortRanges, hostAddresses, dataPlane, healthPorts } = this.#deps;
-    const node = nodes.get(nodeName);
+    const node = nodes.get(nodeName) ?? this.#node;
+    this.#node = node;
     const services = this.#deps.services.list();
     const slices = this.#deps.slices.list();
     const addresses = nodePortAddresses(node, nodePortRanges, hostAddresses()).filter(

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom, silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
-import { CommandError, type RunCommand } from '../command.js';
+import { CommandError, InterruptedCommandError, type RunCommand, runUnchecked } from '../command.js';
 import { readConfig } from '../config.js';
+import { policiesProblem } from '../policies/support.js';
 import { openDataPlane } from './open-data-plane.js';
 
 const working = async () => '';
@@ -55,4 +56,11 @@ test('with an outdated nft, nftables mode fails naming the version and auto mode
     /^--proxy-mode=nftables: nftables v0\.9\.3 \(Topsy\) does not understand the rules for Services; install nftables 1\.0\.6 or newer: .*unexpected numgen/;
   await assert.rejects(open('nftables', '10.96.0.0/16', old), { name: 'ConfigError', message });
   await assert.rejects(open('auto', '10.96.0.0/16', old), { message: '10.96.0.0/16 made local' });
+});
+
+test('a killed nft check neither selects userspace mode nor disables NetworkPolicies', async () => {
+  const killed = async (_program: string, args: readonly string[]) =>
+    args[0] === '--check' ? runUnchecked('sh', ['-c', 'kill -KILL $$']) : '';
+  await assert.rejects(open('auto', '10.96.0.0/16', killed), InterruptedCommandError);
+  await assert.rejects(policiesProblem(killed), InterruptedCommandError);
 });

@@ -1,5 +1,5 @@
 import { errorMessage, type SafeText } from '@flotilla/base';
-import { CommandError, type RunCommand, script } from '../command.js';
+import { CommandError, InterruptedCommandError, type RunCommand, script } from '../command.js';
 import { type Contents, nothing, renderChanges, renderReset } from './contents.js';
 
 export interface SampleTable {
@@ -15,12 +15,14 @@ export interface SampleTable {
 /**
  * Sends a table to the kernel in a transaction that is then aborted.
  * @returns why this host rejects it; undefined if it is accepted
+ * @throws InterruptedCommandError, which says nothing about the host's support
  */
 export async function checkTable({ subject, ...table }: SampleTable, run: RunCommand): Promise<string | undefined> {
   try {
     await dryRun(table, run);
     return undefined;
   } catch (error) {
+    if (error instanceof InterruptedCommandError) throw error;
     const message = errorMessage(error).split('\n').slice(0, 2).join(' ');
     // "Could not process rule" comes from the kernel; any other error with a position comes from nft's parser.
     if (!/\d: Error: (?!Could not process rule)/.test(message)) return message;

@@ -22,8 +22,9 @@ export function isStuck({ lagMs }: ProxyState): boolean {
  */
 export function proxyHealth(state: ProxyState): Required<Pick<HealthOptions, 'checks' | 'pages'>> {
   const stuck = () => (isStuck(state) ? `rule changes have been pending for ${Math.round(state.lagMs() / 1_000)} s` : undefined);
+  let node: Node | undefined;
   const draining = () => {
-    const node = state.node();
+    node = state.node() ?? node; // a draining node must not turn healthy when its Node is deleted
     const isLeaving =
       node?.metadata.deletionTimestamp !== undefined || node?.spec?.taints?.some(({ key }) => key === toBeDeletedTaint);
     return isLeaving ? 'the node is being deleted' : undefined;

@@ -64,7 +64,7 @@ test('healthCheckNodePort returns 200 only with local endpoints and a healthy pr
 test('/healthz fails while the node is being removed, and /livez only if the proxy is stuck', async (t) => {
   let lagMs = 0;
   const plain: Node = { apiVersion: 'v1', kind: 'Node', metadata: {}, spec: {} };
-  let node = plain;
+  let node: Node | undefined = plain;
   const health = proxyHealth({ hasSynced: () => true, lagMs: () => lagMs, node: () => node });
   const server = await serveHealth({ address: '127.0.0.1', port: 0, log: silentLogger, ...health });
   t.after(() => server.close());
@@ -74,6 +74,8 @@ test('/healthz fails while the node is being removed, and /livez only if the pro
   node = { ...plain, spec: { taints: [{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }] } };
   assert.deepEqual(await codes(), [503, 200]);
   node = { ...plain, metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } };
+  assert.deepEqual(await codes(), [503, 200]);
+  node = undefined;
   assert.deepEqual(await codes(), [503, 200]);
   node = plain;
   lagMs = syncStuckMs + 1;
