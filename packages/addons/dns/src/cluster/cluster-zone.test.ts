@@ -8,6 +8,7 @@ import { nameOf } from '../wire/name.js';
 import { addressOf } from './addresses.js';
 import { ClusterIndex } from './cluster-index.js';
 import { ClusterZone } from './cluster-zone.js';
+import { podAddresses } from './watch-cluster.js';
 
 type Type = keyof typeof recordType;
 type Lines = readonly string[];
@@ -242,4 +243,12 @@ test('the serial number of the zone is the time of its last change', () => {
   assert.equal(ask('cluster.local', 'soa')?.[1], 'cluster.local 30 SOA ns.dns.cluster.local 1700000000');
   index.deleteService(db);
   assert.equal(ask('cluster.local', 'soa')?.[1], 'cluster.local 30 SOA ns.dns.cluster.local 1700000005');
+});
+
+test('a finished pod does not verify a pod record', () => {
+  const counts = (['Running', 'Succeeded', 'Failed'] as const).map((phase) => {
+    const status = { phase, podIPs: [{ ip: '10.244.9.9' }] };
+    return podAddresses({ apiVersion: 'v1', kind: 'Pod', metadata: {}, spec: { containers: [] }, status }).length;
+  });
+  assert.deepEqual(counts, [1, 0, 0]);
 });

@@ -72,8 +72,8 @@ function watchPods(factory: InformerFactory) {
   };
 }
 
-/** Index keys of a pod. A terminating pod has none, because its IP may soon be reused. */
-function podAddresses({ metadata, status }: Pod): string[] {
-  if (metadata.deletionTimestamp !== undefined) return [];
+/** Index keys of a pod. A terminating or finished pod has none, because its IP may soon be reused. */
+export function podAddresses({ metadata, status }: Pod): string[] {
+  if (metadata.deletionTimestamp !== undefined || status?.phase === 'Succeeded' || status?.phase === 'Failed') return [];
   return (status?.podIPs ?? []).map(({ ip }) => `${metadata.namespace}/${objectAddress(ip)}`);
 }
