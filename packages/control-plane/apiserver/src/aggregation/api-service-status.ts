@@ -4,7 +4,8 @@ import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import type { Availability } from './check-availability.js';
 
-export const apiServiceDefinition = kinds.apiServices as unknown as Definition; // the cast widens the kind's type
+// The cast widens the kind-specific definition to the generic type.
+export const apiServiceDefinition = kinds.apiServices as unknown as Definition;
 
 export const writeOptions = { dryRun: false, fieldValidation: 'Ignore', fieldManager: 'kube-aggregator' } as const;
 
@@ -33,7 +34,7 @@ export async function writeAvailability(
   }
 }
 
-/** Whether the last check of any API server succeeded. */
+/** Whether the APIService's Available condition is True, as last written by any API server. */
 export function isReportedAvailable({ status }: APIService): boolean {
   return status?.conditions?.some(({ type, status }) => type === 'Available' && status === 'True') === true;
 }

@@ -31,7 +31,7 @@ export async function checkAvailability(
   const gv = { group: spec.group ?? '', version: spec.version ?? '' };
   const first = randomInt(random, 0, endpoints.length);
   const failures: string[] = [];
-  // One endpoint that responds is enough: another may be on a host that was just lost.
+  // Try several endpoints and succeed if any responds, because one may be on a host that has just failed.
   for (const endpoint of [...endpoints.slice(first), ...endpoints.slice(0, first)].slice(0, extensionCheckEndpointsMax)) {
     try {
       return { condition: passed, documents: await readDocuments(client, endpoint, gv, before) };

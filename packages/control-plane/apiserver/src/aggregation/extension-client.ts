@@ -60,7 +60,7 @@ export class ExtensionClient {
     this.#proxyClient = proxyClient;
   }
 
-  /** Resolves when the response headers arrive. */
+  /** Sends a request to an endpoint of the extension API server. Resolves when the response headers arrive. */
   send({ address, port }: Endpoint, wanted: ExtensionRequest): Promise<IncomingMessage | Upgraded> {
     const { method, path, headers, body, signal, timeoutMs: timeout } = wanted;
     return new Promise((resolve, reject) => {
@@ -69,7 +69,8 @@ export class ExtensionClient {
       const outgoing = request({ ...this.#options, ...identity, host: address, port, method, path, headers, signal, timeout });
       outgoing.on('timeout', () => outgoing.destroy(new Error(`no response within ${timeout} ms`)));
       outgoing.on('error', (error: NodeJS.ErrnoException) => {
-        // The server may close an idle connection while a request is on its way. Each retry uses up one pooled connection.
+        // Retry a safe request if the server closed the pooled connection as idle while the request was in
+        // transit. The retries are bounded, because each one discards a pooled connection.
         const isStale = outgoing.reusedSocket && !hasResponded && (error.code === 'ECONNRESET' || error.code === 'EPIPE');
         if (isStale && body === undefined && safeMethods.has(method)) resolve(this.send({ address, port }, wanted));
         else reject(error);

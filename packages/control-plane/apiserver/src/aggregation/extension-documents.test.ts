@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { BadStatusError, type ExtensionClient } from './extension-client.js';
 import { type ExtensionDocuments, readDocuments } from './extension-documents.js';
 
-/** @param bodies response bodies by path; other paths fail with 500 */
+/**
+ * Calls `readDocuments` against a fake extension API server.
+ * @param bodies response bodies by path; other paths fail with 500
+ */
 function read(bodies: Record<string, string>, before?: ExtensionDocuments) {
   const fetchJson = async (_: unknown, path: string) => {
     const body = bodies[path];

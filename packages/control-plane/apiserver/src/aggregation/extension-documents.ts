@@ -40,7 +40,7 @@ export async function readDocuments(
     if (!(error instanceof SyntaxError)) throw error;
   });
   if (list === undefined) return undefined;
-  // Discovery works without OpenAPI, and the next refresh tries again.
+  // Keep the previous OpenAPI v2 document if the fetch fails. Discovery works without it, and the next refresh retries.
   const openApiV2 = await readOpenApiV2(client, endpoint, before?.openApiV2).catch(() => before?.openApiV2);
   const common = { resources: resourcesOf(list, gv), openApiV2 };
   try {
@@ -141,7 +141,7 @@ function entryOf(value: unknown, gv: GroupVersion): readonly Entry[] {
       kind: text('kind', ''),
       group: text('group', gv.group),
       version: text('version', gv.version),
-      verbs: textsOf(value['verbs']) as readonly Verb[], // an extension may list any verb
+      verbs: textsOf(value['verbs']) as readonly Verb[], // The cast is unchecked: an extension API server may list any verb.
       shortNames: textsOf(value['shortNames']),
       categories: textsOf(value['categories']),
     },

@@ -2,7 +2,7 @@ import { type Definition, fieldSelectorText, kinds } from '@flotilla/api';
 import { type FollowOptions, follow } from '../auth/followed-resource.js';
 import { type ServicePort, serviceEndpoints } from './resolve-service.js';
 
-// The casts widen the kinds' types.
+// The casts widen the kind-specific definitions to the generic type.
 const services = kinds.services as unknown as Definition;
 const endpointSlices = kinds.endpointSlices as unknown as Definition;
 
@@ -16,7 +16,7 @@ export function followEndpoints(
   changed: () => void,
 ): void {
   const { namespace, name } = target;
-  // If the read fails, so does the availability check, which logs the error.
+  // Ignore a failure to read the endpoints: the availability check gets the same error and logs it.
   const read = () => serviceEndpoints(options.registry, target).then(JSON.stringify, () => '');
   let known = read();
   const compare = () => {
@@ -29,6 +29,7 @@ export function followEndpoints(
   const follower = { set: compare, delete: compare };
   const fieldSelector = fieldSelectorText([{ field: 'metadata.name', operator: '=', value: name }]);
   void follow({ ...options, definition: services, follower, selection: { namespace, fieldSelector } });
-  // No label selector: an APIService may name a Service that is not a valid label value.
+  // Watch all EndpointSlices in the namespace. A label selector cannot be used, because the Service name in
+  // an APIService may not be a valid label value.
   void follow({ ...options, definition: endpointSlices, follower, selection: { namespace } });
 }

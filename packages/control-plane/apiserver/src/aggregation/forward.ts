@@ -23,9 +23,11 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
   headers['x-forwarded-proto'] = 'https';
   headers['x-forwarded-host'] = `${endpoint.address}:${endpoint.port}`;
   headers['x-forwarded-uri'] = path.split('?')[0] ?? '';
-  // Clients wait for the discovery of every group, so one that hangs must fail early.
+  // Only discovery requests get a timeout. Clients wait for the discovery of every group, so one hanging
+  // extension API server would stall them.
   const timeoutMs = /^\/apis\/[^/]+\/[^/]+\/?$/.test(exchange.info.path) ? extensionTimeoutMs : undefined;
-  // The extension has its own flow control, and may take long to start a watch.
+  // Release a watch's flow control seat now, because the extension API server has its own flow control and
+  // may be slow to start the watch.
   if (exchange.info.verb === 'watch') exchange.onStarted?.();
   let answer: Awaited<ReturnType<ExtensionClient['send']>>;
   try {
@@ -43,7 +45,7 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
   }
   if (isUpgraded(answer)) return join(exchange, answer);
   if (answer.headers.location !== undefined && Math.floor((answer.statusCode ?? 0) / 100) === 3) {
-    answer.destroy(); // the client would follow the redirect with its credentials
+    answer.destroy(); // Reject redirects, because the client would follow them with its credentials.
     return respondText(exchange, 502, 'the backend attempted to redirect this request, which is not permitted');
   }
   await passBack(exchange, {

@@ -29,7 +29,7 @@ export interface LocalServicesDeps {
 }
 
 interface Sync {
-  /** Only the first sync resets or deletes the APIServices of built-in group versions. */
+  /** True for the first sync after startup. Only that one resets or deletes the APIServices of built-in group versions. */
   readonly isFirst: boolean;
   /** UIDs of APIServices whose specs are not reset. */
   readonly kept: ReadonlySet<string | undefined>;
@@ -54,7 +54,7 @@ export async function reconcileLocalServices(
   const errors: unknown[] = [];
   const attempt = (write: Promise<unknown>) =>
     write.catch((error: unknown) => {
-      // These reasons mean that another API server made the same write concurrently.
+      // Ignore these errors, which mean that another API server made the same write concurrently.
       if (!hasReason(error, 'AlreadyExists', 'NotFound', 'Conflict')) errors.push(error);
     });
   const wanted = new Map(localVersions(catalogue).map((gv) => [nameOf(gv), gv]));

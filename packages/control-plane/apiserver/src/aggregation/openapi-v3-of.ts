@@ -25,7 +25,7 @@ function withV3References(value: unknown): unknown {
   const { $ref, ...siblings } = converted;
   if (typeof $ref !== 'string' || !$ref.startsWith('#/definitions/')) return converted;
   const reference = { $ref: $ref.replace('#/definitions/', '#/components/schemas/') };
-  // OpenAPI 3.0 ignores the siblings of `$ref`, such as a field's description.
+  // Wrap the reference in `allOf`, because OpenAPI 3.0 ignores the siblings of `$ref`, such as a field's description.
   return Object.keys(siblings).length === 0 ? reference : { ...siblings, allOf: [reference] };
 }
 
@@ -54,7 +54,7 @@ function operationOf({ consumes, produces, schemes: _, parameters, responses, ..
   };
 }
 
-/** Returns nothing for a body or form parameter, which v3 describes as a request body. */
+/** Converts an OpenAPI v2 parameter to v3. A body or form parameter is omitted, because v3 describes it as a request body. */
 function parameterOf({ name, in: location, description = '', required = false, ...schema }: Json): Json[] {
   return location === 'body' || location === 'formData' ? [] : [{ name, in: location, description, required, schema }];
 }
@@ -69,7 +69,7 @@ function resolveParameters(parameters: unknown, document: Json): Json[] {
   return Array.isArray(parameters) ? parameters.map((parameter) => resolve(parameter, document['parameters'])) : [];
 }
 
-/** @param section the top-level `parameters` or `responses`, into which the value may refer */
+/** Resolves `value` if it is a `$ref` into `section`, the document's top-level `parameters` or `responses`. */
 function resolve(value: unknown, section: unknown): Json {
   const { $ref } = recordOf(value);
   return recordOf(typeof $ref === 'string' ? recordOf(section)[$ref.slice($ref.lastIndexOf('/') + 1)] : value);

@@ -15,7 +15,7 @@ export interface Unreachable {
   readonly message: string;
 }
 
-const definition = kinds.services as unknown as Definition; // the cast widens the kind's type
+const definition = kinds.services as unknown as Definition; // The cast widens the kind-specific definition to the generic type.
 
 export function servicePortOf({ spec }: APIService): ServicePort {
   const { namespace = '', name = '', port = 443 } = spec.service ?? {};
@@ -31,7 +31,8 @@ export async function resolveService(registry: Registry, target: ServicePort, ra
 /** Returns the ready endpoints of a Service port, or the reason why there are none. */
 export async function serviceEndpoints(registry: Registry, target: ServicePort): Promise<readonly Endpoint[] | Unreachable> {
   const { namespace, name, port } = target;
-  const service = (await registry.cached(definition)).get(namespace, name) as Service | undefined; // the resource determines the type
+  // The cast is safe, because the object is read from the Service cache.
+  const service = (await registry.cached(definition)).get(namespace, name) as Service | undefined;
   const called = `service/${name} in ${JSON.stringify(namespace)}`;
   if (service === undefined) return { reason: 'ServiceNotFound', message: `${called} is not present` };
   const { externalName, type, ports = [] } = service.spec ?? {};

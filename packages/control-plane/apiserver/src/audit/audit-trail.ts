@@ -13,7 +13,10 @@ import type { AuditDecision, Stage } from './policy.js';
  */
 export type AuditSink = (event: AuditEvent) => boolean | Promise<boolean>;
 
-/** A longer User-Agent could push an event over the size limit, and so out of the log. */
+/**
+ * The User-Agent is truncated to this length, so that a client cannot make its audit event exceed the size
+ * limit and be dropped.
+ */
 const userAgentLengthMax = 1_024;
 
 /** The audit context of one request. Emits an event at each stage that the policy does not omit. */
@@ -90,7 +93,7 @@ export class AuditTrail {
       return;
     }
     const metadata = isRecord(value['metadata']) ? value['metadata'] : {};
-    // onlyTexts() drops values of other types.
+    // The cast is safe, because onlyTexts() drops values that are not strings.
     const { namespace, name, uid, resourceVersion } = metadata as Record<string, string | undefined>;
     this.#objectMeta = { ...onlyTexts({ namespace, name, uid, resourceVersion }) };
     if (this.#recordsRequest) this.#requestObject = this.#decision.omitManagedFields ? withoutManagedFields(value) : value;
@@ -103,7 +106,8 @@ export class AuditTrail {
 
   /** Records the success Status that a write returns instead of an object. */
   succeeded(answer: object): void {
-    const { status, details } = answer as Partial<Status>; // the caller has checked the kind
+    // The cast is safe, because the caller has checked that the kind is Status.
+    const { status, details } = answer as Partial<Status>;
     this.#outcome = { status, ...(details === undefined ? {} : { details }) };
   }
 
@@ -210,7 +214,7 @@ function shortened(userAgent: string): string {
 function onlyTexts<T extends Readonly<Record<string, unknown>>>(values: T): Partial<Record<keyof T, string>> {
   return Object.fromEntries(Object.entries(values).filter(([, value]) => typeof value === 'string')) as Partial<
     Record<keyof T, string>
-  >; // filtering adds no keys
+  >; // The cast is safe, because the filter keeps a subset of the keys, with string values only.
 }
 
 function withoutManagedFields(value: Record<string, unknown>): Record<string, unknown> {

@@ -185,7 +185,7 @@ test("records a webhook's patch only from level Request up, and a fail-open also
       admissionReviewVersions: ['v1'],
     };
     await server.call(configurations, { method: 'POST', body: { metadata: { name: 'h' }, webhooks: [webhook] } });
-    await server.call(configurations); // a list waits for the watch cache
+    await server.call(configurations); // Listing waits until the watch cache has the webhook configuration.
   }
   for (const [resource, count, hasPatch] of [
     ['configmaps', 2, true],
@@ -199,7 +199,7 @@ test("records a webhook's patch only from level Request up, and a fail-open also
   }
 });
 
-test('a request with a stale service account token is annotated', async () => {
+test('a request with a service account token past its warnafter time gets the stale-token audit annotation', async () => {
   const accounts = '/api/v1/namespaces/default/serviceaccounts';
   await server.call(accounts, { method: 'POST', body: { metadata: { name: 'stale' } } });
   const claims = decodeJwt<Loose>((await server.call(`${accounts}/stale/token`, { method: 'POST', body: {} })).json.status.token);

@@ -10,7 +10,10 @@ const closeTimeoutMs = 5_000;
 /** An audit backend: a log file or a webhook. */
 export interface AuditBackend {
   encode(event: AuditEvent): string;
-  /** @returns whether the events were delivered; the backend has already counted a failure */
+  /**
+   * Delivers encoded audit events, and returns whether that succeeded. The backend itself reports any events
+   * that it loses.
+   */
   process(lines: readonly string[]): boolean | Promise<boolean>;
   /** Called at shutdown to cut short the retries of deliveries in flight. */
   hurry(): void;
@@ -43,7 +46,8 @@ export function openSink(backend: AuditBackend, options: BackendOptions, { clock
 
 interface Delivery {
   /**
-   * Takes an event already encoded, because the objects in it may be mutated later.
+   * Delivers or queues one audit event. It must already be encoded, because the objects in it may be mutated
+   * later.
    * @returns whether the request may proceed
    */
   pass(line: string): boolean | Promise<boolean>;
@@ -100,7 +104,8 @@ async function atMost(timeoutMs: number, clock: Clock, what: Promise<unknown>): 
 /** A destination for audit events. */
 export interface AuditSink {
   /**
-   * @returns whether the request may proceed, as a promise if a blocking backend is still writing
+   * Records an audit event.
+   * @returns whether the audited request may proceed, as a promise if a blocking backend is still writing
    */
   write(event: AuditEvent): boolean | Promise<boolean>;
   close(): Promise<void>;

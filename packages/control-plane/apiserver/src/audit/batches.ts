@@ -6,7 +6,7 @@ export interface BatchLimits {
   readonly batchMax: number;
   /** How long to wait before sending a batch that is not full. */
   readonly waitMaxMs: number;
-  /** The rate limit, in batches; undefined for no limit. */
+  /** The rate limit in batches per second, with its burst size; undefined for no limit. */
   readonly throttle: { readonly perSecond: number; readonly burst: number } | undefined;
 }
 
@@ -23,7 +23,7 @@ export class Batches {
   #running: Promise<void> | undefined;
   #closed = false;
 
-  /** @param send must not reject */
+  /** @param send delivers one batch of audit events; its promise must not reject */
   constructor(limits: BatchLimits, clock: Clock, send: (lines: readonly string[]) => Promise<void>) {
     this.#limits = limits;
     this.#clock = clock;

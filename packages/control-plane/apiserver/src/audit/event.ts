@@ -48,7 +48,7 @@ export function auditUser({ username, uid, groups, extra }: UserInfo): AuditUser
 
 /** Omits the fields that are undefined or empty. */
 export function presentTexts<T extends Readonly<Record<string, string | undefined>>>(texts: T): Partial<T> {
-  // The result has a subset of the same keys.
+  // The cast is safe, because the result has a subset of the input's keys.
   return Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== undefined && text !== '')) as Partial<T>;
 }
 
@@ -58,7 +58,7 @@ export function microTime(wallMs: number): string {
   return new Date(wallMs).toISOString().replace('Z', `${String(micros).padStart(3, '0')}Z`);
 }
 
-/** `--audit-log-format=legacy`: one line of `name="value"`. */
+/** Formats an audit event for `--audit-log-format=legacy`, as one line of `name="value"` pairs. */
 export function legacyLine(event: AuditEvent): string {
   const { impersonatedUser: as, objectRef, responseStatus, sourceIPs = [] } = event;
   const members = {

@@ -11,21 +11,21 @@ type BackendFlags<Prefix extends string> = Readonly<
 
 export interface AuditFlags extends BackendFlags<'auditLog'>, BackendFlags<'auditWebhook'> {
   readonly auditPolicyFile?: string;
-  /** `-`: standard output. */
+  /** The path of the audit log, or `-` for standard output. */
   readonly auditLogPath?: string;
   readonly auditLogFormat: string;
-  /** Days. */
+  /** How long to keep rotated audit logs, in days. */
   readonly auditLogMaxage: number;
   readonly auditLogMaxbackup: number;
-  /** Megabytes. */
+  /** The size at which the audit log is rotated, in megabytes. */
   readonly auditLogMaxsize: number;
   readonly auditLogCompress: boolean;
   readonly auditWebhookConfigFile?: string;
-  /** Milliseconds. */
+  /** The delay before the first retry of a failed audit webhook request, in milliseconds. */
   readonly auditWebhookInitialBackoff: number;
 }
 
-/** The mode, batching and truncation options, which both backends have. */
+/** The mode, batching and truncation options that the log and webhook audit backends have in common. */
 export interface BackendOptions {
   readonly mode: 'batch' | 'blocking' | 'blocking-strict';
   readonly batch: {
@@ -136,7 +136,7 @@ function checkPositive(what: string, value: number): void {
 
 export function backendOptions(flags: AuditFlags, prefix: Prefix): BackendOptions {
   return {
-    mode: flags[`${prefix}Mode`] as BackendOptions['mode'], // validated by checkAuditFlags
+    mode: flags[`${prefix}Mode`] as BackendOptions['mode'], // The cast is safe: checkAuditFlags validates the mode.
     batch: {
       bufferSize: flags[`${prefix}BatchBufferSize`],
       maxSize: flags[`${prefix}BatchMaxSize`],

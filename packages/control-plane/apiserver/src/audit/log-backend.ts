@@ -10,7 +10,7 @@ const dayMs = 24 * 3_600_000;
 export function openLogBackend(path: string, flags: AuditFlags, { clock, lost }: AuditTools): AuditBackend {
   const encode = flags.auditLogFormat === 'legacy' ? legacyLine : (event: AuditEvent) => jsonText(event);
   if (path === '-') {
-    process.stdout.on('error', () => {}); // each write reports its own failure
+    process.stdout.on('error', () => {}); // Ignore the stream's 'error' event, because each write reports its own failure.
     return {
       encode,
       process(lines) {
@@ -34,8 +34,8 @@ export function openLogBackend(path: string, flags: AuditFlags, { clock, lost }:
     },
     (error, lines) => lost('log', lines, error),
   );
-  // In `blocking` mode the result is ignored, so lines are coalesced into one write per event loop
-  // turn. The other modes flush immediately.
+  // In `blocking` mode a failed write does not affect the request, so lines are coalesced into one write per
+  // event loop turn. The other modes flush immediately.
   const atOnce = flags.auditLogMode !== 'blocking';
   return {
     encode,

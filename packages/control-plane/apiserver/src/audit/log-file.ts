@@ -45,7 +45,10 @@ export class LogFile {
   #waiting: string[] = [];
   #compressing: Promise<void> = Promise.resolve();
 
-  /** @param onError receives the number of lost lines, which is 0 for an error with a backup */
+  /**
+   * @param onError receives each error and the number of lines lost, which is 0 if only deleting or
+   * compressing a rotated file failed
+   */
   constructor(options: LogFileOptions, onError: (error: unknown, lines: number) => void) {
     this.#options = options;
     this.#onError = onError;
@@ -91,7 +94,7 @@ export class LogFile {
     try {
       while (written < text.length) written += writeSync(this.#file, text, written);
     } catch (error) {
-      // Half an event would corrupt the line of the next one.
+      // Remove the partially written data, because it would corrupt the line of the next event.
       if (written > 0) ftruncateSync(this.#file, fstatSync(this.#file).size - written);
       throw error;
     }
@@ -108,7 +111,7 @@ export class LogFile {
     this.#file = undefined;
     const { path, clock } = this.#options;
     const time = new Date(clock.wallMs()).toISOString().replaceAll(':', '-').replace('Z', '');
-    // Another program, such as logrotate, may have moved the file.
+    // Rename the log only if it still exists, because another program, such as logrotate, may have moved it.
     if (existsSync(path)) renameSync(path, join(dirname(path), `${stem(path)}-${time}${extname(path)}`));
     this.#open();
     try {
@@ -128,7 +131,7 @@ export class LogFile {
         const file = join(dirname(path), name);
         await pipeline(createReadStream(file), createGzip(), createWriteStream(`${file}.gz`, { mode: 0o600 })).catch(
           (error: unknown) => {
-            rmSync(`${file}.gz`, { force: true }); // a partial file would count as a backup
+            rmSync(`${file}.gz`, { force: true }); // Delete the partial file, which would otherwise count as a rotated log.
             throw error;
           },
         );

@@ -175,7 +175,7 @@ const badFlags: readonly (readonly [string, string])[] = [
   ],
 ];
 for (const [flag, message] of badFlags) {
-  test(`rejects ${flag}`, () =>
+  test(`audit flag validation rejects ${flag}`, () =>
     assert.throws(() => checkAuditFlags(parsed(flag, '--audit-log-path=x')), new ConfigError(message)));
 }
 

@@ -49,7 +49,7 @@ const table: readonly (readonly [UserInfo, string, string, string])[] = [
 ];
 
 for (const [user, method, target, level] of table) {
-  test(`audit level of ${user.username} ${method} ${target}: ${level}`, () => {
+  test(`the policy audits ${method} ${target} by ${user.username} at level ${level}`, () => {
     const policy = readAuditPolicy(testFile('policy.yaml', rules), assert.fail);
     const { pathname, searchParams } = new URL(target, 'https://x');
     assert.equal(decideAudit(policy, user, parseRequestInfo(method, pathname, searchParams)).level, level);

@@ -16,18 +16,18 @@ export interface AuditPolicy {
   readonly omitManagedFields: boolean;
 }
 
-/** Empty lists match everything. */
+/** One rule of an audit policy. An empty list of users, verbs or other criteria matches every request. */
 export interface AuditRule {
   readonly level: Level;
   readonly users: readonly string[];
   readonly userGroups: readonly string[];
   readonly verbs: readonly string[];
-  /** An empty string matches cluster-scoped resources. */
+  /** The namespaces that the rule matches. An empty string matches cluster-scoped resources. */
   readonly namespaces: readonly string[];
   readonly resources: readonly GroupResources[];
   readonly nonResourceURLs: readonly string[];
   readonly omitStages: readonly Stage[];
-  /** If undefined, the policy's value applies. */
+  /** Whether to omit `managedFields` from recorded bodies. If undefined, the policy-level setting applies. */
   readonly omitManagedFields: boolean | undefined;
 }
 
@@ -44,7 +44,7 @@ export interface AuditDecision {
   readonly omitManagedFields: boolean;
 }
 
-/** The first rule that matches decides; without one nothing is recorded. */
+/** Evaluates the audit policy for a request. The first matching rule applies; if none matches, the request is not audited. */
 export function decideAudit(policy: AuditPolicy, user: UserInfo, info: RequestInfo): AuditDecision {
   const rule = policy.rules.find((candidate) => matches(candidate, user, info));
   return {

@@ -6,7 +6,7 @@ import { signingAlgorithms } from './oidc-flags.js';
 
 export interface AuthenticationConfig {
   readonly jwt: readonly OidcOptions[];
-  /** Undefined if the file has no `anonymous` field. */
+  /** The paths that allow anonymous requests; undefined if `--authentication-config` has no `anonymous` field. */
   readonly anonymous: AnonymousAccess | undefined;
 }
 

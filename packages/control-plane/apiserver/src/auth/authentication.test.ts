@@ -175,7 +175,7 @@ for (const [what, claims, expected] of oidcTable) {
   });
 }
 
-test('OIDC: the clock of the provider may be five minutes ahead', async () => {
+test('OIDC: accepts a token whose nbf claim is up to five minutes in the future', async () => {
   const nbf = (seconds: number) => Math.floor(Date.now() / 1_000) + seconds;
   const tenant = 'ours';
   assert.equal((await whoAmI(bearer(await issuer.sign({ tenant, nbf: nbf(290) }, '10m')))).username, `${issuer.url}#u-1`);
@@ -213,7 +213,7 @@ test('trusts front proxy headers only with a front proxy certificate that has an
 
 test('a client certificate is never accepted as a front proxy certificate, regardless of its chain', async () => {
   const client = clientAuthority.issue({ commonName: 'front-proxy-client' });
-  // This CA chains the client's CA to the proxy's CA by name, but not by signature.
+  // A forged intermediate CA. Its subject and issuer names link the client CA to the front proxy CA, but the signatures do not.
   const link = new TestAuthority('test-ca', new TestAuthority('front-proxy-ca'));
   const as = { key: client.key, cert: client.cert + link.pair.cert + frontProxy.pair.cert };
   assert.equal((await whoAmI({ as, headers: { 'x-remote-user': 'carol' } })).username, 'front-proxy-client');
@@ -269,7 +269,7 @@ test('a rotated front proxy CA replaces the old one and is published to extensio
   await until(async () => (await whoAmI({ as: proxyPair, headers })).username === 'carol');
 });
 
-test('an intermediate CA in --client-ca-file verifies its own certificates only', async (t) => {
+test('an intermediate CA in --client-ca-file authenticates certificates issued under it, but not others under the same root', async (t) => {
   const root = new TestAuthority('company-root');
   const ours = new TestAuthority('cluster-ca', root);
   const sibling = new TestAuthority('mail-ca', root);
@@ -519,7 +519,7 @@ test('a legacy token is rejected while it is labelled invalid or being deleted, 
       body,
       headers: method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {},
     });
-    await server.call(`${inDefault}/secrets`); // a list waits for the watch cache
+    await server.call(`${inDefault}/secrets`); // Listing waits until the watch cache has the Secret's latest state.
     return (await reviewed(token)).error;
   };
   const label = (value: string | null) => ({ metadata: { labels: { 'kubernetes.io/legacy-token-invalid-since': value } } });
@@ -534,13 +534,13 @@ test('a legacy token is rejected while it is labelled invalid or being deleted, 
 test('a TokenReview says why a service account token is rejected', async () => {
   await makeAccount('explained');
   await made(`${inDefault}/secrets`, { metadata: { name: 'explained' } });
-  const boundObjectRef = { kind: 'Secret', name: 'explained' }; // apiVersion is optional
+  const boundObjectRef = { kind: 'Secret', name: 'explained' }; // Omits apiVersion, which is optional.
   const { token } = (await requestToken('explained', { audiences: ['vault'], boundObjectRef })).json.status;
   assert.match((await reviewed(token, ['x'])).error, /token audiences \["vault"\] is invalid for the target audiences \["x"\]/);
   const expired = new SignJWT({ ...decodeJwt<Loose>(token), exp: 1 }).setProtectedHeader({ alg: 'ES256' });
   assert.match((await reviewed(await expired.sign(createPrivateKey(serviceAccountKey)))).error, /token has expired/);
   await server.call(`${inDefault}/secrets/explained`, { method: 'DELETE' });
-  await server.call(`${inDefault}/secrets`); // a list waits for the watch cache
+  await server.call(`${inDefault}/secrets`); // Listing waits until the watch cache has seen the deletion.
   assert.match((await reviewed(token, ['vault'])).error, /token has been invalidated/);
 });
 

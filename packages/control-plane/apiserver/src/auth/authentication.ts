@@ -180,7 +180,7 @@ function accountTokens(
 
 function ofBootstrap({ enableBootstrapTokenAuth }: AuthenticationFlags, registry: Registry, clock: Clock) {
   if (!enableBootstrapTokenAuth) return [];
-  const secrets = kinds.secrets as unknown as Definition; // the cast widens the kind's type
+  const secrets = kinds.secrets as unknown as Definition; // The cast widens the kind-specific definition to the generic type.
   const secret = async (name: string) => (await registry.cached(secrets)).get('kube-system', name);
   return [bootstrapTokenAuthenticator({ clock, secret })];
 }

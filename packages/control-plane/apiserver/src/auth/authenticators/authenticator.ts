@@ -18,7 +18,7 @@ export interface TokenIdentity {
   readonly audiences: readonly string[];
   /** Audit annotations for each request that uses this token. */
   readonly annotations?: Readonly<Record<string, string>>;
-  /** Sent with each response. */
+  /** The text of a Warning header for each request that uses this token. */
   readonly warning?: string;
 }
 

@@ -27,7 +27,7 @@ export function bootstrapTokenAuthenticator({ clock, secret }: BootstrapTokenOpt
     async authenticateToken(token) {
       const [, id, password] = tokenFormat.exec(token) ?? [];
       if (id === undefined || password === undefined) return undefined;
-      // secret() returns only Secrets.
+      // The cast is safe, because secret() returns only Secrets.
       const found = (await secret(`bootstrap-token-${id}`)) as Secret | undefined;
       const groups = found === undefined ? undefined : groupsOf(found, id, password, clock.wallMs());
       if (groups === undefined) return undefined;
