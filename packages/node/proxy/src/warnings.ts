@@ -30,7 +30,8 @@ export class WarningReporter {
       const key = JSON.stringify([namespace, name, uid, reason, message]);
       if (!this.#current.has(key) && !next.has(key)) {
         this.#log.warn({ kind: object.kind, namespace, name, reason }, message);
-        this.#emit(object as Persisted, reason, message); // the planners get their objects from informers
+        // The cast is safe, because warnings refer only to stored objects that came from informers.
+        this.#emit(object as Persisted, reason, message);
       }
       next.add(key);
     }

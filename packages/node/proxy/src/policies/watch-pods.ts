@@ -47,7 +47,7 @@ export function watchPods({ client, factory, fieldSelector, signal, use }: PodWa
 /**
  * Chooses the resource to watch: the reduced `networkpods` view if this proxy can list it, or full Pods if it
  * is missing or forbidden.
- * @returns undefined after any other error
+ * @returns undefined after any other error, such as an unreachable API server
  */
 async function usableType(client: ApiClient, signal: AbortSignal): Promise<ResourceType<Pod> | undefined> {
   try {

@@ -49,7 +49,9 @@ export class Sockets {
    */
   async ask(host: string, port: number, from?: string): Promise<string> {
     const socket = this.#sockets.get(await this.open(host, port, from));
-    socket?.setTimeout(3 * answerMsMax, () => giveUp(socket)); // a rule may arrive between the handshake and the response
+    // Reading needs a timeout too, because a firewall rule may take effect between the handshake and the
+    // response.
+    socket?.setTimeout(3 * answerMsMax, () => giveUp(socket));
     const chunks: Buffer[] = [];
     for await (const chunk of socket ?? []) chunks.push(chunk as Buffer);
     return Buffer.concat(chunks).toString();

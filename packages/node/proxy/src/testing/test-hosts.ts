@@ -6,7 +6,7 @@ import { type RunUnchecked, runUnchecked } from '../command.js';
 import { remoteSockets } from './remote-sockets.js';
 import type { Sockets } from './sockets.js';
 
-/** The requirements of tests that use network namespaces. */
+/** The `skip` option for tests that create network namespaces, which need privileges, `ip`, `nft` and `conntrack`. */
 export const namespacesMissing = requires(privileged, program('ip', 'nft', 'conntrack')).skip;
 
 /**
@@ -30,9 +30,9 @@ interface TestAddresses {
   readonly host: string;
   readonly podA: string;
   readonly podB: string;
-  /** The neighbour's IP, outside the cluster CIDR. */
+  /** The IP of the neighboring test host, which is outside the cluster CIDR. */
   readonly outside: string;
-  /** A pod on the neighbour. */
+  /** The IP of a pod on the neighboring test host. */
   readonly farPod: string;
   readonly gateway: string;
   /** The host's pod CIDR, the neighbour's pod CIDR and the cluster CIDR. */
@@ -49,7 +49,7 @@ export const addresses: TestAddresses = {
   ranges: ['10.244.1.0/24', '10.244.2.0/24', '10.244.0.0/16'],
 };
 
-/** The IPv6 addresses of the same hosts and pods. */
+/** The IPv6 addresses of the test hosts and their pods. */
 export const addresses6: TestAddresses = {
   host: '2001:db8::1',
   podA: 'fd00:244:1::2',
@@ -70,7 +70,7 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
   });
   const [host = 0, podA = 0, podB = 0, neighbour = 0] = await Promise.all(
     Array.from({ length: 4 }, async () => {
-      // `cat` exits with this process. The `echo` signals that the namespace is ready.
+      // `cat` keeps the network namespace alive until this process exits. The `echo` signals that the namespace is ready.
       const holder = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up; echo; exec cat'], { stdio: 'pipe' });
       namespaces.push(holder);
       if (holder.stdout === null) throw new Error('no output');
