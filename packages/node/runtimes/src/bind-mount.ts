@@ -6,9 +6,8 @@ import type { PinnedPath } from './pinned/pinned-path.js';
 import { removeTree } from './pinned/walk-tree.js';
 
 /**
- * Mounts a pinned file or directory, with the mounts below it, in place of whatever is at `target`.
- * A container runtime can then be given `target`, which no container can replace.
- *
+ * Recursively bind-mounts the open file descriptor `source` in place of whatever is at `target`. A container
+ * runtime can then be given `target`, which no container can swap for a symlink.
  * @param isShared whether mounts below the target propagate back to the source
  */
 export async function bindPinned(source: PinnedPath, target: string, isShared: boolean): Promise<void> {

@@ -91,7 +91,7 @@ test("containers of a pod share localhost and get the pod's hostname and resolv.
   ]);
 });
 
-test('no output is lost when the log keeper is killed', async (subject) => {
+test('no container output is lost when the process that writes container logs is killed', async (subject) => {
   const config = shell(
     subject,
     'while [ ! -e /go ]; do sleep 0.05; done; i=0; while [ $i -lt 20000 ]; do i=$((i+1)); echo line $i; done',
@@ -118,7 +118,7 @@ test(
   feature('Linux 5.12', kernelAtLeast('5.12')),
 );
 
-test('a copy of a stopped root directory uses its own logs', async (subject, t) => {
+test("after a stopped node's root directory is copied, containers in the copy have log paths inside the copy", async (subject, t) => {
   const config = shell(subject, 'trap exit TERM; echo up; sleep 600 & wait');
   const id = await run(subject, config);
   await untilLog(subject, config, 'up');
@@ -134,7 +134,7 @@ test('a copy of a stopped root directory uses its own logs', async (subject, t) 
   assert.deepEqual(await logTexts(subject, config), ['up']);
 });
 
-test('a container whose parent is killed is killed too, and leaves no mount', async (subject) => {
+test("killing a container's supervising parent process also kills the container, and leaves no mount", async (subject) => {
   const id = await run(subject, shell(subject, 'sleep 600'));
   const { pid } = JSON.parse(await readFile(join(subject.dir, 'runtimes/builtin/containers', id, 'shim.json'), 'utf8'));
   const main = identify((await subject.runtime.containerStats()).get(id)?.pid ?? 0);
@@ -148,7 +148,7 @@ test('a container whose parent is killed is killed too, and leaves no mount', as
   );
 });
 
-test('a container of the previous release, which has no bundle, is adopted', async (subject, t) => {
+test('adopts a running container that an older release started without an OCI bundle', async (subject, t) => {
   const sandbox = await subject.runtime.runPodSandbox(pod('a'));
   const main = spawn('sleep', ['600'], { stdio: 'ignore' });
   t.after(() => main.kill('SIGKILL'));

@@ -69,11 +69,14 @@ import { statsOf } from './stats.js';
 export interface BuiltinRuntimeOptions extends LocalRuntimeOptions {
   readonly imageDir: string;
   readonly registries: RegistrySettings;
-  /** When unused images are deleted. */
+  /** The image garbage collection policy. */
   readonly collection: CollectionPolicy;
   /** Where `Localhost` seccomp profiles are. */
   readonly seccompDir: string;
-  /** The name or path of the OCI runtime, or `none` for the fallback. Default: `FLOTILLA_OCI_RUNTIME`, else the first that works. */
+  /**
+   * The name or path of the OCI runtime, or `none` to run containers with util-linux tools instead. Default:
+   * `FLOTILLA_OCI_RUNTIME`, else the first runtime that works.
+   */
   readonly ociRuntime?: string;
 }
 
@@ -91,7 +94,10 @@ export class BuiltinRuntime extends LocalRuntime {
   readonly #use: ImageUse;
   readonly #hostPorts: HostPorts;
   readonly #dialers = new Map<string, PodDialer>();
-  /** Image IDs of the bundles that have no record yet, by container or sandbox ID. */
+  /**
+   * The image IDs of containers and sandboxes that are still being created, by their ID. Garbage collection
+   * must keep these images.
+   */
   readonly #pendingImages = new Map<string, readonly string[]>();
 
   private constructor(options: BuiltinRuntimeOptions, images: ImageStore, node: NodeSetup) {
@@ -215,7 +221,8 @@ export class BuiltinRuntime extends LocalRuntime {
   }
 
   async removeUnusedImages(): Promise<void> {
-    await this.#use.record(this.#imagesInUse()).catch(ignoreCodes('ENOSPC', 'EDQUOT')); // an earlier attempt may have failed
+    // Update the list of images in use first, because an earlier update may have failed on a full disk.
+    await this.#use.record(this.#imagesInUse()).catch(ignoreCodes('ENOSPC', 'EDQUOT'));
     await this.#use.collect(urgent(this.#collection));
   }
 
@@ -347,7 +354,10 @@ export class BuiltinRuntime extends LocalRuntime {
     return { layersDir: this.#images.layersDir, seccompDir: this.#seccompDir };
   }
 
-  /** The container's cgroup in each hierarchy. Creates the pod's if it is missing, as it is for an adopted pod. */
+  /**
+   * Returns the container's cgroup directory in each hierarchy. Creates the pod's cgroup if it is missing, as
+   * for a pod that a previous kubelet started.
+   */
   #cgroupsOf({ id, sandbox }: ContainerIdentity): readonly string[] {
     const { cgroups } = this.#node.host;
     if (cgroups === undefined) return [];

@@ -7,7 +7,7 @@ import { createCgroup, enableControllers, type PodsCgroup } from '../pod-cgroups
 
 /** A node's `kubepods` cgroup. */
 export interface CgroupHome extends PodsCgroup {
-  /** As `cgroupsPath` of an OCI spec. */
+  /** The cgroup's path in the format of the OCI spec's `linux.cgroupsPath`. */
   readonly path: string;
   /** The usable controllers, plus `swap` if the kernel accounts for it. */
   readonly controllers: readonly string[];
@@ -16,11 +16,11 @@ export interface CgroupHome extends PodsCgroup {
 interface HomeOptions {
   /** cgroup v1: start at the root of each hierarchy instead of at this process's cgroup. crun resolves relative paths that way. */
   readonly fromRoot?: boolean;
-  /** The file system that has `proc/self/cgroup` and `sys/fs/cgroup`. */
+  /** The directory under which `proc/self/cgroup` and `sys/fs/cgroup` are looked up. */
   readonly root?: string;
 }
 
-/** The name of a node's cgroup: several nodes may share a machine. */
+/** Derives a node's cgroup name from its runtime directory, so that nodes on one machine get different cgroups. */
 export function cgroupNameOf(runtimeDir: string): string {
   return `flotilla-${createHash('sha256').update(runtimeDir).digest('hex').slice(0, 12)}`;
 }
@@ -38,7 +38,8 @@ export function openCgroupHome(name: string, { fromRoot = false, root = '/' }: H
     try {
       return openV2(mounted, own, path);
     } catch {
-      // A cgroup with other processes, such as a login session's, cannot delegate controllers. The stock kubelet uses the root, too.
+      // Fall back to the root cgroup, which Kubernetes' kubelet also uses: a cgroup with other processes,
+      // such as a login session's, cannot delegate controllers.
       return openV2(mounted, mounted, path);
     }
   } catch {
@@ -50,7 +51,8 @@ function openV1(mounted: string, membership: string, path: string, fromRoot: boo
   const hierarchies = [...membership.matchAll(/^\d+:(?:name=)?([^:\n]*):(.*)$/gm)].flatMap(([, names = '', own = '']) => {
     const controllers = names.split(',');
     const top = join(mounted, controllers[0] || 'unified');
-    // In a container, the mount starts at the container's own cgroup.
+    // Use the top of the hierarchy if this process's cgroup path is not in it: inside a container, the mount
+    // starts at the container's own cgroup.
     return existsSync(top) ? [{ controllers, base: !fromRoot && existsSync(join(top, own)) ? join(top, own) : top }] : [];
   });
   if (hierarchies.length === 0) return undefined;
@@ -68,7 +70,7 @@ function openV2(mounted: string, base: string, path: string): CgroupHome {
     enableControllers(level);
   }
   const swap = existsSync(join(folder, 'memory.swap.max')) ? ['swap'] : [];
-  // Device filters are BPF programs, which need no controller.
+  // Always list `devices`: cgroup v2 filters devices with BPF programs, which need no controller.
   const controllers = [...readText(join(folder, 'cgroup.controllers')).trim().split(' '), 'devices', ...swap];
   return { version: 2, folders: [folder], path: `/${relative(mounted, folder)}`, controllers };
 }

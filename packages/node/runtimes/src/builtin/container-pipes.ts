@@ -20,8 +20,8 @@ import { readExitCode, readStarted } from './parent-files.js';
 const openRetryMs = 5;
 
 /**
- * Copies one container's stdout and stderr FIFOs to its log and to attach clients, from the start
- * of the container or log keeper until all output is written.
+ * Copies one container's stdout and stderr FIFOs to its log and to attach clients, until all output is
+ * written. It runs in the node's log-writing process (`keeper.ts`), and resumes when that restarts.
  */
 export class ContainerPipes {
   readonly #dir: string;
@@ -48,7 +48,7 @@ export class ContainerPipes {
     try {
       this.#sync();
     } catch (error) {
-      // One process serves all containers, and must outlive the failure of one.
+      // Log instead of throwing: this process writes the logs of all containers, and must survive a failure with one.
       reportProblem(`failed to copy the output of ${this.#dir}`, error);
     }
   }
@@ -96,8 +96,8 @@ export class ContainerPipes {
   }
 
   /**
-   * Releases the container's parent, drains the pipes and writes the exit record. The pipes reach
-   * EOF only after the parent has exited.
+   * Lets the container's parent shell exit, drains the output pipes and writes `exit.json`. The pipes reach
+   * EOF only after that shell has exited.
    */
   async #end(): Promise<void> {
     this.#input?.destroy();
@@ -117,7 +117,8 @@ export class ContainerPipes {
     try {
       writeJson(this.#dir, exitFile, exit);
     } catch {
-      // The container was removed, or the disk is full and the kubelet reads the `code` file.
+      // Ignore the failure: either the container was removed, or the disk is full and the kubelet gets the
+      // exit status from the `code` file instead.
     }
     this.#leave();
     await this.#attached?.close();
@@ -129,7 +130,8 @@ export class ContainerPipes {
         closeSync(openSync(join(this.#dir, 'done'), constants.O_WRONLY | constants.O_NONBLOCK));
         return;
       } catch (error) {
-        // ENXIO: the parent has not opened its end yet. Anything else: it is gone.
+        // Retry on ENXIO, which means that the container's parent shell has not opened the FIFO yet. Any
+        // other error means that it is gone.
         if ((error as NodeJS.ErrnoException).code !== 'ENXIO' || !this.#parentAlive()) return;
       }
       await new Promise((resolve) => setTimeout(resolve, openRetryMs));
@@ -146,11 +148,14 @@ export class ContainerPipes {
     await written(this.#input, data);
   }
 
-  /** Closes the container's stdin: this process's end of the FIFO, then the parent's (SIGUSR1). */
+  /**
+   * Closes the container's stdin: closes this process's end of the FIFO, then sends SIGUSR1 so that the
+   * container's parent shell closes its end.
+   */
   #endInput(): void {
     const release = () => {
       const parent = readJson<ProcessIdentity>(this.#dir, shimFile);
-      // The PID may have been reused.
+      // Verify the process's identity before signaling it, because its PID may have been reused.
       if (parent !== undefined && isAlive(parent)) signalQuietly(parent.pid, 'SIGUSR1');
     };
     if (this.#input === undefined) release();

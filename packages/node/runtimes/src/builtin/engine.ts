@@ -11,7 +11,7 @@ export interface Bundle {
   readonly stdin: boolean;
 }
 
-/** What runs a bundle: an OCI runtime or the fallback. */
+/** Runs containers from OCI bundles, with runc or crun, or with util-linux tools as a fallback. */
 export interface Engine {
   /** @returns a command that runs the container in the foreground, writes its PID to `pid` in the bundle, and exits with its status */
   prepare(bundle: Bundle): Promise<readonly string[]>;

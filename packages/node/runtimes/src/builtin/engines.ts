@@ -17,7 +17,10 @@ import { quote } from './shell-quote.js';
 
 type EngineChoice = ContainerRecord['engine'];
 
-/** For a container without a bundle, adopted from the previous release. Its directory has the shell functions that enter it. */
+/**
+ * Handles a running container that an older release started without an OCI bundle. Exec uses the shell
+ * functions in that container's directory.
+ */
 const adoptedEngine: Engine = {
   ...fallbackEngine,
   exec({ dir, process: main }, command, tty) {
@@ -31,7 +34,10 @@ const adoptedEngine: Engine = {
   },
 };
 
-/** A container stays with the engine that started it, whatever the node uses now. */
+/**
+ * Returns the engine (runc, crun or the util-linux fallback) that a container's record names. A container
+ * keeps it even if the node now uses another.
+ */
 export function engineOf(choice: EngineChoice): Engine {
   if (choice === undefined) return adoptedEngine;
   return choice === 'fallback' ? fallbackEngine : new OciEngine(choice);
@@ -44,7 +50,8 @@ export function engineOf(choice: EngineChoice): Engine {
 export async function prepareParent(choice: EngineChoice, bundle: Bundle): Promise<readonly string[]> {
   const { id, dir, spec, groups, stdin } = bundle;
   const engine = engineOf(choice);
-  // An OCI runtime without --keep removes the container's cgroup on exit. On cgroup v2 the pod's counts its OOM kills too.
+  // Without `--keep`, the OCI runtime removes the container's cgroup on exit, so read the OOM counter of the
+  // pod's cgroup. On cgroup v2 it includes the container's OOM kills.
   const counting = typeof choice === 'object' && !choice.canKeep ? dirname : (group: string) => group;
   const [oomCounter = ''] = groups.flatMap((group) =>
     oomFiles.filter((file) => existsSync(join(dirname(group), file))).map((file) => join(counting(group), file)),
@@ -52,7 +59,8 @@ export async function prepareParent(choice: EngineChoice, bundle: Bundle): Promi
   const commands = [
     `pipes='${spec.process.terminal ? '' : `out err done${stdin ? ' in' : ''}`}'`,
     `oom_counter=${quote(oomCounter)}`,
-    // The shell ignores SIGINT and SIGQUIT in a background command, and the container would inherit that.
+    // Reset signal handling with `env --default-signal`: the shell ignores SIGINT and SIGQUIT in a background
+    // command, and the container would inherit that.
     `run() { exec env --default-signal /bin/sh -c 'exec "$@"' sh ${quote(...(await engine.prepare(bundle)))}; }`,
     `delete() { ${quote(...engine.deleteCommand(id, dir))}; }`,
   ];
@@ -60,15 +68,19 @@ export async function prepareParent(choice: EngineChoice, bundle: Bundle): Promi
   return ['/bin/sh', launchFile('container.sh'), dir];
 }
 
-/** Releases what a stopped container still holds because its parent was killed or never ran. Idempotent. */
+/**
+ * Removes the mounts, cgroups and OCI runtime state that a stopped container leaves if its parent shell was
+ * killed or never ran. Idempotent.
+ */
 export async function releaseBundle(
   dir: string,
   { id, engine, groups = [] }: Pick<ContainerRecord, 'id' | 'engine' | 'groups'>,
 ): Promise<void> {
   const rootfs = join(dir, rootfsName);
-  // Without the mount, the state is from before a reboot or from a copy of the directory, and its processes and cgroups are not this container's.
+  // Run the delete command only if the root file system is mounted. Otherwise the state is from before a
+  // reboot or from a copy of the directory, and the processes and cgroups it names are not this container's.
   if (existsSync(rootfs) && mountsBelow(await readMounts(), rootfs).length > 0) {
-    // The runtime may have been uninstalled. The message goes where the container's parent logs.
+    // Only log a failure, to the container's `shim.err`, because the OCI runtime may have been uninstalled.
     await runProgram(engineOf(engine).deleteCommand(id, dir)).catch((error: unknown) =>
       unlessDiskFull(() => appendFileSync(join(dir, 'shim.err'), `${errorMessage(error)}\n`)),
     );
@@ -76,7 +88,7 @@ export async function releaseBundle(
   }
   for (const path of imageMountPoints(dir)) await detachMounts(path);
   if (existsSync(join(dir, stagedName))) await detachMounts(join(dir, stagedName));
-  // overlayfs leaves a directory of mode 000 there, which a non-root user could not copy.
+  // Remove the overlayfs work directory: it contains a directory of mode 000, which a non-root user could not copy.
   await removeTree(join(dir, 'work'));
   removeGroups(groups);
 }

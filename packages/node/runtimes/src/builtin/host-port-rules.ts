@@ -6,7 +6,7 @@ import { podLinks } from './pod-network.js';
 
 interface CheckedMapping {
   readonly protocol: 'tcp' | 'udp' | 'sctp';
-  /** Undefined for all addresses of the node. */
+  /** The node address to which the hostPort is restricted. Undefined if it applies to all addresses. */
   readonly hostIp: Ip | undefined;
   readonly hostPort: Port;
   readonly containerPort: Port;
@@ -38,12 +38,16 @@ export function checkPod({ id, ip, portMappings = [] }: Pick<SandboxRecord, 'id'
   };
 }
 
-/** @returns why it is invalid, if it is */
+/**
+ * Validates one hostPort mapping.
+ * @returns the parsed mapping, or a message that says why it is skipped
+ */
 function checkMapping(given: PortMapping): CheckedMapping | string {
   const skipped = (cause: string) => `hostPort ${given.hostPort} is not mapped: ${cause}`;
   const isAny = given.hostIp === '' || given.hostIp === '0.0.0.0';
   if (isIpv6(given.hostIp)) return 'a hostPort with an IPv6 hostIP is not mapped: the pod has no IPv6 address';
-  // The scheduler compares the text, so a second spelling of an address could take the port of another pod.
+  // Require the canonical form of `hostIP`: the scheduler compares it as text, so another spelling could take
+  // the port of another pod.
   if (!isAny && !isIpv4(given.hostIp))
     return skipped(`hostIP ${JSON.stringify(given.hostIp.slice(0, 100))} must be an IPv4 address without leading zeros`);
   const protocol = protocols.find((one) => one === given.protocol.toLowerCase());

@@ -16,7 +16,7 @@ import { findPrograms } from './run-program.js';
 
 const run = promisify(execFile);
 
-/** The API accepts all of these. */
+/** `hostIP` values that pass API validation but cannot be mapped. */
 const invalidHostIps = [
   ...['10.0.0.256', '192.0.2.01', '00.0.0.0', '192.0.2.0/24', 'localhost', ' ', '::', '::ffff:0.0.0.0', '$x', '"'],
   '192.0.2.1 tcp dport 22 drop\nip daddr 192.0.2.1',

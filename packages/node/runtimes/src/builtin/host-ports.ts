@@ -56,7 +56,7 @@ export class HostPorts {
     return problem ?? this.#rejected.get(pod.id) ?? (ports === undefined ? undefined : this.#problem);
   }
 
-  /** Stops restoring the table. The mappings stay. */
+  /** Stops watching for flushes of the nftables table. The hostPort mappings stay in the kernel. */
   close(): void {
     this.#stopWatching?.();
     this.#stopWatching = undefined;
@@ -112,7 +112,10 @@ export class HostPorts {
     });
   }
 
-  /** A UDP client that keeps sending keeps its conntrack entry, which leads to the previous pod or to none. */
+  /**
+   * Deletes the conntrack entries of UDP hostPorts whose mapping changed. Otherwise a client that keeps
+   * sending would stay directed to the previous pod, or to none.
+   */
   async #deleteStaleFlows(mapped: readonly PodPorts[]): Promise<void> {
     const before = this.#udp;
     const udp = mapped.flatMap(({ ip, mappings }) =>

@@ -40,7 +40,8 @@ export class ImageUse {
       await this.#store.markInUse(this.#node, new Set(ids));
       this.#recorded = text;
     });
-    this.#recording = Promise.allSettled([told]); // the caller gets the error
+    // A failure must not block later updates; the caller gets it from the returned promise.
+    this.#recording = Promise.allSettled([told]);
     return told;
   }
 

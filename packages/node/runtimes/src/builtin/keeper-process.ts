@@ -13,7 +13,10 @@ const file = 'keeper.json';
 const recordBytesMax = 256;
 const pollIntervalMs = 1_000;
 
-/** Keeps the node's log keeper process running. Like containers, it outlives the kubelet. */
+/**
+ * Starts and supervises the log keeper: the one process per node that writes container logs and serves
+ * attach. Like containers, it outlives the kubelet.
+ */
 export class KeeperProcess {
   readonly #dir: string;
   readonly #containersDir: string;
@@ -35,12 +38,12 @@ export class KeeperProcess {
     this.#poll();
   }
 
-  /** Stops supervising the keeper, which keeps running. */
+  /** Stops supervising the process that writes container logs, and leaves it running. */
   close(): void {
     this.#cancel?.();
   }
 
-  /** Terminates the keeper. Call it after all containers have exited. */
+  /** Terminates the process that writes container logs. Call it after all containers have exited. */
   stop(): void {
     this.close();
     const keeper = readJson<ProcessIdentity>(this.#dir, file);
@@ -59,7 +62,10 @@ export class KeeperProcess {
     this.#cancel = this.#clock.after(pollIntervalMs, () => this.#poll());
   }
 
-  /** On a full disk the file is overwritten in place, so that the next kubelet starts no second keeper. */
+  /**
+   * Writes the PID file of the log-writing process, so that the next kubelet does not start a second one. On
+   * a full disk, the file is overwritten in place instead of atomically.
+   */
   #record(keeper: ProcessIdentity): void {
     if (unlessDiskFull(() => writeJson(this.#dir, file, keeper))) return;
     const descriptor = openSync(join(this.#dir, file), constants.O_WRONLY | constants.O_CREAT, 0o600);

@@ -25,4 +25,4 @@ watch(dir, sync);
 sync();
 collectWhenQuiet(systemClock);
 process.title = `flotilla log keeper ${dir}`;
-process.on('SIGHUP', () => {}); // outlives the kubelet that started it
+process.on('SIGHUP', () => {}); // Ignore SIGHUP, so that this process outlives the kubelet that started it.

@@ -42,7 +42,8 @@ export async function setUpNode(dir: string, search: OciSearch, log: Logger): Pr
       );
       return false;
     });
-  // Older versions lack "rro", and in a user namespace crun silently omitted a volume's submounts.
+  // Recursive read-only mounts and user namespaces need runc 1.1 or crun 1.9. Older versions lack the "rro"
+  // mount option, and older crun silently omits a volume's submounts in a user namespace.
   const isRecent = runtime !== undefined && versionAtLeast(runtime.version, runtime.name === 'runc' ? '1.1' : '1.9');
   const features = {
     recursiveReadOnlyMounts: isRecent && kernelAtLeast('5.12'),

@@ -13,21 +13,24 @@ const processFile = 'process.json';
 export function readStarted(dir: string): StartedRecord | undefined {
   const file = readLine(join(dir, pidFile));
   if (file === undefined) {
-    const adopted = readLine(join(dir, 'started')); // the previous release copied /proc/<pid>/stat to this file
+    // A container started by an older release has a copy of /proc/<pid>/stat in `started` instead of a PID
+    // file.
+    const adopted = readLine(join(dir, 'started'));
     return adopted && { container: identityOf(adopted.text), startedAtMs: adopted.atMs };
   }
   const known = readJson<StartedRecord>(dir, processFile);
   if (known !== undefined) return known;
   const pid = Number(file.text);
   const parent = readJson<ProcessIdentity>(dir, shimFile);
-  // The container may have exited, and another process may have its PID by now.
+  // Trust the PID only if it descends from the container's parent process: the container may have exited and
+  // its PID been reused.
   const container = parent !== undefined && descendsFrom(pid, parent) ? identify(pid) : undefined;
   if (container === undefined) return { container: { pid, startTicks: 'exited', bootId: '' }, startedAtMs: file.atMs };
   const started = { container, startedAtMs: file.atMs };
   try {
     writeJson(dir, processFile, started);
   } catch {
-    // the disk is full; the next reader identifies the process again
+    // The file is only a cache. If the disk is full, the next call identifies the process again.
   }
   return started;
 }

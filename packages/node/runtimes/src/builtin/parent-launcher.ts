@@ -5,10 +5,16 @@ import { spawnParent, spawnShim } from '../local/spawn-parent.js';
 import { ranOutOfMemory } from './cgroups.js';
 import { readExitCode, readFailure, readStarted, wasOomKilled } from './parent-files.js';
 
-/** How long to wait for the log keeper's exit record before using the `code` file instead. */
+/**
+ * How long to wait for the log-writing process to write `exit.json` before taking the exit status from the
+ * `code` file instead.
+ */
 const keeperMsMax = 5_000;
 
-/** A container's parent is a shell or, for a TTY container, a shim that holds the terminal. */
+/**
+ * Starts each container under a parent process that records its exit status: a shell or, for a TTY container,
+ * a shim that holds the terminal.
+ */
 export const parentLauncher: Launcher = {
   spawn(dir, record) {
     if (record.tty) return spawnShim(dir, record);
@@ -18,7 +24,8 @@ export const parentLauncher: Launcher = {
     try {
       writeJson(dir, shimFile, parent);
     } catch (error) {
-      signalQuietly(-parent.pid, 'SIGKILL'); // a container without this record could not be stopped
+      // Kill the container now, because it could not be stopped later without its parent's recorded PID.
+      signalQuietly(-parent.pid, 'SIGKILL');
       throw error;
     }
   },

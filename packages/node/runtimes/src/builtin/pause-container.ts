@@ -28,7 +28,7 @@ export async function startPauseContainer(
     node,
   );
   try {
-    // A detached container inherits the streams, and would keep pipes open.
+    // Redirect output to /dev/null, because the detached container would inherit this process's pipes and keep them open.
     await runProgram([
       '/bin/sh',
       '-c',

@@ -30,7 +30,7 @@ export async function connectPod(sandboxId: string, holder: number, address: str
   await ipBatch(commands, ['nsenter', '--target', String(holder), '--net', '--']);
 }
 
-/** An interface's name has 15 characters at most. */
+/** The name of a sandbox's host-side veth interface, within Linux's limit of 15 characters. */
 export function linkName(sandboxId: string): SafeText {
   return safeName(`pod${sandboxId.slice(0, 11)}`);
 }

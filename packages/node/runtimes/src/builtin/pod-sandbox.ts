@@ -33,7 +33,10 @@ export async function createSandboxFiles(dir: string, { hostname, dns, hostIpc }
     await runProgram(['mount', '-n', '-t', 'tmpfs', '-o', 'nosuid,nodev,noexec,mode=1777,size=65536k', 'shm', shm]);
 }
 
-/** The container's mounts, after those of the pod's shared files that it does not replace. */
+/**
+ * Prepends the pod's shared `/etc/hostname`, `/etc/resolv.conf` and `/dev/shm` to a container's mounts,
+ * unless the container mounts those paths itself.
+ */
 export function withSandboxMounts(
   dir: string,
   { hostIpc }: SandboxRecord,
@@ -49,7 +52,7 @@ export function withSandboxMounts(
   return [...shared.filter(({ hostPath, containerPath }) => existsSync(hostPath) && !taken.has(containerPath)), ...mounts];
 }
 
-/** False once the pod's namespaces are gone, as after a reboot. */
+/** Whether a sandbox is running. False once its Linux namespaces are gone, as after a reboot. */
 export function isRunning({ state, holder, pause }: SandboxRecord): boolean {
   return state === 'SANDBOX_READY' && holder !== undefined && isAlive(holder) && (pause === undefined || isAlive(pause.process));
 }
@@ -88,7 +91,7 @@ export function pidNamespace(
   throw new RuntimeError(`invalid target container: container "${targetId}" ${why}`);
 }
 
-/** Kills the processes that hold a pod's namespaces, and unmounts its files. Idempotent. */
+/** Kills the processes that keep a pod's Linux namespaces alive, and unmounts its shared files. Idempotent. */
 export async function releaseSandbox(dir: string, { id, holder, pause }: SandboxRecord): Promise<void> {
   if (holder !== undefined && isAlive(holder)) signalQuietly(-holder.pid, 'SIGKILL'); // the pause process leads a process group
   if (pause !== undefined) {

@@ -8,13 +8,13 @@ import { defaultPath } from './oci/container-spec.js';
 interface ProgramOptions {
   readonly input?: string;
   readonly cwd?: string;
-  /** Passed as descriptors 3, 4, … */
+  /** Open file descriptors that the program inherits as descriptors 3, 4 and so on. */
   readonly descriptors?: readonly number[];
 }
 
 /** The environment of helper programs. It omits variables such as `NOTIFY_SOCKET`, which an OCI runtime would pass into containers. */
 export function programEnvironment(): { readonly PATH: string; readonly LIBMOUNT_FORCE_MOUNT2: string } {
-  // The newer mount API takes at most 256 bytes per option, too few for the layers of an image.
+  // Make mount(8) use mount(2): the newer mount API takes at most 256 bytes per option, too few for the layers of an image.
   return { PATH: [process.env['PATH'], defaultPath].filter(Boolean).join(':'), LIBMOUNT_FORCE_MOUNT2: 'always' };
 }
 

@@ -15,7 +15,7 @@ interface HolderOptions {
 }
 
 /**
- * Starts the process that holds a pod's namespaces.
+ * Starts the process that creates a pod's Linux namespaces and keeps them alive.
  * @throws RuntimeError with the process's error output
  */
 export async function startHolder(config: PodSandboxConfig, { holdsPids, idCount }: HolderOptions): Promise<ProcessIdentity> {
@@ -28,7 +28,7 @@ export async function startHolder(config: PodSandboxConfig, { holdsPids, idCount
   ];
   const script = ['/bin/sh', '-s', '--', hostname, holdsPids ? 'shared' : 'own'];
   const unshare = ['unshare', ...flags, ...script, ...sysctlFiles(config, userNamespace?.length ?? idCount)];
-  // The pod's user namespace must own its other namespaces.
+  // Create the pod's user namespace first, because it must own the pod's other Linux namespaces.
   const user = userNamespace && (await openUserNamespace(userNamespace));
   const [file = '', ...args] =
     user === undefined ? unshare : ['nsenter', `--user=/proc/${process.pid}/fd/${user}`, '--', ...unshare];

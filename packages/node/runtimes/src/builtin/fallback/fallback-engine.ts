@@ -48,7 +48,7 @@ export const fallbackEngine: Engine = {
       argv: [...step('exec', dir), String(main?.pid), tty ? 'TERM=xterm' : '', ...command],
       cwd: '/',
       env: programEnvironment(),
-      kill: () => {}, // the command stays in the caller's process group
+      kill: () => {}, // No separate kill is needed, because the command stays in the process group that the caller kills.
       finish: (result) => {
         const code = { 126: 'EACCES', 127: 'ENOENT' }[result?.exitCode ?? 0];
         if (code === undefined || !result?.stderr.startsWith(`${toolsMountPoint}/env: `)) return undefined;
@@ -110,7 +110,10 @@ function enterCommands({ user, capabilities, noNewPrivileges, cwd, env }: SpecPr
   ];
 }
 
-/** Searches as execvp(3) will, so that a missing program is a start error rather than an exit status. */
+/**
+ * Returns why the container's program cannot be run, if so. It searches PATH as execvp(3) will, so that a
+ * missing program is a start error rather than an exit status.
+ */
 function programProblem({ args: [file = ''], env, cwd }: SpecProcess, onNode: (path: string) => string): string | undefined {
   const path = env.find((entry) => entry.startsWith('PATH='))?.slice('PATH='.length) ?? '';
   const dirs = file.includes('/') ? [cwd] : path.split(':');

@@ -16,7 +16,10 @@ export interface MountPlan {
   readonly onNode: (path: string) => string;
 }
 
-/** @param tools the source of the mount at `toolsMountPoint` */
+/**
+ * Translates an OCI spec's mounts into shell commands.
+ * @param tools the host directory of helper programs, which is mounted at `toolsMountPoint`
+ */
 export function planMounts({ mounts, linux, process, root }: Spec, rootfs: string, tools: string): MountPlan {
   const commands: string[] = [];
   const mounted: SpecMount[] = [];
@@ -46,7 +49,7 @@ export function planMounts({ mounts, linux, process, root }: Spec, rootfs: strin
   };
   const bind = (source: string, destination: string) => add({ destination, type: 'bind', source, options: ['bind', 'private'] });
   const inRoot = (path: string) => join(rootfs, resolveInRoot(path, onNode));
-  // With the target alone, mount(8) keeps the other flags, some of which a user namespace cannot clear.
+  // Pass mount(8) only the target path, so that it keeps the mount's other flags, some of which a user namespace cannot clear.
   const makeReadOnly = (path: string) => commands.push(quote('mount', '-n', '-o', 'remount,bind,ro', inRoot(path)));
 
   bind(tools, toolsMountPoint);

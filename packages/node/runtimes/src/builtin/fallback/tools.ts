@@ -6,7 +6,7 @@ import { findPrograms, runProgram } from '../run-program.js';
 /** Host programs that the launch script still needs after it has entered the container's root. */
 const programs = ['mount', 'umount', 'setpriv', 'unshare', 'env'];
 
-/** Where containers see the tools. */
+/** Where containers see the copied host programs, such as `mount` and `setpriv`, that the launch script needs. */
 export const toolsMountPoint = '/.flotilla';
 
 export function toolsDir(runtimeDir: string): string {
@@ -29,7 +29,7 @@ export async function copyTools(runtimeDir: string): Promise<void> {
   symlinkSync('.', join(fresh, toolsMountPoint));
   const copy = (source: string, name: string) => {
     copyFileSync(source, join(fresh, name));
-    chmodSync(join(fresh, name), 0o755); // mount is setuid on the node
+    chmodSync(join(fresh, name), 0o755); // Clear the setuid bit, which the host's `mount` has.
   };
   for (const program of programs) {
     const [path] = findPrograms(program);

@@ -7,12 +7,15 @@ export const allCapabilities = names(`
   SYS_TTY_CONFIG MKNOD LEASE AUDIT_WRITE AUDIT_CONTROL SETFCAP MAC_OVERRIDE MAC_ADMIN SYSLOG WAKE_ALARM BLOCK_SUSPEND AUDIT_READ PERFMON
   BPF CHECKPOINT_RESTORE`);
 
-/** containerd's defaults. */
+/** The capabilities that a container gets by default, as in containerd. */
 const defaults = names(
   'CHOWN DAC_OVERRIDE FSETID FOWNER MKNOD NET_RAW SETGID SETUID SETFCAP SETPCAP NET_BIND_SERVICE SYS_CHROOT KILL AUDIT_WRITE',
 );
 
-/** Applies, in containerd's order: add `ALL`, drop `ALL`, add by name, drop by name. `missing` were requested, but the node cannot grant them. */
+/**
+ * Computes a container's capabilities in containerd's order: add `ALL`, drop `ALL`, add by name, drop by
+ * name. The result's `missing` lists requested ones that the node cannot grant.
+ */
 export function capabilitiesOf(
   security: Pick<ContainerSecurity, 'privileged' | 'addCapabilities' | 'dropCapabilities'>,
   host: { readonly capabilities: readonly string[]; readonly restrictsDevices: boolean },
@@ -22,7 +25,7 @@ export function capabilitiesOf(
   const drop = security.dropCapabilities.map(fullName);
   const start = add.includes('CAP_ALL') ? allCapabilities : defaults;
   const wanted = [...(drop.includes('CAP_ALL') ? [] : start), ...add].filter((name) => !drop.includes(name));
-  // Without a device filter, a container that can create device nodes can open the node's disks.
+  // Withhold CAP_MKNOD unless device access is restricted, or a container could create device nodes and open the host's disks.
   const available = host.capabilities.filter((name) => name !== 'CAP_MKNOD' || host.restrictsDevices);
   return {
     granted: available.filter((name) => wanted.includes(name)),

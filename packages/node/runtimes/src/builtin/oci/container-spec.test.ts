@@ -67,7 +67,7 @@ test('capabilities that the node lacks are reported, and MKNOD needs a device fi
   assert.deepEqual(warnings.join().match(/CAP_\w+/g), ['CAP_MKNOD', 'CAP_TYPO']);
 });
 
-test('a rootless node reports IDs that it does not have', () => {
+test('on a rootless node, an unmapped UID is an error, or becomes UID 0 with a warning if only one ID is mapped', () => {
   const user = { uid: 70_000, gid: 0, groups: [0], home: '/' };
   assert.throws(() => build({ user }, { idCount: 65_536 }), /ID 70000: .*0 to 65535/);
   const { spec, warnings } = build({ user }, { idCount: 1 });
@@ -83,7 +83,7 @@ test('a mount at /dev replaces the default mounts below it', () => {
   );
 });
 
-test("the pod's environment overrides the image's, and an invalid value is not quoted", () => {
+test("the pod's environment overrides the image's, and the error for a NUL byte does not reveal the value", () => {
   const withValue = (value: string) =>
     build({ image: { Env: ['A=image', 'PATH=/x'] }, config: { ...config, envs: [{ name: 'A', value }] } });
   assert.deepEqual(withValue('b=c').spec.process.env, ['PATH=/x', 'HOSTNAME=a', 'HOME=/root', 'A=b=c']);

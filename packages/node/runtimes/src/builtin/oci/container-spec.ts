@@ -18,11 +18,14 @@ export interface SpecInput {
   readonly user: ContainerUser;
   readonly hostname: string;
   readonly mounts: readonly ResolvedMount[];
-  /** User, PID, network, IPC and UTS. One that is missing is the node's. */
+  /**
+   * The user, PID, network, IPC and UTS Linux namespaces to create or join. For an omitted type, the
+   * container shares the host's.
+   */
   readonly namespaces: readonly Namespace[];
   /** The host IDs of the pod's user namespace, if it has one. */
   readonly idRange?: IdRange | undefined;
-  /** Relative to the cgroup of all pods. */
+  /** The container's cgroup path, relative to the node's `kubepods` cgroup. */
   readonly cgroup: string;
   /** The node's devices, for a privileged container. */
   readonly devices?: readonly Device[];
@@ -35,7 +38,7 @@ export interface SpecInput {
 
 export const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** Kubernetes' lists for `procMount: Default`. */
+/** The paths that Kubernetes masks or makes read-only for `procMount: Default`. */
 const maskedPaths = [
   ...['asound', 'acpi', 'interrupts', 'kcore', 'keys', 'latency_stats', 'timer_list', 'timer_stats', 'sched_debug', 'scsi'].map(
     (name) => `/proc/${name}`,
@@ -114,7 +117,8 @@ function credentials({ config, user: { uid, gid, groups }, idRange }: SpecInput,
     warnings.push(
       `the container runs as 0:0 instead of ${uid}:${gid}: this rootless node has a single user ID; install uidmap and add ranges to /etc/subuid and /etc/subgid`,
     );
-  // ID 0 is the unprivileged user who runs the node. In place of another user, it gets no capabilities either.
+  // UID 0 maps to the unprivileged user who runs the node. A container that asked for a non-root user gets no
+  // capabilities with it.
   return { user: { uid: 0, gid: 0, additionalGids: [] }, granted: uid === 0 ? granted : [], warnings };
 }
 
@@ -135,7 +139,7 @@ function environment({ config, image, hostname, user }: SpecInput): readonly str
     ...config.envs.map(({ name, value }) => `${name}=${value}`),
   ];
   const byName = new Map(entries.map((entry) => [entry.slice(0, entry.indexOf('=')), entry]));
-  // Checked here because the error of older runc versions quotes the value, which may be a secret.
+  // Reject NUL bytes here, because the error from older runc versions includes the variable's value, which may be a secret.
   for (const [name, entry] of byName)
     if (entry.includes('\0'))
       throw new RuntimeError(`environment variable ${name} contains a NUL byte; mount binary data as a file`);
@@ -147,7 +151,7 @@ function cgroup(
   { cgroups, rootless }: Host,
 ): Pick<Spec['linux'], 'cgroupsPath' | 'resources'> {
   if (cgroups === undefined) return {};
-  // The OCI runtime adds /dev/null and the other standard devices.
+  // The device allowlist omits /dev/null and the other standard devices, because the OCI runtime adds them.
   const devices = [
     { allow: config.security.privileged, access: 'rwm' },
     ...mounts.flatMap(({ device, readOnly }) => (device ? [{ allow: true, ...device, access: readOnly ? 'r' : 'rwm' }] : [])),
@@ -161,7 +165,7 @@ function cgroup(
 function seccompOf({ config, localSeccomp }: SpecInput, capabilities: readonly string[], host: Host): Seccomp | undefined {
   const { privileged, seccomp } = config.security;
   if (privileged || seccomp.type === 'Unconfined') return undefined;
-  // The kubelet warns of a default profile that the node does not support.
+  // Without seccomp support, `RuntimeDefault` runs unconfined instead of failing. The kubelet warns about it.
   if (seccomp.type === 'RuntimeDefault') return host.seccomp ? defaultSeccomp(host.arch, capabilities) : undefined;
   if (host.seccomp && localSeccomp !== undefined) return localSeccomp;
   throw new RuntimeError(

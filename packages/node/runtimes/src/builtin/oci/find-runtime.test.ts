@@ -7,7 +7,7 @@ import { privileged, program, requires } from '@flotilla/testing';
 import { findOciRuntime } from './find-runtime.js';
 
 test(
-  'a runtime that cannot run a container is skipped, unless it was chosen',
+  'an OCI runtime that cannot run a container is skipped, but is an error if it was selected explicitly',
   requires(privileged, program('runc')),
   async (t) => {
     const imageDir = mkdtempSync(join(tmpdir(), 'flotilla-runtimes-'));

@@ -14,7 +14,10 @@ import { OciEngine } from './oci-engine.js';
 import { plainContainer } from './plain-container.js';
 import { configFile, rootfsName } from './spec.js';
 
-/** Overrides the search: the name or path of an OCI runtime, or `none` for the fallback. */
+/**
+ * The environment variable that selects the OCI runtime by name or path. `none` runs containers with
+ * util-linux tools instead.
+ */
 export const ociRuntimeVariable = 'FLOTILLA_OCI_RUNTIME';
 
 const trialBytesMax = 16 * 1024 * 1024;
@@ -23,7 +26,7 @@ const trialFilesMax = 100;
 export interface OciSearch {
   /** The image directory, which also holds a downloaded runc for all nodes that share it. */
   readonly imageDir: string | undefined;
-  /** Default: the value of `ociRuntimeVariable`. */
+  /** The name or path of the OCI runtime to use, or `none`. Defaults to the `FLOTILLA_OCI_RUNTIME` environment variable. */
   readonly choice?: string | undefined;
   /** The node's cgroup, which is created if possible. Without it, the runtime is tried without cgroups. */
   readonly cgroupName?: string;
@@ -80,8 +83,9 @@ async function describe(path: string): Promise<Omit<OciRuntime, 'usesCgroups'>> 
 }
 
 /**
- * @returns the runtime with the options that it needs here
- * @throws RuntimeError if it fails the trial
+ * Checks an OCI runtime by running a test container.
+ * @returns the runtime with the options that it needs on this host
+ * @throws RuntimeError if the test container fails
  */
 async function verified(runtime: OciRuntime, host: Host): Promise<OciRuntime> {
   try {
@@ -93,7 +97,10 @@ async function verified(runtime: OciRuntime, host: Host): Promise<OciRuntime> {
   }
 }
 
-/** A trial that failed only because the disk is full would move the node to the fallback. */
+/**
+ * Picks a temporary directory with room for the test container, so that a full disk does not make a working
+ * OCI runtime look broken.
+ */
 function trialParent(): string {
   const hasRoom = (dir: string) => {
     const { bavail, bsize, files, ffree } = statfsSync(dir);
@@ -124,7 +131,8 @@ async function runTrial(runtime: OciRuntime, host: Host): Promise<void> {
   try {
     mkdirSync(join(dir, rootfsName));
     writeJson(dir, configFile, spec);
-    // In a private mount namespace, so that no mount of the trial can appear in the directory that is deleted below.
+    // Run the test container in a private mount namespace, so that none of its mounts can appear in the
+    // directory that is deleted afterwards.
     await runProgram([
       'unshare',
       '--mount',

@@ -8,16 +8,16 @@ import { allCapabilities } from './capabilities.js';
 export interface Host {
   /** The CPU architecture, as in `process.arch`. */
   readonly arch: string;
-  /** The runtime runs in a user namespace. */
+  /** True if the container runtime itself runs in a user namespace. */
   readonly rootless: boolean;
-  /** How many user IDs exist, counted from 0: one for a user without subordinate IDs. */
+  /** How many user IDs, starting at 0, containers can use. It is 1 on a rootless node without subordinate IDs. */
   readonly idCount: number;
   /** The runtime's own bounding set, which no container can exceed. */
   readonly capabilities: readonly string[];
   readonly oomScoreAdjMin: number;
   /** Undefined if the runtime cannot create cgroups. */
   readonly cgroups: CgroupHome | undefined;
-  /** A device filter or a user namespace keeps containers from opening device nodes that they create. */
+  /** True if a device filter or a user namespace keeps containers from opening device nodes that they create. */
   readonly restrictsDevices: boolean;
   readonly seccomp: boolean;
 }

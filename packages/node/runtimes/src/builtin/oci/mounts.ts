@@ -25,7 +25,7 @@ export function specMounts(mounts: readonly ResolvedMount[], privileged: boolean
   ];
 }
 
-/** The root must propagate at least as much as any mount below it. */
+/** Chooses the root file system's mount propagation, which must be at least as permissive as that of any mount below it. */
 export function rootfsPropagation(mounts: readonly SpecMount[]): string | undefined {
   return ['rshared', 'rslave'].find((mode) => mounts.some(({ options }) => options.includes(mode)));
 }

@@ -61,7 +61,7 @@ export class OciEngine implements Engine {
     // The process spec is passed in a file, because the environment may hold secrets and every user can read a command line.
     writeJson(dir, processFile, { ...main, args, env, terminal });
     const flags = ['--process', join(dir, processFile), '--pid-file', join(dir, pid), ...(terminal ? ['--tty'] : [])];
-    // Older versions of crun do not apply the OOM score to an exec.
+    // Set the OOM score with `choom`, because older versions of crun do not apply it to an exec process.
     const oomScore = this.#runtime.name === 'crun' ? ['choom', '-n', String(main.oomScoreAdj), '--'] : [];
     const argv = (more: readonly string[]) => [...oomScore, ...this.#program(dir, log), 'exec', ...flags, ...more, record.id];
     const readPid = () => Number(readText(join(dir, pid)));
@@ -71,7 +71,8 @@ export class OciEngine implements Engine {
       cwd: '/',
       env: programEnvironment(),
       kill: () => {
-        // The exec process has its own session and process group, but under crun it is not their leader.
+        // Find the process group by session ID: the exec process has its own session and group, but under
+        // crun it is not their leader.
         const group = readStat(readPid())?.sessionId ?? readPid();
         if (group > 1) signalQuietly(-group, 'SIGKILL');
       },
@@ -93,7 +94,7 @@ export class OciEngine implements Engine {
     const withoutCgroups = name === 'crun' ? '--cgroup-manager=disabled' : '--rootless=true';
     return [
       ...[path, '--root', join(dir, 'state'), ...(usesCgroups ? [] : [withoutCgroups])],
-      // crun takes what precedes a colon for the type of the log.
+      // Add `file:` for crun, which would read anything before a colon in the path as the log type.
       ...(log === undefined ? [] : ['--log', `${name === 'crun' ? 'file:' : ''}${join(dir, log)}`, '--log-format', 'json']),
     ];
   }
@@ -103,7 +104,10 @@ export class OciEngine implements Engine {
   }
 }
 
-/** A command prefix that creates a mount namespace with the staged mounts at `stagedPath`. */
+/**
+ * A command prefix that runs the OCI runtime in a new mount namespace, where the mounts prepared for a
+ * user-namespaced container appear at `stagedPath`.
+ */
 function withStagedMounts(dir: string): readonly string[] {
   const script = 'mount -n --rbind "$1" "$2" && shift 2 && exec "$@"';
   return ['unshare', '--mount', '--propagation=slave', '/bin/sh', '-c', script, 'sh', join(dir, stagedName), stagedPath];

@@ -22,7 +22,10 @@ export interface Spec {
 
 export const configFile = 'config.json';
 export const rootfsName = 'rootfs';
-/** The directory of a bundle with the mounts of a container in a user namespace, and where the OCI runtime sees it. */
+/**
+ * The bundle subdirectory that collects the mounts of a container in a user namespace. The OCI runtime sees
+ * it at `stagedPath`.
+ */
 export const stagedName = 'staged';
 export const stagedPath = '/run/oci-staged';
 
@@ -30,7 +33,7 @@ export interface SpecProcess {
   readonly terminal: boolean;
   readonly user: { readonly uid: number; readonly gid: number; readonly additionalGids: readonly number[] };
   readonly args: readonly string[];
-  /** `NAME=value` */
+  /** The environment variables, each as `NAME=value`. */
   readonly env: readonly string[];
   readonly cwd: string;
   readonly capabilities: Readonly<Record<'bounding' | 'effective' | 'permitted', readonly string[]>>;

@@ -8,7 +8,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import { loadKoffi } from '@flotilla/process/load-koffi';
 import { systemCalls } from './system-calls.js';
 
-/** A background process may keep the terminal open. */
+/** How long to keep reading output after the container's process exits, if a background process holds the terminal open. */
 const lastOutputMs = 1_000;
 const [bundle = '', socketName = '', pidFile = '', program = '', ...args] = process.argv.slice(2);
 const system = systemCalls(await loadKoffi());
@@ -21,7 +21,7 @@ function relay(master: number): Promise<unknown> {
   const resize = () => system.copyWindowSize(0, master);
   process.on('SIGWINCH', resize);
   resize();
-  // Node.js can only write to a terminal's master by blocking.
+  // Copy with `cat`, because a write to a terminal's master from Node.js would block the event loop.
   const input = spawn('cat', { stdio: [0, master, 'ignore'] });
   const output = spawn('cat', { stdio: [master, 1, 'ignore'] });
   const stop = () => [input, output].map((cat) => cat.kill('SIGKILL'));
@@ -33,7 +33,9 @@ function relay(master: number): Promise<unknown> {
   return once(output, 'exit');
 }
 
-process.chdir(bundle); // a socket's path is limited to 107 bytes
+// Change directory so that the console socket can have a relative path: socket paths are limited to 107
+// bytes.
+process.chdir(bundle);
 system.becomeSubreaper();
 const listener = system.listen(socketName);
 const runtime = spawn(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });

@@ -6,7 +6,8 @@ import { RuntimeError } from '../../runtime.js';
 import { rootfsName, stagedName, stagedPath } from '../oci/spec.js';
 import { runProgram } from '../run-program.js';
 
-// Linux constants, the same on every architecture. glibc has wrappers only from 2.36, and mount(8) an option only from 2.39.
+// System call numbers and flags for ID-mapped mounts, the same on every architecture. The calls are made
+// directly, because glibc has wrappers only from 2.36, and mount(8) an option only from 2.39.
 const openTree = 428;
 const moveMount = 429;
 const mountSetattr = 442;
@@ -36,7 +37,8 @@ export class MountStage {
   static async create(bundle: string, userNamespace: string): Promise<MountStage> {
     const dir = join(bundle, stagedName);
     mkdirSync(dir);
-    // "runc exec" changes to the root file system's path in the node's mount namespace, where it is this empty directory.
+    // Create an empty directory at the root file system's path, because `runc exec` changes to that path in
+    // the host's mount namespace.
     mkdirSync(join(stagedPath, rootfsName), { recursive: true });
     await runProgram(['mount', '-n', '-t', 'tmpfs', '-o', 'mode=711,size=64k', '--make-private', 'staged', dir]);
     return new MountStage(dir, userNamespace);
@@ -55,7 +57,10 @@ export class MountStage {
   }
 }
 
-/** The copy is a slave, so that unmounting it never unmounts anything below the source. */
+/**
+ * Bind-mounts `source` at `target` with slave propagation, so that unmounting it never unmounts anything
+ * below the source.
+ */
 async function bind(source: string, target: string, userNamespace: string | undefined): Promise<void> {
   const koffi = await loadKoffi();
   const call = (prototype: string, ...args: readonly unknown[]): number => {

@@ -56,7 +56,7 @@ async function mountLayers(layers: readonly string[], target: string, request: I
   const empty = join(bundle, emptyLayerName);
   for (const dir of [target, empty]) mkdirSync(dir, { recursive: true });
   chmodSync(empty, 0o755);
-  // As for the root file system, no option contains a path of the node.
+  // Use relative paths and a file descriptor in the mount options, because a host path may contain commas or colons.
   const lower = [`/proc/self/fd/3/${emptyLayerName}`, ...new Set(layers.toReversed())];
   const options = [
     `lowerdir=${lower.join(':')}`,

@@ -33,7 +33,8 @@ export function findUser(request: UserRequest): ContainerUser {
   const users = parse(request.passwd);
   const groups = parse(request.group);
   const wanted = request.runAsUser === undefined ? userText || '0' : String(request.runAsUser);
-  const entry = users.find((line) => line[/^\d+$/.test(wanted) ? 2 : 0] === wanted); // a number is never a name
+  // Match a numeric user against the UID field only, never against a user name.
+  const entry = users.find((line) => line[/^\d+$/.test(wanted) ? 2 : 0] === wanted);
   if (entry === undefined && !/^\d+$/.test(wanted))
     throw new RuntimeError(`unable to find user ${wanted}: no matching entries in passwd file`);
   const uid = Number(entry?.[2] ?? wanted);

@@ -21,7 +21,7 @@ test('an image cannot turn runAsUser into root with a numeric user name', () => 
   assert.equal(findUser({ ...security, runAsUser: 1000, imageUser: '', passwd: '1000:x:0:0::/:/bin/sh\n', group: '' }).uid, 1000);
 });
 
-test("Docker's conditions in a seccomp profile are applied, and an empty profile is rejected", () => {
+test("applies Docker's includes and excludes conditions in a seccomp profile, and rejects an empty profile", () => {
   const syscalls = [
     { name: 'read' },
     { names: ['mount'], includes: { caps: ['CAP_SYS_ADMIN'] } },

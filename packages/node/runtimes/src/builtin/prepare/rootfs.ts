@@ -12,7 +12,7 @@ const accountFileBytesMax = 16 * 1024 * 1024;
 
 export interface Layers {
   readonly dir: string;
-  /** Directories in `dir`, the lowest first. */
+  /** The names of the image's layer directories in `dir`, lowest layer first. */
   readonly names: readonly string[];
   /** The host ID of the container's root, if the layers are ID-mapped. */
   readonly rootId?: number | undefined;
@@ -28,12 +28,14 @@ export async function mountRootfs(bundle: string, layers: Layers, host: Host, se
   for (const dir of [rootfs, upper, join(bundle, 'work')]) mkdirSync(dir, { recursive: true });
   chmodSync(upper, 0o755);
   if (layers.rootId !== undefined) chownSync(upper, layers.rootId, layers.rootId);
-  // No option contains a path of the node, which may have commas or colons. Relative names also fit 127 layers into the 4,096 bytes allowed.
+  // Keep absolute host paths out of the mount options, because they may contain commas or colons. Relative
+  // names also fit 127 layers into the 4,096 bytes allowed.
   const options = [
     `lowerdir=${[...new Set([...layers.names].reverse())].join(':')}`,
     `upperdir=/proc/self/fd/3/${writableName}/upper`,
     'workdir=/proc/self/fd/3/work',
-    // The layer is never mounted twice, and without this each unmount syncs the node's whole file system.
+    // Without `volatile`, each unmount syncs the host's whole file system. It is safe, because the writable
+    // layer is never mounted twice.
     ...(kernelAtLeast('5.10') ? ['volatile'] : []),
     ...(host.rootless ? ['userxattr'] : []),
     ...(host.restrictsDevices ? [] : ['nodev']),

@@ -11,7 +11,10 @@ interface Condition {
   readonly minKernel?: string;
 }
 
-/** An OCI profile with Docker's extensions. An OCI runtime would ignore the conditions, and allow more than the profile does. */
+/**
+ * An OCI seccomp profile with Docker's `includes` and `excludes` conditions. They must be resolved first,
+ * because an OCI runtime would ignore them and allow too much.
+ */
 interface Profile extends Seccomp {
   readonly archMap?: readonly { readonly architecture: string; readonly subArchitectures?: readonly string[] }[];
   readonly syscalls?: readonly (SeccompRule & {
@@ -29,7 +32,7 @@ export function readSeccompProfile(path: string, arch: string, capabilities: rea
   try {
     return parseSeccompProfile(readFileSync(path, 'utf8'), arch, capabilities);
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException; // fs errors carry a code
+    const { code } = error as NodeJS.ErrnoException; // The cast is safe: `code` is optional, and node:fs errors have it.
     const why = code === 'ENOENT' ? 'no such file or directory' : errorMessage(error);
     throw new RuntimeError(`cannot load seccomp profile "${path}": ${why}`, { cause: error });
   }
@@ -40,7 +43,7 @@ export function parseSeccompProfile(text: string, arch: string, capabilities: re
     if (typeof value === 'number' && !Number.isSafeInteger(value)) throw new Error(`${key}: must be an integer below 2^53`);
     return value ?? undefined;
   });
-  // runc treats a profile without a default action as unconfined.
+  // Require `defaultAction`, because runc treats a profile without one as unconfined.
   if (!/^SCMP_ACT_/.test(profile.defaultAction))
     throw new Error(`defaultAction: ${JSON.stringify(profile.defaultAction)} is not an action`);
   const outcomes = ({ caps = [], arches = [], minKernel }: Condition = {}) => [

@@ -18,7 +18,7 @@ export function seLinuxLabels({ seLinux, privileged }: ContainerSecurity, podUid
   const level = seLinux.level || `s0:c${hash.readUInt16BE(0) % 512},c${512 + (hash.readUInt16BE(2) % 512)}`;
   const user = seLinux.user || 'system_u';
   const process = [user, seLinux.role || 'system_r', seLinux.type || 'container_t', level].join(':');
-  // The label becomes a quoted mount option.
+  // Restrict the label's characters to prevent injection, because it becomes a quoted mount option.
   if (!/^[\w:,.-]+$/.test(process))
     throw new RuntimeError(`invalid SELinux label ${JSON.stringify(process)}; check seLinuxOptions`);
   return { process, mount: `${user}:object_r:container_file_t:${level}` };

@@ -13,8 +13,8 @@ export function stopSignalOf({ StopSignal }: ImageConfig, warn?: (message: strin
 }
 
 /**
- * `SIGQUIT`, `quit`, `3` or `SIGRTMIN+3`.
- * @returns undefined if it is no signal
+ * Parses a signal such as `SIGQUIT`, `quit`, `3` or `SIGRTMIN+3` into its number.
+ * @returns undefined if the text names no signal
  */
 function parseSignal(text: string): number | undefined {
   const [, name, offset = 0] = /^(?:SIG)?([A-Z]+\d?)((?<=RTMIN)\+\d+|(?<=RTMAX)-\d+)?$/.exec(text.toUpperCase()) ?? [];

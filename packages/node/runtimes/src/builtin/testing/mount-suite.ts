@@ -11,7 +11,7 @@ import { type EngineTest, outputOf, outputWith } from './subject.js';
 
 const command = promisify(execFile);
 
-/** Mounts and devices: what every engine provides. */
+/** Registers the mount and device tests that runc, crun and the util-linux fallback must all pass. */
 export function mountSuite(test: EngineTest): void {
   test("mounts volumes at their paths, follows the image's symlinks and honors readOnly", async (subject) => {
     const file = join(subject.dir, 'a file');
@@ -160,7 +160,7 @@ export function mountSuite(test: EngineTest): void {
     assert.deepEqual((await readFile(config.logPath, 'utf8')).match(/(?<= F ).*/g), ['bye', 'c', 'l']);
   });
 
-  test('mounts nest in any order and spelling, also below /etc', async (subject) => {
+  test('nested mounts work in any order and with unnormalized paths, including below /etc', async (subject) => {
     const file = join(subject.dir, 'file');
     await writeFile(file, 'inner\n');
     const mounts = [
@@ -171,7 +171,7 @@ export function mountSuite(test: EngineTest): void {
     assert.deepEqual(await outputWith(subject, 'cat /etc/conf/my.cnf /etc/hostname', { mounts }), ['inner', 'a']);
   });
 
-  test("an image's links resolve inside the image", async (subject) => {
+  test('symlinks at /etc/passwd and /etc/resolv.conf in an image resolve inside the image', async (subject) => {
     const files = [
       { path: '/users', text: 'app:x:77:77::/:/bin/sh\n' },
       { path: '/etc/passwd', linkTo: '../../../../users' },
