@@ -102,13 +102,13 @@ function readRejection({ code, reason, message, details }: Readonly<Record<strin
 
 interface EncodedPatch {
   readonly type: unknown;
-  readonly base64: string;
+  readonly bytes: Buffer;
 }
 
 function readPatch(response: Readonly<Record<string, unknown>>, mutating: boolean, exact: boolean): EncodedPatch | undefined {
   const { patch = '', patchType } = response;
-  if (typeof patch !== 'string') throw new TypeError('response.patch must be a base64 string');
-  const given = patch !== '';
+  const bytes = patchBytes(patch);
+  const given = typeof patch === 'string' ? patch !== '' : bytes.length > 0;
   if (!mutating) {
     if (exact && given) throw new TypeError('validating webhook may not return response.patch');
     if (exact && patchType !== undefined) throw new TypeError('validating webhook may not return response.patchType');
@@ -120,16 +120,24 @@ function readPatch(response: Readonly<Record<string, unknown>>, mutating: boolea
     throw new TypeError('webhook returned response.patchType but not response.patch');
   if (!given) return undefined;
   if (exact && patchType === '') throw new TypeError('webhook returned invalid response.patchType of ""');
-  return { type: exact ? patchType : 'JSONPatch', base64: patch };
+  return { type: exact ? patchType : 'JSONPatch', bytes };
+}
+
+/** Go also decodes bytes from an array of numbers, which webhooks built with kube-rs send. */
+function patchBytes(patch: unknown): Buffer {
+  if (typeof patch === 'string') return Buffer.from(patch, 'base64');
+  if (Array.isArray(patch) && patch.every((byte) => Number.isInteger(byte) && byte >= 0 && byte <= 255))
+    return Buffer.from(patch);
+  throw new TypeError('response.patch must be a base64 string or an array of bytes');
 }
 
 /** @throws UnsupportedPatchError */
-function decodePatch({ type, base64 }: EncodedPatch): readonly unknown[] {
+function decodePatch({ type, bytes }: EncodedPatch): readonly unknown[] {
   const undecodable = (why: string) => new UnsupportedPatchError(`received undecodable patch in webhook response: ${why}`);
   let operations: unknown;
   try {
     // Treat null as an empty patch, because Go webhooks encode an empty list of operations that way.
-    operations = parseJson(Buffer.from(base64, 'base64').toString('utf8')) ?? [];
+    operations = parseJson(bytes.toString('utf8')) ?? [];
   } catch (error) {
     throw undecodable(errorMessage(error));
   }

@@ -424,6 +424,7 @@ describe('admission webhooks', () => {
     ['no patchType', { allowed: true, patch: 'W10=' }, /webhook returned response\.patch but not response\.patchType$/],
     ['no patch', { allowed: true, patchType: 'JSONPatch' }, /webhook returned response\.patchType but not response\.patch$/],
     ['an unsupported patchType', { allowed: true, patchType: 'Merge', patch: btoa('[{}]') }, /unsupported patch type "Merge"$/],
+    ['a byte out of range', { allowed: true, patchType: 'JSONPatch', patch: [256] }, /or an array of bytes$/],
     ['not an array', { allowed: true, patchType: 'JSONPatch', patch: btoa('{}') }, /received undecodable patch/],
     [
       'a missing path',
@@ -440,6 +441,15 @@ describe('admission webhooks', () => {
         assert.match(failed.json.message, expected);
       });
     });
+
+  test('applies a patch that is encoded as an array of bytes', async () => {
+    const patch = [...Buffer.from(JSON.stringify([{ op: 'add', path: '/data', value: { city: 'Zürich' } }]))];
+    hook.reset(() => ({ allowed: true, patchType: 'JSONPatch', patch }));
+    await withHooks('mutating', [{}], async () => {
+      const reply = await call('POST', `${maps}?dryRun=All`, configMap('bytes'));
+      assert.deepEqual(reply.json.data, { city: 'Zürich' }, reply.text);
+    });
+  });
 
   const nulls = { patch: null, patchType: null, status: null, warnings: null, auditAnnotations: null };
 
