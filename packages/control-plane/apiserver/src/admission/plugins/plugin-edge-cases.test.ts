@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds, podSecurityPolicyOf } from '@flotilla/api';
-import { ManualClock } from '@flotilla/base';
+import { ManualClock, seededRandom } from '@flotilla/base';
 import { type Loose, pod } from '../../testing/registries.js';
 import type { AdmissionPlugin } from '../admission.js';
 import { alwaysPullImages } from './always-pull-images/index.js';
@@ -11,6 +11,7 @@ import { namespaceLifecycle } from './namespace-lifecycle/index.js';
 import { admissionPlugins } from './plugins.js';
 import { podSecurity } from './pod-security/index.js';
 import { runtimeClass } from './runtime-class/index.js';
+import { serviceAccount } from './service-account/index.js';
 
 /** A cache that returns these objects for every resource. */
 const cacheOf = (objects: readonly Loose[], more: object = {}): Loose => ({
@@ -106,4 +107,32 @@ test('quota is charged after every check that can reject the request', () => {
     clock: new ManualClock(),
   };
   assert.equal(admissionPlugins(options).at(-1)?.name, 'ResourceQuota');
+});
+
+test('ServiceAccount sets the deprecated serviceAccount field for later mutating plugins', async () => {
+  const object: Loose = pod('p');
+  await admit(serviceAccount({ clock: new ManualClock(), random: seededRandom(1) }), { object }, cacheOf([{ metadata: {} }]));
+  assert.equal(object.spec.serviceAccount, 'default');
+});
+
+test('AlwaysPullImages keeps the policy of every container when one image changes', async () => {
+  const podWith = (image: string, imagePullPolicy: string) => ({
+    spec: {
+      containers: [
+        { name: 'app', image, imagePullPolicy },
+        { name: 'proxy', image: 'proxy:1', imagePullPolicy },
+      ],
+    },
+  });
+  const object = podWith('app:2', 'IfNotPresent');
+  await admit(alwaysPullImages(), { operation: 'UPDATE', object, old: podWith('app:1', 'Always') }, {});
+  assert.deepEqual(object, podWith('app:2', 'Always'));
+});
+
+test('PodSecurity rejects new containers, but not other updates, if the namespace is gone', async () => {
+  const reads = cacheOf([], { live: async () => undefined });
+  const update = { operation: 'UPDATE', old: pod('p') };
+  await admit(podSecurity(), { ...update, object: pod('p') }, reads);
+  const object = pod('p', { spec: { ephemeralContainers: [{ name: 'debug', image: 'i' }] } });
+  await assert.rejects(admit(podSecurity(), { ...update, object }, reads), /namespaces "ns" not found/);
 });

@@ -8,6 +8,7 @@ import {
   type ParamRef,
   parseApiVersion,
 } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
 import type { AdmissionReads, AdmissionRequest } from '../admission.js';
 import { requestNamespace } from '../matching/review-request.js';
 
@@ -40,7 +41,9 @@ export async function collectParams(
 ): Promise<readonly (KubernetesObject | undefined)[]> {
   if (definition === undefined || ref === undefined) return [undefined];
   const namespace = namespaceOfParams(definition, ref, request);
-  const found = await findParams(definition, namespace, ref, reads);
+  const found = await findParams(definition, namespace, ref, reads).catch((error: unknown) => {
+    throw new ConfigurationError(`failed to read params: ${errorMessage(error)}`, { cause: error });
+  });
   if (found.length === 0 && ref.parameterNotFoundAction === 'Deny') {
     throw new ConfigurationError('no params found for policy binding with `Deny` parameterNotFoundAction');
   }

@@ -15,6 +15,7 @@ export function alwaysPullImages(): AdmissionPlugin {
 
     mutate(request) {
       for (const { container } of governed(request)) container.imagePullPolicy = 'Always';
+      if (governed(request).length > 0) keepStoredPolicies(request);
       for (const { image } of imageVolumes(request)) image.pullPolicy = 'Always';
     },
 
@@ -39,6 +40,14 @@ export function alwaysPullImages(): AdmissionPlugin {
 function governed({ object, old }: AdmissionRequest) {
   const before = new Set(containersOf(old).map(({ container }) => container.image));
   return containersOf(object).filter(({ container }) => !before.has(container.image));
+}
+
+/** The policy is immutable, so a manifest with a new image must not revert it in other containers. */
+function keepStoredPolicies({ object, old }: AdmissionRequest): void {
+  const stored = new Map(containersOf(old).map(({ container }) => [container.name, container.imagePullPolicy]));
+  for (const { container } of containersOf(object)) {
+    if (stored.get(container.name) === 'Always') container.imagePullPolicy = 'Always';
+  }
 }
 
 /** Returns the image volumes on create, and none on update because volumes are immutable. */

@@ -95,12 +95,15 @@ async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads, 
 async function checkPod(request: AdmissionRequest, reads: AdmissionReads, defaults?: PodSecurityPolicy): Promise<void> {
   const enforces = request.definition.storagePath === 'pods';
   const namespace = (await reads.cached(namespaces)).get('', request.namespace);
-  // On a cache miss, read the store: another API server may have just created the namespace. A
-  // missing namespace is treated as unlabeled.
+  // On a cache miss, read the store: another API server may have just created the namespace.
   const found = namespace ?? (await reads.live(namespaces, '', request.namespace));
   const { policy, errors } = podSecurityPolicyOf(found?.metadata.labels, defaults);
   const modes = enforces ? [policy.enforce, policy.audit, policy.warn] : [policy.audit, policy.warn];
   const { object, old, definition, notes } = request;
+  // A pod may outlive its namespace. Its level is then unknown, so it must not get new containers.
+  if (found === undefined && enforces && object !== undefined && old !== undefined && isSignificantUpdate(object, old)) {
+    throw statusErrors.notFound({ group: '', resource: 'namespaces' }, request.namespace);
+  }
   if (errors.length === 0 && modes.every(({ level }) => level === 'privileged')) {
     if (enforces) notes?.annotate(enforcedPolicy, 'privileged:latest');
     return;

@@ -34,6 +34,8 @@ export function serviceAccount({ clock, random }: Tools): AdmissionPlugin {
       pod.spec ??= {};
       const { spec } = pod;
       spec.serviceAccountName ||= defaultName;
+      // Mutating webhooks and policies may read the deprecated alias.
+      spec.serviceAccount = spec.serviceAccountName;
       const account = await accountOf(request, spec.serviceAccountName, reads, { clock, random });
       if (wantsToken(account, spec)) mountToken(spec, () => generateName(tokenVolumePrefix, random));
       const { imagePullSecrets = [] } = account;
