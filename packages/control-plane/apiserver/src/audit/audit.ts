@@ -30,7 +30,10 @@ export function openAudit(
   flags: AuditFlags,
   { clock, random, log, metrics }: Omit<AuditTools, 'lost'> & { readonly metrics: Metrics },
 ): Audit | undefined {
-  const { auditPolicyFile, auditLogPath, auditWebhookConfigFile } = flags;
+  // An empty value leaves a flag unset, as in Kubernetes.
+  const auditPolicyFile = flags.auditPolicyFile || undefined;
+  const auditLogPath = flags.auditLogPath || undefined;
+  const auditWebhookConfigFile = flags.auditWebhookConfigFile || undefined;
   if (auditLogPath === undefined && auditWebhookConfigFile === undefined) return undefined;
   if (auditPolicyFile === undefined) {
     log.warn({}, 'No audit policy file provided, no events will be recorded');

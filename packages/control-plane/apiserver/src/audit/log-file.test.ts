@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -44,3 +44,18 @@ for (const [name, prepare] of obstacles) {
     assert.equal(readFileSync(path, 'utf8'), 'second\n');
   });
 }
+
+test('rotation and compression keep the mode of the log', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-audit-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'audit.log');
+  const options = { path, bytesMax: 8, backupsMax: 0, ageMaxMs: 0, compress: true, clock: new ManualClock() };
+  const file = new LogFile(options, assert.ifError);
+  chmodSync(path, 0o640);
+  file.write('first');
+  file.flush();
+  file.write('second');
+  await file.close();
+  const modes = readdirSync(directory).map((name) => statSync(join(directory, name)).mode & 0o777);
+  assert.deepEqual(modes, [0o640, 0o640]);
+});

@@ -1,8 +1,9 @@
 import {
+  chmodSync,
+  chownSync,
   closeSync,
   createReadStream,
   createWriteStream,
-  existsSync,
   fstatSync,
   ftruncateSync,
   mkdirSync,
@@ -10,6 +11,8 @@ import {
   readdirSync,
   renameSync,
   rmSync,
+  type Stats,
+  statSync,
   unlinkSync,
   writeSync,
 } from 'node:fs';
@@ -112,14 +115,26 @@ export class LogFile {
     const { path, clock } = this.#options;
     const time = new Date(clock.wallMs()).toISOString().replaceAll(':', '-').replace('Z', '');
     // Rename the log only if it still exists, because another program, such as logrotate, may have moved it.
-    if (existsSync(path)) renameSync(path, join(dirname(path), `${stem(path)}-${time}${extname(path)}`));
+    const previous = statSync(path, { throwIfNoEntry: false });
+    if (previous !== undefined) renameSync(path, join(dirname(path), `${stem(path)}-${time}${extname(path)}`));
     this.#open();
+    if (previous !== undefined) this.#copyAccess(previous, path);
     try {
       this.#removeOld();
     } catch (error) {
       this.#onError(error, 0);
     }
     if (this.#options.compress) this.#compressing = this.#compressing.then(() => this.#compressBackups());
+  }
+
+  /** Gives a file the owner and mode of the one it replaces, so that log collectors keep access. */
+  #copyAccess({ uid, gid, mode }: Stats, path: string): void {
+    try {
+      chownSync(path, uid, gid);
+      chmodSync(path, mode & 0o777);
+    } catch (error) {
+      this.#onError(error, 0);
+    }
   }
 
   /** Compresses all rotated files, including those left by an earlier process. */
@@ -135,6 +150,7 @@ export class LogFile {
             throw error;
           },
         );
+        this.#copyAccess(statSync(file), `${file}.gz`);
         unlinkSync(file);
       }
     } catch (error) {

@@ -9,7 +9,7 @@ import { type AuditPolicy, type AuditRule, type Level, levels, type Stage, stage
  */
 export function readAuditPolicy(path: string, warn: (message: string) => void): AuditPolicy {
   const document = readConfigDocument(path, 'Policy', ['audit.k8s.io/v1']);
-  document.node('metadata')?.text('name');
+  document.has('metadata'); // accepts any ObjectMeta, which has no effect
   const policy = {
     rules: document.nodes('rules').map(ruleOf),
     omitStages: stagesOf(document),

@@ -96,3 +96,8 @@ for (const [rule, message] of [
     readAuditPolicy(testFile('policy.yaml', `${head}rules: [{ level: None, ${rule} }]`), (text) => warnings.push(text));
     assert.match(warnings.join(), message);
   });
+
+test('loads a policy whose metadata has more than a name', () => {
+  const text = `${head}metadata: { creationTimestamp: null, labels: { a: b } }\nrules: [{ level: None }]`;
+  assert.equal(readAuditPolicy(testFile('policy.yaml', text), assert.fail).rules.length, 1);
+});

@@ -7,6 +7,7 @@ import { testFile } from '../testing/files.js';
 import type { Loose } from '../testing/registries.js';
 import { WebhookServer } from '../testing/webhook-server.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
+import { openAudit } from './audit.js';
 
 const policy = `
 apiVersion: audit.k8s.io/v1
@@ -118,4 +119,10 @@ test('reads the URL, TLS settings and credentials from a webhook kubeconfig', ()
   assert.equal(withUser({ 'client-key-data': 'a2V5' }).tls.key, 'key');
   const nowhere = testFile('nowhere.kubeconfig', '{ apiVersion: v1, kind: Config, current-context: x }');
   assert.throws(() => readRemoteServer(nowhere), /invalid configuration: no configuration has been provided$/);
+});
+
+test('empty backend flags disable auditing', () => {
+  const flags: Loose = { auditPolicyFile: testFile('unused.yaml', policy), auditLogPath: '', auditWebhookConfigFile: '' };
+  const tools: Loose = {};
+  assert.equal(openAudit(flags, tools), undefined);
 });
