@@ -7,7 +7,7 @@ import { eventually } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../testing/running-controllers.js';
 import { pvProtectionController } from './pv-protection/index.js';
 import { pvcProtectionController } from './pvc-protection/index.js';
-import { resourceQuotaController } from './resource-quota/index.js';
+import { isCounted, resourceQuotaController } from './resource-quota/index.js';
 import { vacProtectionController } from './vac-protection/index.js';
 
 const namespace = 'default';
@@ -65,6 +65,29 @@ describe('resource quota and storage protection controllers', () => {
     await eventually('the pod is counted', async () => (await used()) === '1');
     await pods().update({ ...created, spec: { ...created.spec, activeDeadlineSeconds: 60 } });
     await eventually('the pod is released', async () => (await used()) === '0');
+  });
+
+  test('a create does not release the charges of pods that are not cached yet', async () => {
+    const quotas = client.resource(kinds.resourceQuotas);
+    const hard = { pods: '5' };
+    await quotas.create({ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'q', namespace }, spec: { hard } });
+    const usedAfter = async (ms: number) => {
+      await cluster.sleep(ms);
+      return (await quotas.get('q', { namespace })).status?.used?.['pods'];
+    };
+    assert.equal(await usedAfter(1_000), '0');
+    await quotas.updateStatus({ ...(await quotas.get('q', { namespace })), status: { hard, used: hard } });
+    await pods().create(pod('a'));
+    assert.equal(await usedAfter(5_000), '5');
+    assert.equal(await usedAfter(10_000), '1', 'the other pods were never created');
+    await pods().delete('a', { namespace });
+    assert.equal(await usedAfter(1_000), '0');
+  });
+
+  test('quotas count a custom resource of kind Event, but not built-in Events', () => {
+    const groups = ['', 'events.k8s.io', 'example.com'];
+    const counted = groups.filter((group) => isCounted({ group, kind: 'Event', namespaced: true, verbs: ['list', 'watch'] }));
+    assert.deepEqual(counted, ['example.com']);
   });
 
   test('a deleted claim is kept while a pod uses it, and a deleted volume while it is bound', async () => {

@@ -32,6 +32,11 @@ const changing: ReadonlySet<string> = new Set(['pods', 'services', 'persistentvo
  * been created.
  */
 const settleMs = 500;
+/**
+ * Replaces `settleMs` while objects are only created. A low count then most likely means that the
+ * cache lags, and accepting it would let a burst of creates exceed the quota.
+ */
+const cacheLagMaxMs = 10_000;
 
 interface Counted {
   readonly resource: GroupResource;
@@ -54,6 +59,8 @@ export const resourceQuotaController: Controller = {
     const enqueue = (concerned: readonly Persisted<ResourceQuota>[]) => {
       for (const quota of concerned) controller.queue.add(keyOf(quota));
     };
+    /** By quota: when one of its objects was last deleted or changed its usage. */
+    const releasedAtMs = new Map<string, number>();
     const counted = new Set<Counted>();
     const count = (type: ServedResource, gone: AbortSignal) => {
       if (!isCounted(type)) return;
@@ -67,13 +74,19 @@ export const resourceQuotaController: Controller = {
           .byIndex(namespaceIndex, object.metadata.namespace ?? '')
           .map(({ spec = {} }) => inQuotaScopes(spec, resource, object as object)),
       });
+      const quotaKeys = ({ metadata }: Persisted) =>
+        quotas
+          .byIndex(namespaceIndex, metadata.namespace ?? '')
+          .filter(limits)
+          .map(keyOf);
+      const release = (object: Persisted) => {
+        const keys = quotaKeys(object);
+        for (const key of keys) releasedAtMs.set(key, clock.monotonicMs());
+        return keys;
+      };
       const stopWatch = controller.watch(
         informer,
-        ({ metadata }) =>
-          quotas
-            .byIndex(namespaceIndex, metadata.namespace ?? '')
-            .filter(limits)
-            .map(keyOf),
+        { create: quotaKeys, update: release, delete: release },
         resource.group === '' && changing.has(resource.resource) ? changed(usage) : only('create', 'delete'),
       );
       const one = { resource, informer };
@@ -98,6 +111,7 @@ export const resourceQuotaController: Controller = {
       const quota = quotas.get(key);
       if (quota === undefined) {
         samples.delete(key);
+        releasedAtMs.delete(key);
         return done;
       }
       const { namespace = '' } = quota.metadata;
@@ -111,7 +125,7 @@ export const resourceQuotaController: Controller = {
       const { hard: hardBefore, used: usedBefore = {} } = quota.status ?? {};
       const nowMs = clock.monotonicMs();
       const sample = samples.get(key);
-      const settled = sample !== undefined && nowMs - sample.atMs >= settleMs;
+      const settled = sample !== undefined && nowMs - sample.atMs >= settleTimeMs(releasedAtMs.get(key), nowMs);
       const { used, open } = confirmCount(counts.used ?? {}, usedBefore, settled ? sample : undefined);
       // Discard the saved `status.used` baseline before writing the status. A write that returns an error may
       // still have lowered the usage, which would make the baseline wrong.
@@ -135,6 +149,16 @@ export const resourceQuotaController: Controller = {
   },
 };
 
-function isCounted({ namespaced, kind, verbs }: ServedResource): boolean {
-  return namespaced && kind !== 'Event' && verbs.includes('list') && verbs.includes('watch');
+function settleTimeMs(releasedAtMs: number | undefined, nowMs: number): number {
+  return releasedAtMs !== undefined && nowMs - releasedAtMs < cacheLagMaxMs ? settleMs : cacheLagMaxMs;
+}
+
+export function isCounted({
+  namespaced,
+  group,
+  kind,
+  verbs,
+}: Pick<ServedResource, 'namespaced' | 'group' | 'kind' | 'verbs'>): boolean {
+  const isEvent = kind === 'Event' && (group === '' || group === 'events.k8s.io');
+  return namespaced && !isEvent && verbs.includes('list') && verbs.includes('watch');
 }
