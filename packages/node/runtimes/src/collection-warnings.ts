@@ -3,7 +3,10 @@ import type { CollectionPlan } from '@flotilla/images';
 
 type Listener = (reason: string, message: string) => void;
 
-/** Logs the results of image garbage collection that an operator must act on, and passes them on. */
+/**
+ * Logs image garbage collection problems, such as too little space freed or a deleted imported image, and
+ * notifies subscribers.
+ */
 export class CollectionWarnings {
   readonly #log: Logger;
   readonly #listeners: Listener[] = [];

@@ -15,7 +15,7 @@ export const dialerIdleMs = 30_000;
  * their own timeout.
  */
 export const runtimeRequestTimeoutMs = 120_000;
-/** The pauses before a stop that raced with the container's exit is repeated. */
+/** The delays between retries of a CRI stop call that failed because it raced with the container's exit. */
 export const stopRetryDelaysMs: readonly number[] = [100, 400, 900];
 /**
  * The relist period without container events. With events, `eventedRelistMs` applies, to catch a
@@ -23,7 +23,7 @@ export const stopRetryDelaysMs: readonly number[] = [100, 400, 900];
  */
 export const runtimeRelistMs = 1_000;
 export const eventedRelistMs = 300_000;
-/** Flotilla's own limit. Kubernetes has no pull timeout; the runtime cancels stalled pulls. */
+/** The timeout of an image pull. It is long, because the runtime cancels stalled pulls. Kubernetes has none. */
 export const imagePullTimeoutMs = 24 * 3_600_000;
 /** The timeout for pulling the pause image. It is short, since the image can be built locally. */
 export const sandboxImagePullTimeoutMs = 30_000;

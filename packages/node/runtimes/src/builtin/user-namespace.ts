@@ -5,7 +5,10 @@ import { type IdRange, RuntimeError } from '../runtime.js';
 import { type Host, kernelAtLeast } from './oci/host.js';
 import { programEnvironment } from './run-program.js';
 
-/** Only root can create ID-mapped mounts. tmpfs, which holds every pod's token, supports them from Linux 6.3. */
+/**
+ * Whether the node can run pods with `hostUsers: false`. They need ID-mapped mounts, which only root can
+ * create, and which tmpfs, used for service account tokens, supports from Linux 6.3.
+ */
 export function supportsUserNamespaces(host: Host): boolean {
   if (host.rootless || !kernelAtLeast('6.3')) return false;
   try {
@@ -16,8 +19,8 @@ export function supportsUserNamespaces(host: Host): boolean {
 }
 
 /**
- * Creates a user namespace whose IDs from 0 are the given host IDs.
- * @returns its descriptor, which the caller closes
+ * Creates a user namespace that maps `length` IDs, starting at 0, to the host IDs starting at `hostId`.
+ * @returns its file descriptor, which the caller closes
  */
 export async function openUserNamespace({ hostId, length }: IdRange): Promise<number> {
   const child = spawn('unshare', ['--user', '/bin/sh', '-c', 'echo; read -r _'], { cwd: '/', env: programEnvironment() });

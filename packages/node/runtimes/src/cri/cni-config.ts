@@ -4,10 +4,16 @@ import { join } from 'node:path';
 import { ignoreCodes, type Logger } from '@flotilla/base';
 import { writeFileAtomic } from '@flotilla/system';
 
-/** Sorts after the files of network add-ons, which take over when they are installed, and before Podman's `87-podman-bridge.conflist`. */
+/**
+ * The name of Flotilla's CNI configuration. Runtimes use the first file in sort order, so it sorts after
+ * those of network add-ons and before Podman's `87-podman-bridge.conflist`.
+ */
 const fileName = '80-flotilla.conflist';
 const ownPattern = /^\d+-flotilla\.conflist$/;
-/** Single-host networks of other tools: pods in them cannot reach other nodes. */
+/**
+ * Matches the CNI configurations of single-host tools. They do not count as a network add-on, because pods in
+ * them cannot reach other nodes.
+ */
 const singleHostPattern = /podman|nerdctl/;
 
 export interface CniConfigOptions {

@@ -93,7 +93,10 @@ export function criContainerConfig(
   };
 }
 
-/** Containers never swap, as with Kubernetes' default `NoSwap`. */
+/**
+ * Converts a container's requests and limits to CRI resources. Containers get no swap, as with Kubernetes'
+ * default `NoSwap`.
+ */
 export function criResources(
   resources: ContainerResources,
   { version, swap } = cgroupSupport(),
@@ -103,7 +106,8 @@ export function criResources(
     cpuShares: cpuShares(cpuRequestMillis),
     ...(cpuMillis !== undefined && { cpuPeriod: cpuPeriodMicros, cpuQuota: cpuQuotaMicros(cpuMillis) }),
     memoryLimitInBytes: memoryBytes,
-    ...(swap && { memorySwapLimitInBytes: memoryBytes }), // memory and swap together
+    // This limit covers memory plus swap, so setting it to the memory limit disables swap.
+    ...(swap && { memorySwapLimitInBytes: memoryBytes }),
     ...(version === 2 && {
       unified: { ...(swap && { 'memory.swap.max': '0' }), ...(!singleProcessOomKill && { 'memory.oom.group': '1' }) },
     }),

@@ -17,8 +17,8 @@ export function toContainerStatus(shown: Decoded<typeof containerStatus>): Conta
     attempt: shown.metadata?.attempt ?? 0,
     state,
     createdAtMs: toMs(shown.createdAt) ?? 0,
-    // containerd records the start time after the start, so for a short-lived container it can be
-    // later than the finish time.
+    // Cap the start time at the finish time: containerd records it after the start, which can be after a
+    // short-lived container has exited.
     startedAtMs: ended && startedAtMs !== undefined ? Math.min(startedAtMs, finishedAtMs ?? startedAtMs) : startedAtMs,
     finishedAtMs: ended ? finishedAtMs : undefined,
     exitCode: ended ? shown.exitCode : undefined,

@@ -73,7 +73,7 @@ async function outputOf(
   return lines(await readFile(config.logPath, 'utf8').finally(() => rm(config.logPath)));
 }
 
-/** A record tagged `P` is continued by the next one. */
+/** Parses a CRI log into output lines, joining each partial record (tag `P`) with the next. */
 function lines(log: string): string[] {
   let text = '';
   for (const record of log.split('\n')) {

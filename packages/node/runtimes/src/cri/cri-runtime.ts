@@ -45,7 +45,10 @@ export interface CriRuntimeOptions {
   readonly hostIp: string;
   readonly rootDir: string;
   readonly cgroupRoot: string;
-  /** `--pod-infra-container-image`: never deleted; the runtime itself says which image it uses. */
+  /**
+   * The pause image from `--pod-infra-container-image`. The flag only protects it from garbage collection;
+   * the CRI runtime's configuration selects the image.
+   */
   readonly sandboxImage: string;
   readonly housekeeping: Housekeeping;
   readonly clock: Clock;
@@ -69,7 +72,7 @@ export class CriRuntime implements ContainerRuntime {
   readonly #options: CriRuntimeOptions;
   #sandboxImage: Promise<void> | undefined;
   #knowsPodCidr = false;
-  /** Read once: a change to the runtime's configuration needs a kubelet restart. */
+  /** The CRI runtime's configuration. It is read once, so a change needs a kubelet restart. */
   readonly #runtimeInfo = once(() => readRuntimeInfo(this.#client));
   readonly #prepared = once(() => this.#prepare());
 
@@ -101,7 +104,9 @@ export class CriRuntime implements ContainerRuntime {
     const runtime = condition('RuntimeReady');
     const network = condition('NetworkReady');
     if (!this.#knowsPodCidr && network?.status === true && (await isOwnCniConfig((await this.#runtimeInfo()).cniConfDir)))
-      return { runtimeReady: true, networkReady: false, message: 'node has no podCIDR yet' }; // the CNI configuration may belong to another cluster
+      // The network is not ready until this node has a pod CIDR, because the existing CNI configuration may
+      // be left from another cluster.
+      return { runtimeReady: true, networkReady: false, message: 'node has no podCIDR yet' };
     return {
       runtimeReady: runtime?.status === true,
       networkReady: network?.status === true,
@@ -129,7 +134,8 @@ export class CriRuntime implements ContainerRuntime {
     try {
       return await this.#sandboxes.run(config);
     } catch (error) {
-      // containerd 2 names its sandbox image only when it fails to get it.
+      // Take the sandbox image's name from the error, provide the image and retry. containerd 2 reveals that
+      // name only when it fails to get the image.
       const image = /failed to (?:get sandbox|pull) image "([^"]+)"/.exec(errorMessage(error))?.[1];
       if (image === undefined) throw error;
       this.#sandboxImage ??= ensureSandboxImage(image, this.#images, this.#options.log).finally(() => {

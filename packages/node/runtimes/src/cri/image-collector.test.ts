@@ -7,7 +7,7 @@ import { ImageCollector } from './image-collector.js';
 import { annotations } from './labels.js';
 import { imageVolumeSupport } from './runtime-info.js';
 
-test('image GC keeps volume images, continues after a failure, and reports loaded images', async () => {
+test('image GC keeps images mounted as volumes, continues after a failed deletion, and warns when it deletes an imported image', async () => {
   const image = (id: string, repoDigests: readonly string[]) => ({
     id,
     repoTags: [`${id}:1`],
@@ -23,7 +23,7 @@ test('image GC keeps volume images, continues after a failure, and reports loade
   const client = {
     call: async () => responses,
     find: async (_method: unknown, request: { image: { image: string } }) => assert.notEqual(request.image.image, 'stuck'),
-  } as unknown as CriClient; // no other method is called
+  } as unknown as CriClient; // Safe, because the image collector calls no other client method.
   const collector = new ImageCollector({
     client,
     clock: new ManualClock(),

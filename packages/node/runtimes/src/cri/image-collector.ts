@@ -85,7 +85,7 @@ export class ImageCollector {
       }
       deleted.push(id);
       const { repoTags: [name] = [], repoDigests = [] } = images.find((image) => image.id === id) ?? {};
-      // containerd gives an imported image no digest, or one in a repository named after the import.
+      // Detect an image imported from an archive: containerd gives it no digest, or one in a repository named `import-<date>`.
       const isLoaded = repoDigests.every((digest) => /\bimport-[\d-]+@/.test(digest));
       if (isLoaded && name !== undefined && !name.startsWith('docker.io/flotilla/')) this.warnings.loadedImageDeleted(name);
     }

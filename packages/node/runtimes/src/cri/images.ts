@@ -15,7 +15,10 @@ const noticeTries = 100;
 export class Images {
   readonly #client: CriClient;
   readonly #clock: Clock;
-  /** Imports of built-in images by this kubelet, which builds them from the node's programs. */
+  /**
+   * The running and finished imports of Flotilla's built-in images, by image name. The kubelet builds these
+   * images from the node's programs.
+   */
   readonly #own = new Map<string, Promise<void>>();
 
   constructor(client: CriClient, clock: Clock) {
@@ -101,7 +104,7 @@ export class Images {
     }
     const status = await this.status({ image });
     if (status !== undefined) return status;
-    this.#own.delete(image); // removed since it was imported
+    this.#own.delete(image); // The image was removed after its import, so import it again.
     return this.#pullOwn(image);
   }
 

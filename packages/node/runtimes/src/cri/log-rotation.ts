@@ -44,7 +44,8 @@ export class LogRotation {
     const { bytesMax, filesMax, reopen } = this.#options;
     const file = await stat(logPath).catch(ignoreCodes('ENOENT'));
     if (file === undefined) {
-      // The log was deleted or moved, and the runtime still writes to it.
+      // The log was deleted or moved, but the runtime still writes to the old file. Recreate the directory
+      // and have it reopen the log.
       pinLogDirectory(dirname(logPath), 0o755).close();
       return reopen(id);
     }
@@ -53,7 +54,7 @@ export class LogRotation {
     try {
       await reopen(id);
     } catch (error) {
-      renameSync(moved, logPath); // the runtime still writes to the old file
+      renameSync(moved, logPath); // Undo the rotation, because the runtime still writes to the old file.
       throw error;
     }
   }

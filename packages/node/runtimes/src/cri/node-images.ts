@@ -40,7 +40,7 @@ export class CriNodeImages {
     return loadArchive(this.#client.endpoint, typeof source === 'string' ? openArchive(source) : source, name);
   }
 
-  /** CRI removes an image with all of its names. */
+  /** Removes an image with all of its names, because CRI cannot remove a single tag. */
   async remove(image: string): Promise<RemovedImage | undefined> {
     const found = await this.#images.status({ image });
     if (found === undefined) return undefined;

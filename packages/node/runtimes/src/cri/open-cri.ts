@@ -6,7 +6,7 @@ import { CriRuntime, type CriRuntimeOptions } from './cri-runtime.js';
 import { runtimeService } from './protocol/runtime-service.js';
 
 interface OpenCriOptions extends Omit<CriRuntimeOptions, 'client'> {
-  /** See `CriClient`. */
+  /** Returns the gRPC metadata for each CRI call, such as the current trace context. */
   readonly headers?: ConstructorParameters<typeof CriClient>[1];
 }
 
@@ -36,7 +36,7 @@ async function firstAnswer(client: CriClient, clock: Clock, log: Logger) {
         throw new RuntimeError(
           `validate service connection: CRI v1 runtime API is not implemented for endpoint "${client.endpoint}": ${why}`,
         );
-      // Any other error may mean that the runtime is still starting.
+      // Retry errors other than Unimplemented until the deadline, because the runtime may still be starting.
       if (clock.monotonicMs() >= endMs)
         throw new RuntimeError(
           `validate service connection: validate CRI v1 runtime API for endpoint "${client.endpoint}": ${why}`,

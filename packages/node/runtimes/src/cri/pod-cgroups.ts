@@ -22,7 +22,7 @@ const mounted = '/sys/fs/cgroup';
 
 export interface CgroupSupport {
   readonly version: 1 | 2;
-  /** The kernel accounts swap per cgroup; otherwise a runtime may fail on a swap limit. */
+  /** True if the kernel accounts for swap per cgroup. If it does not, a runtime may fail on a swap limit. */
   readonly swap: boolean;
 }
 
@@ -38,7 +38,7 @@ export function cgroupSupport(): CgroupSupport {
  */
 export function cgroupParent(driver: CgroupDriver, root: string, pod: CgroupOwner): string {
   const path = join('kubepods', podCgroupPath(pod));
-  // A slice's name is its whole path, with `-` as the separator.
+  // A systemd slice's name is its whole cgroup path, with `-` as the separator.
   return driver === 'SYSTEMD' ? `${path.replaceAll('-', '_').replaceAll('/', '-')}.slice` : join('/', root, path);
 }
 
@@ -61,7 +61,8 @@ export async function configureCgroup(parent: string, resources: PodResources): 
 }
 
 /**
- * Only for a pod without a ready sandbox: stopping a slice kills its processes.
+ * Removes a pod's cgroup. Call it only if the pod has no ready sandbox, because stopping a systemd slice
+ * kills its processes.
  * @throws RuntimeError
  */
 export async function releaseCgroup(parent: string): Promise<void> {
@@ -70,7 +71,7 @@ export async function releaseCgroup(parent: string): Promise<void> {
     removePodCgroup({ version: cgroupSupport().version, folders: hierarchies().map((dir) => join(dir, home)) }, pod);
   } else if (hierarchies().some((dir) => existsSync(join(dir, slicePath(parent))))) {
     await systemctl('stop', parent);
-    await systemctl('revert', '--no-reload', parent); // removes the drop-ins of set-property
+    await systemctl('revert', '--no-reload', parent); // Remove the drop-in files that `systemctl set-property` created.
     await updateQosSlice(parent);
   }
 }
@@ -87,11 +88,15 @@ export async function releaseNodeCgroups(driver: CgroupDriver, root: string): Pr
       .filter(existsSync);
     if (dirs.some((dir) => readdirSync(dir, { withFileTypes: true }).some((entry) => entry.isDirectory()))) continue;
     if (driver === 'SYSTEMD') await releaseCgroup(slice);
-    else for (const dir of dirs) if (existsSync(dir)) rmdirSync(dir); // two controllers may share a hierarchy
+    // A directory may be gone already, because two cgroup v1 controllers can share a hierarchy.
+    else for (const dir of dirs) if (existsSync(dir)) rmdirSync(dir);
   }
 }
 
-/** systemd owns the files of a slice's cgroup and would overwrite direct changes. See systemd.resource-control(5). */
+/**
+ * Converts a pod's resources to systemd slice properties, because systemd would overwrite direct changes to
+ * the cgroup's files. See systemd.resource-control(5).
+ */
 function sliceProperties(version: 1 | 2, { memoryBytes, cpuMillis, cpuRequestMillis, pids }: PodResources): string[] {
   return [
     weightProperty(version, cpuWeight(version, cpuRequestMillis)),
@@ -141,7 +146,7 @@ export function processesOf(
   parent: string,
   containerId: string,
 ): { readonly processes: number; readonly pid: number | undefined } {
-  // containerd's and CRI-O's names, with the cgroupfs and the systemd driver.
+  // Try the container cgroup names of both containerd and CRI-O, for the cgroupfs or the systemd driver.
   const groups = parent.startsWith('/')
     ? [join(parent, containerId), join(parent, `crio-${containerId}`)]
     : ['cri-containerd', 'crio'].map((runtime) => join(slicePath(parent), `${runtime}-${containerId}.scope`));
@@ -154,13 +159,13 @@ export function processesOf(
   return { processes: 0, pid: undefined };
 }
 
-/** `a-b.slice` → `a.slice/a-b.slice` */
+/** Converts a systemd slice name to its cgroup path: `a-b.slice` becomes `a.slice/a-b.slice`. */
 function slicePath(slice: string): string {
   const parts = slice.replace(/\.slice$/, '').split('-');
   return join(...parts.map((_part, index) => `${parts.slice(0, index + 1).join('-')}.slice`));
 }
 
-/** One directory per controller on cgroup v1, a single one on v2. */
+/** The root directories of the cgroup hierarchies: one per controller on cgroup v1, a single one on v2. */
 function hierarchies(): readonly string[] {
   if (existsSync(join(mounted, 'cgroup.controllers'))) return [mounted];
   return existsSync(mounted) ? readdirSync(mounted).map((name) => join(mounted, name)) : [];

@@ -105,7 +105,7 @@ export class Relist {
         if (isCode(error, 'Unimplemented')) return;
       }
       this.#hasEvents = false;
-      await sleep(clock, runtimeRelistMs, signal).catch(() => {}); // an abort ends the loop
+      await sleep(clock, runtimeRelistMs, signal).catch(() => {}); // `sleep` rejects only on abort, which also ends the loop.
     }
   }
 

@@ -70,19 +70,22 @@ async function queryCgroupDriver(client: CriClient): Promise<CgroupDriver | unde
 
 function parse<T extends object>(text: string | undefined): Partial<T> {
   try {
-    return JSON.parse(text ?? '{}') as Partial<T>; // every field is treated as optional
+    return JSON.parse(text ?? '{}') as Partial<T>; // The cast is safe, because callers treat every field as optional.
   } catch {
-    return {}; // CRI-O writes another format
+    return {}; // Treat verbose status that is not JSON as empty: CRI-O uses another format.
   }
 }
 
-/** The first versions with image volumes, and with their `subPath`. CRI has no way to ask. */
+/** The minimum version of each runtime for image volumes, and for `subPath` on them. CRI cannot report these features. */
 const imageVolumeVersions: Readonly<Record<string, readonly [volumes: string, subPaths: string]>> = {
   containerd: ['2.1', '2.2'],
   'cri-o': ['1.31', '1.33'],
 };
 
-/** An older runtime ignores CRI's image volume fields, and would mount the wrong directory. */
+/**
+ * Decides from a runtime's version whether it supports image volumes. An older runtime ignores CRI's image
+ * volume fields, and would mount the wrong directory.
+ */
 export function imageVolumeSupport(name: string, version: string): Pick<RuntimeFeatures, 'imageVolumes' | 'imageVolumeSubPaths'> {
   const [volumes, subPaths] = imageVolumeVersions[name] ?? ['0', '0'];
   const number = version.replace(/^v/, '');

@@ -66,7 +66,10 @@ function namespaceOptions({ hostAddress, hostPid, hostIpc, shareProcesses, userN
   } as const;
 }
 
-/** CRI refuses a group without a user. */
+/**
+ * The sandbox's user and group. `runAsGroup` is omitted unless `runAsUser` is set, because CRI rejects a
+ * group without a user.
+ */
 function userOf({ runAsUser, runAsGroup }: { readonly runAsUser: number | undefined; readonly runAsGroup: number | undefined }) {
   if (runAsUser === undefined) return {};
   return { runAsUser: { value: runAsUser }, ...(runAsGroup !== undefined && { runAsGroup: { value: runAsGroup } }) };

@@ -18,9 +18,9 @@ export interface SandboxesOptions {
   readonly nodeName: string;
   /** The IP address of hostNetwork pods. */
   readonly hostIp: string;
-  /** `--cgroup-root` */
+  /** The cgroup under which `kubepods` is created, from the kubelet's `--cgroup-root`. */
   readonly cgroupRoot: string;
-  /** Ensures that the runtime has the sandbox image, and returns its configuration. */
+  /** Ensures that the runtime has the sandbox image, and returns the runtime's configuration. */
   prepare(): Promise<CriRuntimeInfo>;
 }
 
@@ -44,7 +44,7 @@ export class Sandboxes {
     // The runtime distinguishes the sandboxes of one pod by their attempt number.
     const before = await this.#items(config.podUid);
     const attempts = before.map(({ metadata }) => (metadata?.attempt ?? 0) + 1);
-    // A sandbox that died holds its IP address until it is stopped.
+    // Stop the pod's dead sandboxes, because each holds its IP address until it is stopped.
     for (const { id, state } of before) if (state === 'SANDBOX_NOTREADY') await this.stop(id);
     const parent = cgroupParent((await prepare()).cgroupDriver, cgroupRoot, config);
     if (config.resources !== undefined) await configureCgroup(parent, config.resources);
@@ -81,12 +81,15 @@ export class Sandboxes {
   }
 
   async remove(id: string): Promise<void> {
-    await this.stop(id); // releases its address
+    await this.stop(id); // Stopping the sandbox releases its IP address.
     await this.#options.client.find(runtimeService.removePodSandbox, { podSandboxId: id });
     this.#known.delete(id);
   }
 
-  /** All sandboxes of a pod share its cgroup. containerd 2 may still list one that it has just stopped as ready. */
+  /**
+   * Removes a pod's cgroup unless another of its sandboxes, which all share it, is ready. `stoppedId` is
+   * ignored, because containerd 2 may still list a sandbox that it has just stopped as ready.
+   */
   async #releaseCgroup(podUid: string, parent: string, stoppedId?: string): Promise<void> {
     if ((await this.#items(podUid)).every(({ id, state }) => id === stoppedId || state !== 'SANDBOX_READY'))
       await releaseCgroup(parent);
@@ -101,7 +104,7 @@ export class Sandboxes {
     const sandboxes = await Promise.all(
       items.map(async ({ id, metadata, createdAt, state }) => {
         const known = await this.#know(id);
-        if (known === undefined || metadata === undefined) return []; // removed meanwhile
+        if (known === undefined || metadata === undefined) return []; // Skip a sandbox that was removed after it was listed.
         const { uid, namespace, name } = metadata;
         const { ips } = known;
         return [{ id, podUid: uid, namespace, name, ip: ips[0] ?? '', ips, createdAtMs: Math.floor(createdAt / 1e6), state }];

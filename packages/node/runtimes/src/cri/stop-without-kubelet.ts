@@ -20,14 +20,15 @@ const fileName = 'cri.json';
 
 /** Records the kubelet's runtime and node name, so that its pods can be stopped without it. */
 export function rememberPods(rootDir: string, record: Record): void {
-  if (JSON.stringify(readRecord(rootDir)) === JSON.stringify(record)) return; // so that a full disk does not stop a restart
+  // Skip the write if nothing changed, so that the kubelet can restart on a full disk.
+  if (JSON.stringify(readRecord(rootDir)) === JSON.stringify(record)) return;
   writeFileAtomic(join(rootDir, fileName), `${JSON.stringify(record)}\n`);
 }
 
 /** @returns undefined unless the kubelet with this root directory uses a CRI runtime */
 export function readRecord(rootDir: string): Record | undefined {
   try {
-    // written by `rememberPods`
+    // The cast is safe, because only `rememberPods` writes this file.
     return JSON.parse(readFileSync(join(rootDir, fileName), 'utf8')) as Record;
   } catch {
     return undefined;

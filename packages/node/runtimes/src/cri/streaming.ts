@@ -24,7 +24,7 @@ export async function connectCommand(url: string, { stdin, stdout, stderr, tty }
     stderr: stderr && !tty ? open('stderr') : undefined,
   };
   const sizes = tty ? open('resize') : undefined;
-  outcome.end(); // the client only reads this stream
+  outcome.end(); // Close the write side of the error stream, because the client only reads it.
   streams.stdout?.end();
   streams.stderr?.end();
   const ended = commandEnd(outcome);
@@ -53,7 +53,7 @@ export async function connectPort(url: string, port: number): Promise<Duplex> {
       // a stream reset is treated as EOF
     }
     const text = await failure;
-    // callers add this prefix themselves
+    // Strip the runtime's "error forwarding port" prefix, because callers add the same one.
     if (text !== '') throw new RuntimeError(text.replace(/^error forwarding port \d+ to pod [^ ]*, uid [^ ]*: /, ''));
   };
   // Write errors are ignored: the read side reports the cause.
@@ -78,7 +78,7 @@ async function openSpdy(address: string, protocol: string): Promise<SpdyConnecti
   });
   request.setTimeout(streamCreationTimeoutMs, () => request.destroy(new Error('timed out')));
   request.end();
-  // the documented arguments of the event
+  // The cast is safe, because Node.js documents these arguments of the `upgrade` event.
   const upgraded = once(request, 'upgrade') as Promise<[unknown, Duplex, Buffer]>;
   const answered = once(request, 'response').then(async ([response]) => {
     const text = await readText(response as Readable);

@@ -1,6 +1,6 @@
 /** Frame types of the attach protocol. A frame is a type byte, a 32-bit length and the payload. */
 export const attachKinds = {
-  /** To the shim, first: which of `stdin`, `stdout` and `stderr` are wanted, as JSON. */
+  /** The client's first frame: JSON that says which of `stdin`, `stdout` and `stderr` it wants. */
   open: 0,
   stdin: 1,
   /** To the shim: EOF on stdin. */
@@ -9,7 +9,7 @@ export const attachKinds = {
   resize: 3,
   stdout: 4,
   stderr: 5,
-  /** From the shim, last: the client stopped reading and misses the rest of the output. */
+  /** The server's last frame to a client that stopped reading. That client misses the rest of the output. */
   dropped: 6,
 } as const;
 

@@ -33,7 +33,7 @@ for (const [stdinOnce, heard] of [
   [true, 'early late'],
   [false, ' late'],
 ] as const)
-  test(`a late client gets ${stdinOnce ? 'earlier output too with stdinOnce' : 'only later output'}`, async (context) => {
+  test(`a client that attaches after output has begun gets ${stdinOnce ? 'earlier output too with stdinOnce' : 'only later output'}`, async (context) => {
     const { server, attach } = await setUp(context, stdinOnce);
     server.output('stdout', Buffer.from('early'));
     const first = await attach();
@@ -100,7 +100,7 @@ for (const stdinOnce of [true, false])
     await server.close();
   });
 
-/** 64 chunks of 64 KiB, produced as fast as the server allows. */
+/** Sends 64 chunks of 64 KiB as container output, as fast as the attach server accepts them. */
 function printMuch(server: AttachServer): Readable {
   const source = Readable.from(Array.from({ length: 64 }, () => Buffer.alloc(65_536, 'x')));
   return source.on('data', (data: Buffer) => server.output('stdout', data, source));

@@ -30,7 +30,10 @@ interface Client {
   stdin: boolean;
   stdout: boolean;
   stderr: boolean;
-  /** Set while the client blocks the output. Drops the client when it fires. */
+  /**
+   * A timer that runs while this client is too slow and blocks the container's output. It disconnects the
+   * client when it fires.
+   */
   stall?: NodeJS.Timeout | undefined;
 }
 

@@ -12,7 +12,7 @@ const socketFile = 'attach.sock';
  * @returns once the server is listening
  */
 export function listenInFolder(dir: string, onConnection: (socket: Socket) => void): Promise<Server> {
-  rmSync(join(dir, socketFile), { force: true }); // left by a killed listener
+  rmSync(join(dir, socketFile), { force: true }); // Remove a socket file that a killed listener left behind.
   const folder = openSync(dir, 'r');
   const server = createServer({ allowHalfOpen: true }, onConnection);
   return new Promise<Server>((resolve, reject) => {

@@ -7,8 +7,8 @@ import { connectInFolder } from './attach-socket.js';
 import type { ContainerProcess } from './container-process.js';
 
 /**
- * How long to retry connecting. The socket is briefly missing after a container starts and while
- * the log keeper restarts.
+ * How long to retry connecting to the attach socket. It is briefly missing after a container starts, and
+ * while the process that serves it restarts.
  */
 const socketMsMax = 10_000;
 const socketRetryMs = 20;
@@ -51,7 +51,7 @@ export async function attachToContainer(
     outputs.stdout.end();
     outputs.stderr.end();
     if (isDropped) throw new RuntimeError('the client stopped reading and was disconnected; see the container log for the rest');
-    // The container exited while attaching. On this error, clients fall back to its log.
+    // If no frame arrived, the container exited during the attach. On this error, clients fall back to its log.
     if (!isHeard && !isDetached) throw new RuntimeError(`container ${record.id} is not running`);
     return { exitCode: 0 };
   };

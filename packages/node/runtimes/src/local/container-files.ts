@@ -29,7 +29,7 @@ export interface ContainerRecord {
   readonly stdin: boolean;
   readonly stdinOnce: boolean;
   readonly tty: boolean;
-  /** See `TerminalCommand`. */
+  /** True if the command relays to a terminal of its own, so the shim's terminal must not echo input or translate output. */
   readonly rawTerminal?: boolean;
   readonly logPath: string;
   readonly logBytesMax: number;
@@ -42,11 +42,14 @@ export interface ContainerRecord {
   readonly volumeImageIds?: readonly string[];
   /** The container's cgroup in each hierarchy. */
   readonly groups?: readonly string[];
-  /** What runs the container's bundle, in the builtin runtime. */
+  /** The OCI runtime that runs the container, or `fallback` for util-linux tools. Set only by the built-in runtime. */
   readonly engine?: OciRuntime | 'fallback';
-  /** The container has no PID namespace of its own, so its other processes survive the main one. */
+  /** True if the container has no PID namespace of its own, so its other processes survive the main one. */
   readonly sharesPids?: boolean;
-  /** The container's directory when it was created. */
+  /**
+   * The container's directory at creation, used to correct `logPath` after the kubelet's root directory is
+   * moved or copied.
+   */
   readonly dir?: string;
 }
 
@@ -57,7 +60,7 @@ export interface OciRuntime {
   /** Whether the runtime supports `run --keep`, which preserves the cgroup and its OOM counter. */
   readonly canKeep: boolean;
   readonly usesCgroups: boolean;
-  /** The node may not use the kernel's keyrings, as inside systemd-nspawn or LXC. Its containers cannot either. */
+  /** True if the node may not use kernel keyrings, as inside systemd-nspawn or LXC, so containers get none either. */
   readonly withoutKeyring?: boolean;
 }
 
@@ -86,7 +89,8 @@ export const containerIdVariable = 'FLOTILLA_CONTAINER_ID';
 /** @returns undefined if the file is missing or was truncated by a machine crash */
 export function readJson<T>(dir: string, file: string): T | undefined {
   try {
-    return JSON.parse(readFileSync(join(dir, file), 'utf8')) as T; // only this module's writers write these files
+    // The cast is safe, because only Flotilla's runtime and shim write these files.
+    return JSON.parse(readFileSync(join(dir, file), 'utf8')) as T;
   } catch {
     return undefined;
   }
@@ -117,7 +121,7 @@ export function readText(path: string): string {
 export function readRecord(dir: string): ContainerRecord | undefined {
   const record = readJson<ContainerRecord>(dir, specFile);
   if (record === undefined) return undefined;
-  // Records of the previous release name the directory only in their command line or environment.
+  // Records from older releases lack `dir`, so find the container's original directory in their command line or environment.
   const mention =
     record.dir ?? [...record.argv, ...Object.values(record.env)].find((text) => text.includes(`/containers/${record.id}`));
   const rootOf = (path: string) => path.replace(new RegExp(`/runtimes/\\w+/containers/${record.id}.*$`), '');

@@ -15,12 +15,18 @@ export function markOf(containerId: string): number {
   return createHash('sha256').update(containerId).digest().readUIntBE(0, 6);
 }
 
-/** A command prefix that sets the mark on a process and its children; empty without prlimit. */
+/**
+ * A command prefix that tags a process and its children with a container-specific RLIMIT_RTTIME value, so
+ * that they can be found and killed later. Empty if prlimit is not installed.
+ */
 export function marked(containerId: string): readonly string[] {
   return existsSync(prlimit) ? [prlimit, `--rttime=${markOf(containerId)}:`, '--'] : [];
 }
 
-/** Every process of the container, except `parent` and the OCI runtime in its session, which may carry the mark too. */
+/**
+ * Finds a container's processes by their RLIMIT_RTTIME tag or `FLOTILLA_CONTAINER_ID` variable. Excludes the
+ * supervising process `parent` and the OCI runtime in its session, which may have the tag too.
+ */
 export function pidsOfContainer(containerId: string, parent: number | undefined): readonly number[] {
   const line = new RegExp(`^Max realtime timeout +${markOf(containerId)} `, 'm');
   const carriesMark = (pid: number) => {

@@ -61,12 +61,14 @@ export class ContainerProcess {
     if (this.#exit !== undefined) return false;
     const before = this.state;
     this.#shim ??= readJson<ProcessIdentity>(this.dir, shimFile);
-    // Check this before reading the exit file: a dead shim cannot write the file afterwards.
+    // Check whether the shim is dead before reading the exit file. In the other order, it could write the
+    // file and exit in between, and its container would count as lost.
     const shimGone = this.#shim !== undefined && !isAlive(this.#shim);
     this.#started ??= this.#launcher.readStarted(this.dir);
     this.#exit = this.#launcher.readExit(this.dir, this.record);
     if (this.#exit === undefined && shimGone && !this.#launcher.isEnding(this.dir)) this.#lost();
-    // Leftover processes hold the container's output open, which delays the report of its exit. On a terminal, the shim kills them.
+    // Kill leftover processes once the main one is gone: they hold the container's output open, which delays
+    // the report of its exit. With a TTY, the shim kills them.
     if (this.record.sharesPids && !this.record.tty && this.process !== undefined && !isAlive(this.process)) this.killAll();
     return this.state !== before;
   }
@@ -86,7 +88,8 @@ export class ContainerProcess {
 
   /** Kills all of the container's processes, including those that left its process group. */
   killAll(): void {
-    if (this.signal('SIGKILL') && this.record.sharesPids === false) return; // the kernel kills the rest of the PID namespace
+    // In a private PID namespace, killing the main process is enough, because the kernel kills the rest.
+    if (this.signal('SIGKILL') && this.record.sharesPids === false) return;
     for (const pid of pidsOfContainer(this.record.id, this.#shim?.pid)) signalQuietly(pid, 'SIGKILL');
   }
 
@@ -97,7 +100,7 @@ export class ContainerProcess {
 
   /** Records an exit that the shim can no longer report. */
   declareExit(exit: ExitRecord): void {
-    // Without the file, the next kubelet finds the shim gone and declares the exit again.
+    // A full disk can be ignored: without the exit file, the next kubelet finds the shim gone and records the exit again.
     unlessDiskFull(() => writeJson(this.dir, exitFile, exit));
     this.#exit = exit;
   }

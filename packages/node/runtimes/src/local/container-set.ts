@@ -161,7 +161,7 @@ export class ContainerSet {
     const record = readRecord(dir);
     if (record?.id === name) this.add(record);
     else {
-      // A crash interrupted the container's creation or removal.
+      // Delete a directory without a matching container record: a crash interrupted its creation or removal.
       removeTree(dir).catch((error: unknown) => this.#log.warn({ err: error, dir }, 'failed to delete a container directory'));
     }
   }

@@ -65,7 +65,7 @@ export function runCommand({ argv, cwd, env, kill, finish }: Command, timeoutMs:
 }
 
 /**
- * Starts a command for a client that holds its streams.
+ * Starts a command for a streaming exec, and returns the requested stdio streams.
  * @throws RuntimeError when it cannot be started
  */
 export async function startCommand(command: Command, streams: StreamOptions): Promise<AttachedProcess> {
@@ -76,7 +76,7 @@ export async function startCommand(command: Command, streams: StreamOptions): Pr
     wanted ? ('pipe' as const) : ('ignore' as const),
   );
   const child = spawn(file, args, { cwd, env, stdio, detached: true });
-  // the caller sees the streams close
+  // Ignore stream errors: the caller notices when the streams close.
   for (const stream of child.stdio) stream?.on('error', () => {});
   child.once('close', () => command.finish?.());
   await spawned(child, file);
@@ -111,7 +111,7 @@ async function onTerminal(command: Command, streams: StreamOptions): Promise<Att
     ended,
     resize: (size) => gone || terminal.resize(size),
     detach: () => {
-      terminal.output.resume(); // a process that is blocked in a write might never exit
+      terminal.output.resume(); // Discard further output, because a process that is blocked in a write might never exit.
       if (!gone) terminal.hangUp();
     },
   };

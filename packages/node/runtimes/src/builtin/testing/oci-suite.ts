@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { pod, run, shell, untilState } from '../../testing/runtime-contract.js';
 import { cgroups, type EngineTest, outputOf, outputWith } from './subject.js';
 
-/** Tests the features that runc and crun provide and the fallback lacks. */
+/** Tests the features that runc and crun provide, but the util-linux fallback for nodes without them does not. */
 export function ociSuite(test: EngineTest): void {
   test('the requested seccomp profile applies to the container and to exec', async (subject) => {
     const mode = 'grep Seccomp: /proc/self/status | cut -f2';
@@ -56,7 +56,7 @@ export function ociSuite(test: EngineTest): void {
   });
 
   test(
-    'a container reads its limits, also after a resize',
+    'a container sees its memory limit in /sys/fs/cgroup, before and after a resize',
     async (subject) => {
       const plain = shell(subject, 'sleep 600');
       const limited = (memoryBytes: number) => ({ ...plain.resources, memoryBytes, oomScoreAdj: 900 });
@@ -70,7 +70,7 @@ export function ociSuite(test: EngineTest): void {
     cgroups,
   );
 
-  test('any user can open the standard streams by name', async (subject) => {
+  test('a non-root user in a container can open /dev/stdin and /dev/stdout', async (subject) => {
     const plain = shell(subject, 'sleep 600');
     const security = { ...plain.security, runAsUser: 1000 };
     const id = await run(subject, { ...plain, security });

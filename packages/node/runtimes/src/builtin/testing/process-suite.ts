@@ -9,11 +9,14 @@ import { StopDeadline } from '../../runtime.js';
 import { logTexts, pod, run, shell, untilLog, untilState } from '../../testing/runtime-contract.js';
 import { cgroups, type EngineTest, outputOf, outputWith } from './subject.js';
 
-/** Users, privileges, signals and streams: what every engine provides. */
+/**
+ * Registers the tests of users, privileges, signals and streams that runc, crun and the util-linux fallback
+ * must all pass.
+ */
 export function processSuite(test: EngineTest): void {
   test('a container runs with the user, groups and capabilities from its image and securityContext', async (subject) => {
     const who = 'id -u; id -g; id -G; grep CapEff /proc/self/status | cut -f2';
-    // Without a device filter there is no CAP_MKNOD.
+    // Expect no CAP_MKNOD if the node cannot restrict device access, because the runtime then withholds it.
     const defaults = subject.engine !== 'none' && cgroups() === undefined ? '00000000a80425fb' : '00000000a00425fb';
     assert.deepEqual(await outputOf(subject, who), ['0', '0', '0', defaults]);
     assert.deepEqual(await outputOf(subject, `${who}; echo $HOME`, {}, 'test/ada'), [
@@ -98,7 +101,7 @@ export function processSuite(test: EngineTest): void {
       const plain = shell(subject, 'busybox dd if=/dev/zero of=/dev/null bs=100M count=1');
       const id = await run(subject, { ...plain, resources: { ...plain.resources, memoryBytes: 16 * 1024 * 1024 } });
       const ended = await untilState(subject, id, 'CONTAINER_EXITED');
-      // On cgroup v1, the OOM counter is lost with a crun that has no --keep.
+      // Expect the reason `Error` on cgroup v1 with a crun that lacks `--keep`: it deletes the cgroup with its OOM counter.
       const { engine } = readRecord(join(subject.dir, 'runtimes/builtin/containers', id)) ?? {};
       const isLost = typeof engine === 'object' && !engine.canKeep && !existsSync('/sys/fs/cgroup/cgroup.controllers');
       const reason = isLost ? 'Error' : 'OOMKilled';
@@ -107,20 +110,20 @@ export function processSuite(test: EngineTest): void {
     cgroups,
   );
 
-  test('supplementalGroupsPolicy Strict omits image groups, and runAsGroup works alone', async (subject) => {
+  test("supplementalGroupsPolicy Strict omits the image's groups, and runAsGroup works without runAsUser", async (subject) => {
     assert.deepEqual(await outputOf(subject, 'id -G', { supplementalGroupsPolicy: 'Strict' }, 'test/ada'), ['1001']);
     assert.deepEqual(await outputOf(subject, 'id -u; id -G', { runAsGroup: 7 }, 'test/ada'), ['1000', '7 2000']);
   });
 
   test('a device node that a container creates cannot be opened', async (subject) => {
-    // /dev/loop-control: opening it changes nothing.
+    // Device 10:237 is /dev/loop-control, which is harmless to open should the restriction fail.
     const script =
       'for dir in /tmp /dev; do { busybox mknod $dir/d c 10 237 && true <$dir/d; } 2>&1 | grep -c "not permitted"; done';
     assert.deepEqual(await outputOf(subject, script), ['1', '1']);
   });
 
   test("the image's ld.so.preload is never read with more privileges than the container has", async (subject) => {
-    // Only root can read the file, and a loader that reads it complains of the missing library.
+    // Only root can read this ld.so.preload, so a "missing library" message would show that a dynamic loader read it as root.
     const preload = join(subject.dir, 'preload');
     await writeFile(preload, '/no/such/library.so\n', { mode: 0o600 });
     const plain = shell(subject, 'echo up; sleep 600');
@@ -133,7 +136,7 @@ export function processSuite(test: EngineTest): void {
 
   test('a container inherits no descriptor, ignored signal or umask', async (subject) => {
     const other = await run(subject, shell(subject, 'sleep 600'));
-    // The descriptor of an open terminal is inheritable.
+    // Open a TTY exec first, so that this process holds an inheritable descriptor that could leak into the container.
     const terminal = await subject.runtime.exec(other, ['cat'], { stdin: true, stdout: true, stderr: false, tty: true });
     const script = 'umask; cat /etc/hostname; exec ls /proc/self/fd';
     assert.deepEqual(await outputOf(subject, script, { runAsUser: 1000 }), ['0022', 'a', '0', '1', '2', '3']);
@@ -167,7 +170,7 @@ export function processSuite(test: EngineTest): void {
     assert.equal((await untilState(subject, id, 'CONTAINER_EXITED')).exitCode, 3);
   });
 
-  test('a terminal echoes once, follows resizes, and leaves raw output alone', async (subject) => {
+  test('an exec TTY echoes input exactly once, applies resizes, and does not translate newlines in raw mode', async (subject) => {
     const id = await run(subject, shell(subject, 'sleep 600'));
     const script =
       'read a; until [ "$(stty size 2>&1)" = "11 99" ]; do sleep 0.05; done; echo $a$a; stty -opost; echo raw; exit 3';
@@ -187,7 +190,7 @@ export function processSuite(test: EngineTest): void {
   });
 
   test(
-    'usage comes from the cgroup, and includes /dev/shm',
+    "a container's memory usage is read from its cgroup, and includes files in /dev/shm",
     async (subject) => {
       const config = shell(subject, 'busybox dd if=/dev/zero of=/dev/shm/f bs=1M count=20; echo up; sleep 600');
       const id = await run(subject, config);

@@ -20,7 +20,7 @@ import { canLimitResources } from '../cgroup-support.js';
 
 interface Subject extends RuntimeUnderTest {
   readonly engine: string;
-  /** busybox with additional or replaced files. */
+  /** Adds a test image based on busybox, with the given files added or replaced. */
   addImage(files: readonly LocalFile[], config: ImageConfig): Promise<ImageSpec>;
   /** The image store's records of the images that containers use, as text. */
   imagesInUse(): Promise<string>;
@@ -40,7 +40,8 @@ let imageDir = '';
 const openImages = () => ImageStore.open({ dir: imageDir, log: silentLogger, clock: systemClock });
 
 /**
- * Registers the runtime contract for an engine.
+ * Registers the shared container runtime tests for one OCI runtime, or for the util-linux fallback if
+ * `engine` is `none`.
  * @returns a function that registers more tests
  */
 export function testEngine(engine: string, ...requirements: readonly Requirement[]): EngineTest {

@@ -24,7 +24,7 @@ async function start(
   return id;
 }
 
-/** Pods with `hostUsers: false`. */
+/** Registers the tests for pods with a user namespace (`hostUsers: false`). */
 export function userNamespaceSuite(test: EngineTest): void {
   test(
     'root of a user namespace is unprivileged on the node, and owns the image and its volumes',
