@@ -21,7 +21,7 @@ test('mountsBelow lists the deepest mount first, decodes spaces and skips siblin
   );
 });
 
-test('a path has the locked options of the mount that contains it', () => {
+test('lockedOptions returns the nosuid, nodev and noexec flags of the mount that contains a path', () => {
   const mounts = parseMountInfo(text);
   assert.deepEqual(lockedOptions(mounts, '/home/somebody/file'), ['nosuid', 'nodev']);
   assert.deepEqual(lockedOptions(mounts, '/homes'), ['noexec']);

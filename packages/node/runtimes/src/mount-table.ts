@@ -7,7 +7,7 @@ const run = promisify(execFile);
 /** Selected fields of a line of /proc/self/mountinfo. */
 export interface MountPoint {
   readonly path: string;
-  /** `rw`, `nosuid`, `nodev`, … */
+  /** The mount options, such as `rw`, `nosuid` and `nodev`. */
   readonly options: readonly string[];
   readonly type: string;
   /** Whether the mount has shared propagation. */

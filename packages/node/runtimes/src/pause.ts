@@ -1,5 +1,5 @@
 /** The image of pause containers, built from the node's own programs. */
 export const pauseImage = 'flotilla/pause';
-/** With SIGCHLD ignored, the kernel reaps the orphans that PID 1 inherits. */
+/** The pause container's command. It ignores SIGCHLD, so that the kernel reaps the orphans that PID 1 inherits. */
 export const pauseCommand = ['/bin/env', '--ignore-signal=CHLD', '/bin/sleep', 'infinity'];
 export const pauseUser = 65_535;

@@ -19,12 +19,12 @@ export function podCgroupPath({ podUid, cgroupParent }: CgroupOwner): string {
   return join(cgroupParent, `pod${podUid}`);
 }
 
-/** 1024 shares per core, within the kernel's range. */
+/** Converts a CPU request to `cpu.shares`: 1024 per core, clamped to the kernel's range. */
 export function cpuShares(requestMillis = 0): number {
   return Math.min(262_144, Math.max(2, Math.floor((requestMillis * 1_024) / 1_000)));
 }
 
-/** Microseconds per period; the kernel accepts no less than 1 ms. */
+/** Converts a CPU limit to a CFS quota in microseconds per period. The kernel's minimum is 1 ms. */
 export function cpuQuotaMicros(limitMillis: number): number {
   return Math.max(1_000, Math.floor((limitMillis * cpuPeriodMicros) / 1_000));
 }
@@ -70,7 +70,8 @@ export function removePodCgroup({ version, folders }: PodsCgroup, pod: CgroupOwn
 }
 
 /**
- * BestEffort pods together get the lowest weight, Burstable pods the sum of theirs.
+ * The CPU weight of a QoS class's cgroup: the minimum for BestEffort, and the sum of its pods' weights for
+ * Burstable.
  * @param dir the cgroup of the QoS class
  */
 export function qosWeight(version: 1 | 2, qos: string, dir: string): number {
@@ -131,6 +132,6 @@ function removeCgroup(dir: string): boolean {
     rmdirSync(dir);
     return true;
   } catch {
-    return false; // missing, or its last process is still exiting
+    return false; // The cgroup is missing, or its last process is still exiting.
   }
 }

@@ -9,10 +9,10 @@ export interface ContainerRuntime {
   /** As in `nodeInfo.containerRuntimeVersion`: `<name>://<version>`. */
   readonly name: string;
   readonly version: string;
-  /** Containers have their own root file system, with `mounts` at the requested paths. */
+  /** True if containers have their own root file system, with `mounts` at the requested paths. */
   readonly ownRoot: boolean;
 
-  /** The node is Ready, and pods run, once both conditions hold. */
+  /** Reports whether the runtime and the pod network are ready. The node is Ready, and runs pods, only once both are. */
   status(): Promise<RuntimeStatus>;
   /** What the runtime can enforce for pods of a RuntimeClass handler (empty: the default). If absent, it enforces none of the features. */
   features?(handler: string): Promise<RuntimeFeatures>;
@@ -23,7 +23,7 @@ export interface ContainerRuntime {
 
   /** @throws RuntimeError when no address is free */
   runPodSandbox(config: PodSandboxConfig): Promise<PodSandbox>;
-  /** Changes the weight and limits of the pod's cgroup. Absent where pods have none. */
+  /** Changes the CPU weight and limits of the pod's cgroup. Absent in runtimes that create no pod cgroups. */
   updatePodResources?(sandboxId: string, resources: PodResources): Promise<void>;
   /** Immediately kills everything in the sandbox. Idempotent. */
   stopPodSandbox(sandboxId: string): Promise<void>;
@@ -90,7 +90,7 @@ export interface ContainerRuntime {
    */
   readonly loadImages?: ((archive: AsyncIterable<Buffer>, name: string | undefined) => Promise<string>) | undefined;
   listImages(): Promise<readonly Image[]>;
-  /** Idempotent. */
+  /** Removes an image from the node. Idempotent. */
   removeImage(image: ImageSpec): Promise<void>;
   /** Deletes all images that no container uses, except recently pulled ones. */
   removeUnusedImages(): Promise<void>;
@@ -108,14 +108,17 @@ export interface ContainerRuntime {
   close(): Promise<void>;
 }
 
-/** CRI's two conditions; each message says what is missing. */
+/** CRI's `RuntimeReady` and `NetworkReady` conditions. `message` explains the one that is false. */
 export interface RuntimeStatus {
   readonly runtimeReady: boolean;
   readonly networkReady: boolean;
   readonly message: string;
 }
 
-/** The kubelet stops a pod that requires a missing feature, or records a Warning event, before it calls the runtime. */
+/**
+ * The optional pod features that a runtime supports. If a pod needs a missing one, the kubelet stops the pod
+ * or records a Warning event before it calls the runtime.
+ */
 export interface RuntimeFeatures {
   readonly recursiveReadOnlyMounts: boolean;
   readonly userNamespaces: boolean;
@@ -123,9 +126,9 @@ export interface RuntimeFeatures {
   readonly appArmor: boolean;
   readonly seLinux: boolean;
   readonly seccomp: boolean;
-  /** CPU and memory limits are enforced by cgroups. */
+  /** True if cgroups enforce CPU and memory limits. */
   readonly resourceLimits: boolean;
-  /** `Mount.image` is supported. */
+  /** True if the runtime can mount image volumes (`Mount.image`). */
   readonly imageVolumes?: boolean;
   readonly imageVolumeSubPaths?: boolean;
 }
@@ -136,7 +139,7 @@ export interface PodSandboxConfig {
   readonly name: string;
   readonly nodeName: string;
   readonly hostname: string;
-  /** With the host's network the pod has the node's address instead of its own. */
+  /** The node's IP for a `hostNetwork` pod. Undefined for a pod that gets its own IP. */
   readonly hostAddress: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
@@ -144,7 +147,7 @@ export interface PodSandboxConfig {
   readonly dns: DnsConfig | undefined;
   readonly hostPid: boolean;
   readonly hostIpc: boolean;
-  /** All containers see one another's processes. */
+  /** True if the pod's containers share one PID namespace (`shareProcessNamespace`). */
   readonly shareProcesses: boolean;
   readonly sysctls: Readonly<Record<string, string>>;
   /** `burstable`, `besteffort` or empty (guaranteed): the QoS cgroup that contains the pod's cgroup. */
@@ -166,7 +169,7 @@ export interface PodSandboxConfig {
   readonly userNamespace?: IdRange | undefined;
 }
 
-/** The host's UIDs and GIDs to which those of a user namespace are mapped, from 0 on. */
+/** The range of host UIDs and GIDs to which a user namespace's IDs, starting at 0, are mapped. */
 export interface IdRange {
   readonly hostId: number;
   readonly length: number;
@@ -195,9 +198,9 @@ export interface PodSandbox {
   readonly podUid: string;
   readonly namespace: string;
   readonly name: string;
-  /** The first of `ips`. */
+  /** The pod's primary IP, which is the first of `ips`. */
   readonly ip: string;
-  /** One per IP family. */
+  /** The pod's IPs, one per IP family. */
   readonly ips: readonly string[];
   readonly createdAtMs: number;
   readonly state: 'SANDBOX_READY' | 'SANDBOX_NOTREADY';
@@ -245,13 +248,13 @@ export interface ContainerSecurity {
   /** Refuse to start as user 0. */
   readonly runAsNonRoot: boolean;
   readonly supplementalGroups: readonly number[];
-  /** Kubernetes' names without `CAP_`, or `ALL`. */
+  /** The Linux capabilities to add, named without the `CAP_` prefix, or `ALL`. */
   readonly addCapabilities: readonly string[];
   readonly dropCapabilities: readonly string[];
   readonly privileged: boolean;
   readonly readOnlyRootFilesystem: boolean;
   readonly noNewPrivileges: boolean;
-  /** `/proc` without masked and read-only paths. */
+  /** True for `procMount: Unmasked`: no paths in `/proc` are masked or read-only. */
   readonly unmaskedProc: boolean;
   readonly seccomp: SecurityProfile;
   /** If undefined, the runtime's default. */
@@ -271,14 +274,17 @@ export interface SeLinuxOptions {
 
 export interface SecurityProfile {
   readonly type: 'RuntimeDefault' | 'Unconfined' | 'Localhost';
-  /** Names a profile of the node: for seccomp a file below `seccomp/` in the kubelet's root directory. */
+  /**
+   * For type `Localhost`, the name of a profile on the node. For seccomp it is a file below `seccomp/` in the
+   * kubelet's root directory.
+   */
   readonly localhost: string;
 }
 
-/** Limits; undefined where there is none. */
+/** A container's resource limits, CPU request and OOM settings. An undefined limit means unlimited. */
 export interface ContainerResources {
   readonly memoryBytes: number | undefined;
-  /** Thousandths of a core. */
+  /** The CPU limit in millicores. */
   readonly cpuMillis: number | undefined;
   /** Requested thousandths of a core: the container's weight under CPU contention. */
   readonly cpuRequestMillis: number | undefined;
@@ -294,7 +300,7 @@ export interface EnvEntry {
 }
 
 export interface Mount {
-  /** Empty for an image volume. */
+  /** The mount's source path on the host. Empty for an image volume. */
   readonly hostPath: string;
   /** An image that is present on the node. Its files are mounted read-only. */
   readonly image?: { readonly reference: string; readonly subPath: string };
@@ -302,11 +308,11 @@ export interface Mount {
   readonly readOnly: boolean;
   /** Mount propagation; if undefined, the mount is private. */
   readonly propagation?: 'HostToContainer' | 'Bidirectional' | undefined;
-  /** A raw block device, which the device cgroup must allow. */
+  /** True if the source is a raw block device, which the device cgroup must allow. */
   readonly isDevice?: boolean;
-  /** Mounts below it are read-only as well. Only with `readOnly` and without propagation. */
+  /** True if submounts are read-only as well. Valid only with `readOnly` and without mount propagation. */
   readonly recursiveReadOnly?: boolean;
-  /** On a host with SELinux, the files get the container's label. */
+  /** True if the mounted files should get the container's SELinux label, on a host with SELinux. */
   readonly selinuxRelabel?: boolean;
 }
 
@@ -329,7 +335,7 @@ export interface ContainerStatus {
   readonly imageRef: string;
   readonly logPath: string;
   readonly specHash: string;
-  /** Absent if the runtime does not report it. */
+  /** The user and groups that the container started with. Absent if the runtime does not report them. */
   readonly user?: ProcessUser;
 }
 
@@ -346,7 +352,7 @@ export interface ContainerStats {
   readonly processes: number;
   /** A process of the container, in the host's PID namespace. */
   readonly pid: number | undefined;
-  /** Usage of its writable layer, or the directory in which to measure it. */
+  /** The disk usage of the container's writable layer, or the path of a directory in which the caller must measure it. */
   readonly written: DiskUse | string | undefined;
   /** When the runtime measured `written`, on the wall clock; 0 if it has not yet. */
   readonly measuredAtMs?: number | undefined;
@@ -359,17 +365,20 @@ export interface DiskUse {
 
 export interface ImageSpec {
   readonly image: string;
-  /** The container's command. With it, a runtime without real images needs no image. */
+  /** The container's `command`. If it is set, the process runtime can run the container without finding the image. */
   readonly command: readonly string[];
 }
 
 export interface Image {
-  /** The digest of its configuration, the same under every name. Absent without real images. */
+  /**
+   * The digest of the image's configuration, which is the same for all of its names. Absent in runtimes that
+   * have no OCI images.
+   */
   readonly id?: string;
   /** What `containerStatuses[].imageID` shows. */
   readonly ref: string;
   readonly sizeBytes: number;
-  /** `docker.io/library/nginx:latest`, … */
+  /** The image's full names, such as `docker.io/library/nginx:latest`. */
   readonly names: readonly string[];
 }
 
@@ -395,7 +404,7 @@ export interface StreamOptions {
   readonly tty: boolean;
 }
 
-/** In characters. */
+/** A terminal's width and height in characters. */
 export interface TerminalSize {
   readonly width: number;
   readonly height: number;

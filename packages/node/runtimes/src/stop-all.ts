@@ -62,7 +62,7 @@ async function stopBuiltin(dir: string, clock: Clock): Promise<number> {
   if (!existsSync(dir)) return 0;
   const keeper = new KeeperProcess(dir, containersDir(dir), clock, silentLogger);
   await detachUnrecorded(containersDir(dir));
-  keeper.start(); // the log keeper records the containers' exits
+  keeper.start(); // Start the log-writing process, because it also records the containers' exits.
   const stopped = await stopContainers(containersDir(dir), parentLauncher, clock);
   for (const sandbox of new SandboxStore(join(dir, 'sandboxes')).list())
     await releaseSandbox(sandboxDir(dir, sandbox.id), sandbox);

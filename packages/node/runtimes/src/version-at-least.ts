@@ -1,4 +1,4 @@
-/** Compares major and minor version. */
+/** Whether version `actual` is at least `wanted`. Only the major and minor numbers are compared. */
 export function versionAtLeast(actual: string, wanted: string): boolean {
   const rank = (version: string) => {
     const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part, 10));

@@ -77,7 +77,10 @@ export abstract class LocalRuntime implements ContainerRuntime {
 
   /** Creates the sandbox that a new pod's containers join. */
   protected abstract makeSandbox(config: PodSandboxConfig): Promise<PodSandbox>;
-  /** Populates the container's directory, and returns the record with its parent's command. */
+  /**
+   * Populates the container's directory, and returns the container's record, which includes the command line
+   * that starts it.
+   */
   protected abstract prepare(identity: ContainerIdentity, config: ContainerConfig): Promise<ContainerRecord>;
   /** Builds a command that the kubelet spawns to run `command` inside the container. */
   protected abstract inContainer(container: ContainerProcess, command: readonly string[], tty: boolean): Command;
@@ -173,7 +176,8 @@ export abstract class LocalRuntime implements ContainerRuntime {
     const container = this.containers.get(containerId);
     if (container === undefined) return;
     await this.containers.kill(container);
-    if (this.containers.get(containerId) === undefined) return; // removed concurrently
+    // Nothing is left to do if a concurrent call has removed the container.
+    if (this.containers.get(containerId) === undefined) return;
     await this.containers.delete(container);
     removeLogs(container.record.logPath);
   }

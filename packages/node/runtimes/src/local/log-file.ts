@@ -5,7 +5,7 @@ import { reportProblem } from './report-problem.js';
 
 export interface LogFileLimits {
   readonly bytesMax: number;
-  /** Including the current file. */
+  /** The most log files to keep per container, including the current one. */
   readonly filesMax: number;
 }
 
@@ -31,7 +31,10 @@ export class LogFile {
     this.append(Buffer.alloc(0));
   }
 
-  /** @param records whole lines */
+  /**
+   * Appends to the log.
+   * @param records complete CRI log lines, each ending in a newline
+   */
   append(records: Buffer): void {
     try {
       if (performance.now() - this.#checkedAtMs >= checkMs) this.#check();
@@ -56,7 +59,7 @@ export class LogFile {
     try {
       while (written < records.length) written += writeSync(fd, records, written);
     } catch (error) {
-      // A partial record would swallow the next one.
+      // Truncate a partly written line, because the next log record would be appended to it.
       const partial = written - (records.subarray(0, written).lastIndexOf('\n') + 1);
       if (partial > 0) ftruncateSync(fd, Math.max(0, fstatSync(fd).size - partial));
       written -= partial;

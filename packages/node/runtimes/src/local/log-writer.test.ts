@@ -32,7 +32,7 @@ function openLog(dir: string, bytesMax = 1e6) {
   };
 }
 
-test('lines get the time of the system clock after it was set', (t) => {
+test('log timestamps follow the system clock when it jumps forward', (t) => {
   const log = openLog(temporary(t));
   const laterMs = Date.now() + 8 * 3_600_000;
   t.mock.method(Date, 'now', () => laterMs);
@@ -76,7 +76,7 @@ test('on a full disk whole lines are dropped, and writing resumes', requires(pri
   );
 });
 
-test('a CRI runtime is made to reopen deleted logs, even if that fails for one', async (t) => {
+test('log rotation asks the CRI runtime to reopen every deleted log, even if one request fails', async (t) => {
   const dir = temporary(t);
   const reopened: string[] = [];
   const containers = ['a', 'b'].map((id) => ({ id, state: 'CONTAINER_RUNNING', logPath: join(dir, 'pod', id, '0.log') }));
@@ -86,7 +86,7 @@ test('a CRI runtime is made to reopen deleted logs, even if that fails for one',
     bytesMax: 1,
     filesMax: 2,
     everyMs: 1,
-    containers: async () => containers as ContainerStatus[], // no other fields are read
+    containers: async () => containers as ContainerStatus[], // The cast is safe, because log rotation reads no other fields.
     async reopen(id) {
       reopened.push(id);
       throw new Error('refused');

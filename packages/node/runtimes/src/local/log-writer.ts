@@ -24,7 +24,8 @@ export class LogWriter {
         rest = this.#writeLines(name, rest.length === 0 ? chunk : Buffer.concat([rest, chunk]));
       },
       end: () => {
-        // Tagged partial: readers must not add a newline that the container did not write.
+        // Tag the unterminated last line as partial (`P`), so that readers do not add a newline that the
+        // container did not write.
         if (rest.length > 0) this.#append([record(name, 'P', rest)]);
         rest = Buffer.alloc(0);
       },
@@ -51,7 +52,7 @@ export class LogWriter {
       from = end + 1;
     }
     this.#append(records);
-    return Buffer.from(data.subarray(from)); // a copy, so that the large chunk can be freed
+    return Buffer.from(data.subarray(from)); // Return a copy, so that the large input chunk can be garbage collected.
   }
 
   #append(records: readonly Buffer[]): void {
@@ -63,9 +64,12 @@ function record(stream: string, tag: 'F' | 'P', text: Buffer): Buffer {
   return Buffer.concat([Buffer.from(`${timestamp()} ${stream} ${tag} `), text, Buffer.from('\n')]);
 }
 
-/** The system time at which the monotonic clock, which supplies the microseconds, read 0. */
+/** The wall-clock time at which `performance.now()` was 0. Log timestamps add the two to get microsecond precision. */
 let originMs = performance.timeOrigin;
-/** A larger difference between the clocks means that the machine slept or its clock was set. */
+/**
+ * If log timestamps drift further than this from `Date.now()`, they are resynchronized: the machine slept, or
+ * its clock was set.
+ */
 const driftMsMax = 50;
 
 /** Now, as `2026-11-21T03:40:00.123456000Z`. */

@@ -36,7 +36,8 @@ async function onPipes({ argv, cwd, env, stdin }: ContainerRecord): Promise<Main
   const child = spawn(file, args, { cwd, env, stdio: [stdin ? 'pipe' : 'ignore', 'pipe', 'pipe'], detached: true });
   const { stdin: input, stdout, stderr, pid } = child;
   const exited = new Promise<MainExit>((resolve) => child.once('exit', (code, signal) => resolve(exitOf(code, signal))));
-  for (const stream of [input, stdout, stderr]) stream?.on('error', () => {}); // the process closed its end
+  // Ignore stream errors, which mean that the process closed its end of the pipe.
+  for (const stream of [input, stdout, stderr]) stream?.on('error', () => {});
   await new Promise<void>((resolve, reject) => {
     child.once('spawn', resolve);
     child.once('error', (error) => reject(new RuntimeError(describeSpawnError(file, error))));

@@ -20,7 +20,7 @@ export interface ProcessStat {
 
 let bootIdRead: string | undefined;
 
-/** Changes with every boot of the machine, so it is read once. */
+/** The kernel's boot ID. It changes only at a reboot, so it is read once. */
 function bootId(): string {
   bootIdRead ??= readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
   return bootIdRead;

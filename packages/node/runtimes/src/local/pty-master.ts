@@ -2,9 +2,15 @@ import { readSync, writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 
-/** Node.js cannot poll a terminal's master for writability, so a full one is retried. */
+/**
+ * The backoff for retrying writes to a terminal whose buffer is full. Node.js cannot poll a terminal's master
+ * for writability.
+ */
 const retryMs = { min: 1, max: 50 } as const;
-/** A terminal buffers far less. The limit stops the final read if a background process keeps writing. */
+/**
+ * The most output to read from a closing terminal, in case a background process keeps writing. A terminal's
+ * buffer is far smaller.
+ */
 const lastOutputBytesMax = 256 * 1024;
 const readBytes = 4_096;
 
@@ -25,7 +31,8 @@ export class PtyMaster {
 
   /** @param onLastOutput receives what is left in the kernel when the terminal closes */
   constructor(pty: object, onLastOutput: (data: Buffer) => void) {
-    const { _fd: fd, _socket: socket } = pty as PtyInternals; // node-pty's private fields; its version is pinned
+    // The cast reads node-pty's private fields, which is safe because its version is pinned.
+    const { _fd: fd, _socket: socket } = pty as PtyInternals;
     this.#fd = fd;
     this.#socket = socket;
     const destroy = socket.destroy.bind(socket);
@@ -43,13 +50,14 @@ export class PtyMaster {
 
   async #write(data: Buffer): Promise<void> {
     let delayMs: number = retryMs.min;
-    // Once the socket is destroyed, the descriptor's number may belong to another file.
+    // Stop writing once the socket is destroyed, because its descriptor number may then belong to another file.
     for (let offset = 0; offset < data.length && !this.#socket.destroyed; ) {
       try {
         offset += writeSync(this.#fd, data, offset);
         delayMs = retryMs.min;
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') return; // the terminal was closed
+        // Any error but EAGAIN means that the terminal was closed, so drop the data.
+        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') return;
         await setTimeout(delayMs);
         delayMs = Math.min(2 * delayMs, retryMs.max);
       }
@@ -57,7 +65,8 @@ export class PtyMaster {
   }
 
   #readRest(onOutput: (data: Buffer) => void): void {
-    while (this.#socket.readableLength > 0 && this.#socket.read() !== null); // emits `data`
+    // Drain the socket's buffer first. Each `read()` delivers its chunk through a `data` event.
+    while (this.#socket.readableLength > 0 && this.#socket.read() !== null);
     try {
       for (let total = 0; total < lastOutputBytesMax; ) {
         const buffer = Buffer.alloc(readBytes);

@@ -12,7 +12,7 @@ export interface SandboxRecord extends PodSandboxConfig {
   readonly ip: string;
   readonly createdAtMs: number;
   readonly state: PodSandbox['state'];
-  /** The process that holds the pod's namespaces, in runtimes that have one. */
+  /** The process that keeps the pod's Linux namespaces alive, in runtimes that have one. */
   readonly holder?: ProcessIdentity;
   /** The container that is PID 1 of a pod with a shared PID namespace. */
   readonly pause?: { readonly process: ProcessIdentity; readonly engine: OciRuntime; readonly imageId: string };
@@ -83,7 +83,7 @@ export class SandboxStore {
     const record = this.#records.get(id);
     if (record === undefined || record.state === 'SANDBOX_NOTREADY') return;
     const stopped: SandboxRecord = { ...record, state: 'SANDBOX_NOTREADY' };
-    // A pod must be able to stop on a full disk: that is how eviction frees space.
+    // Ignore a full disk: pods must still be able to stop, because that is how eviction frees space.
     unlessDiskFull(() => writeJson(this.#dir, `${id}.json`, stopped));
     this.#records.set(id, stopped);
   }

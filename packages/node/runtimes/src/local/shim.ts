@@ -56,7 +56,7 @@ async function run(dir: string, record: ContainerRecord): Promise<void> {
   log.close();
   const reason = exitCode === 0 ? 'Completed' : 'Error';
   await writeExit(dir, { exitCode, signal, reason, message: undefined, startedAtMs, finishedAtMs });
-  // The queued output of slow clients lives in this process.
+  // Wait for slow attach clients before exiting, because their unread output is buffered in this process.
   await attached.close();
   process.exit(0);
 }
@@ -87,7 +87,9 @@ function report(dir: string, pid: number, startedAtMs: number): void {
     const container = identify(pid) ?? { pid, startTicks: 'ended', bootId: '' };
     writeJson(dir, startedFile, { container, startedAtMs } satisfies StartedRecord);
   } catch {
-    signalQuietly(-pid, 'SIGKILL'); // the kubelet removed the container meanwhile
+    // The start could not be recorded, as when the kubelet has removed the container's directory, so kill the
+    // container.
+    signalQuietly(-pid, 'SIGKILL');
   }
 }
 
@@ -97,13 +99,13 @@ function killRest({ id }: ContainerRecord, mainPid: number): void {
   for (const pid of pidsOfContainer(id, process.pid)) signalQuietly(pid, 'SIGKILL');
 }
 
-/** Waits while the disk is full, because only this process knows the exit status. */
+/** Writes the container's exit file. Retries while the disk is full, because only this process knows the exit status. */
 async function writeExit(dir: string, exit: ExitRecord): Promise<void> {
   try {
     while (!unlessDiskFull(() => writeJson(dir, exitFile, exit)))
       await new Promise((resolve) => setTimeout(resolve, fullDiskRetryMs));
   } catch {
-    // the kubelet removed the container meanwhile
+    // The kubelet has removed the container's directory, so the exit status is no longer needed.
   }
 }
 
@@ -112,7 +114,7 @@ async function finish(dir: string, exit: ExitRecord): Promise<never> {
   process.exit(0);
 }
 
-/** As container runtimes report a process that could not be started: exit code 128. */
+/** The exit record of a container that could not be started. It has exit code 128, as in other container runtimes. */
 function startError(message: string): ExitRecord {
   const nowMs = Date.now();
   return { exitCode: 128, signal: undefined, reason: 'StartError', message, startedAtMs: undefined, finishedAtMs: nowMs };
@@ -126,6 +128,6 @@ const dir = process.argv[2] ?? '';
 const record = readJson<ContainerRecord>(dir, specFile);
 const self = identify(process.pid);
 if (record === undefined || self === undefined) process.exit(1);
-// Exclusive: a second shim for the same container must not start it twice.
+// Create the file exclusively, so that a second shim for the same container fails instead of starting it twice.
 writeFileSync(join(dir, shimFile), JSON.stringify(self), { flag: 'wx', mode: 0o600 });
 void run(dir, record);

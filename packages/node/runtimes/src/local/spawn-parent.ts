@@ -25,7 +25,8 @@ export function spawnParent(
 ): number | undefined {
   const errors = openSync(join(dir, 'shim.err'), 'a', 0o600);
   const parent = spawn(file, args, { detached: true, stdio: ['ignore', 'ignore', errors], cwd: '/', env });
-  parent.on('error', () => {}); // the start then times out and reports the contents of shim.err
+  // Ignore a spawn error: the container's start then times out, and reports the contents of `shim.err`.
+  parent.on('error', () => {});
   parent.unref();
   closeSync(errors);
   return parent.pid;

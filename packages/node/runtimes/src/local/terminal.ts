@@ -8,7 +8,7 @@ export interface TerminalCommand {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
-  /** The command relays to a terminal of its own, so this one must not echo or translate. */
+  /** True if the command relays to a terminal of its own, so this outer terminal must not echo input or translate output. */
   readonly rawTerminal?: boolean;
 }
 
@@ -30,7 +30,8 @@ export async function spawnTerminal({ argv, env, cwd, rawTerminal }: TerminalCom
   const [file = '', ...args] = argv;
   const problem = findSpawnError(file, cwd, env['PATH'] ?? '');
   if (problem !== undefined) throw new RuntimeError(problem);
-  const { spawn } = await import('@lydell/node-pty'); // native code, which most containers never need
+  // Load node-pty on demand, because it is a native addon that most containers never need.
+  const { spawn } = await import('@lydell/node-pty');
   const pty = spawn(file, args, { name: env['TERM'] ?? 'xterm', cwd, env: { TERM: 'xterm', ...env }, encoding: null });
   if (rawTerminal && 'ptsName' in pty) spawnSync('stty', ['-F', String(pty.ptsName), 'raw', '-echo', '-iexten'], { env });
   const output = new Readable({ read: () => pty.resume() });

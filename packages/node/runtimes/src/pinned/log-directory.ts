@@ -6,10 +6,9 @@ import { PinnedPath } from './pinned-path.js';
 const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants;
 
 /**
- * Pins a container's log directory, `…/POD/CONTAINER`. Log shippers mount the tree, often writable,
- * so neither of the last two components may be a symlink.
- *
- * @param createMode if given, missing directories are created with it
+ * Opens a container's log directory, `…/POD/CONTAINER`, as a file descriptor. Log shippers mount the tree,
+ * often writable, so neither of the last two components may be a symlink.
+ * @param createMode if given, missing directories are created with this mode
  */
 export function pinLogDirectory(dir: string, createMode?: number): PinnedPath {
   const podDir = dirname(dir);

@@ -6,7 +6,7 @@ import { ignoreCodes } from '@flotilla/base';
 /** `O_PATH`, the same on x86, ARM and RISC-V. It neither blocks on a FIFO nor opens a device. */
 const pathOnly = 0x20_0000;
 const anyEntry = pathOnly | constants.O_NOFOLLOW;
-/** `O_DIRECTORY` also triggers an automount. */
+/** The flags for opening a directory without following a symlink. `O_DIRECTORY` also triggers an automount. */
 const directoryEntry = anyEntry | constants.O_DIRECTORY;
 
 const openDescriptor = promisify(openCallback);
@@ -27,7 +27,7 @@ export class PinnedPath {
     this.#descriptor = descriptor;
   }
 
-  /** Follows symlinks, so no container may be able to replace a component of the path. */
+  /** Opens a path, following symlinks. Use it only for paths in which no container can replace a component. */
   static async open(trustedPath: string): Promise<PinnedPath> {
     return new PinnedPath(await openDescriptor(trustedPath, pathOnly));
   }
@@ -41,7 +41,7 @@ export class PinnedPath {
     return this.#descriptor;
   }
 
-  /** Refers to the pinned file until `close`, which must wait for all calls that use it. */
+  /** A `/proc/self/fd` path to the open file. It is valid only until `close`, so finish all operations on it first. */
   get path(): string {
     return `/proc/self/fd/${this.descriptor}`;
   }
@@ -61,12 +61,15 @@ export class PinnedPath {
     return statDescriptor(this.descriptor);
   }
 
-  /** Pins an entry of any type. For a symlink, that is the link itself. */
+  /** Opens an entry of this directory, of any type. For a symlink, it opens the link itself. */
   async entry(name: EntryName): Promise<PinnedPath> {
     return new PinnedPath(await openDescriptor(this.at(name), anyEntry));
   }
 
-  /** @throws Error `ENOTDIR` for any other type, including a symlink to a directory */
+  /**
+   * Opens a subdirectory.
+   * @throws Error `ENOTDIR` if the entry is anything else, including a symlink to a directory
+   */
   async directory(name: EntryName): Promise<PinnedPath> {
     return new PinnedPath(await openDescriptor(this.at(name), directoryEntry));
   }
@@ -81,7 +84,7 @@ export class PinnedPath {
     return new PinnedPath(openSync(this.at(name), directoryEntry));
   }
 
-  /** Pins a directory, which is created with exactly this mode if it is missing. */
+  /** Opens a subdirectory, and creates it with exactly this mode if it is missing. */
   async ensureDirectory(name: EntryName, mode: number): Promise<PinnedPath> {
     const isNew = await mkdir(this.at(name), mode).then(() => true, ignoreCodes('EEXIST'));
     const directory = await this.directory(name);
@@ -95,8 +98,7 @@ export class PinnedPath {
   }
 
   /**
-   * Pins what a relative path names.
-   *
+   * Opens a path relative to this directory, without following symlinks.
    * @throws Error `ELOOP` if one of the components is a symlink
    */
   async descend(relativePath: string): Promise<PinnedPath> {
@@ -135,7 +137,7 @@ export class PinnedPath {
     }
   }
 
-  /** Idempotent. */
+  /** Closes the file descriptor. Idempotent. */
   close(): void {
     if (this.#descriptor !== undefined) closeSync(this.#descriptor);
     this.#descriptor = undefined;

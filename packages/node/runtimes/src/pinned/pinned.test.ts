@@ -13,7 +13,10 @@ import { mountTmpfs, unmountBelow } from '../mount-table.js';
 import { PinnedPath } from './pinned-path.js';
 import { removeTree, walkTree } from './walk-tree.js';
 
-/** `volume/part/own` is a container's file, `outside/secret` the node's. */
+/**
+ * Creates a volume with a container's file `volume/part/own`, and a host file `outside/secret` that must stay
+ * unreachable from it.
+ */
 async function setUp(t: TestContext) {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-pinned-'));
   t.after(() => unmountBelow(dir).then(() => rm(dir, { recursive: true })));
@@ -92,19 +95,23 @@ test('removeTree deletes symlinks, invalid UTF-8 and paths beyond PATH_MAX, with
   assert.equal(openDescriptors(), before);
 });
 
-test('a bind mount shows the pinned directory, and removeTree deletes nothing in it', requires(privileged), async (t) => {
-  const { dir, volume, root, swap } = await setUp(t);
-  const target = join(dir, 'pod/bound');
-  await (await root.descend('part')).use(async (part) => {
-    await swap();
-    await bindPinned(part, target, false);
-  });
-  await assert.rejects(removeTree(join(dir, 'pod')), /failed to delete .*EBUSY/);
-  assert.deepEqual(await readdir(target), ['own']);
-  await (await root.descend('moved/own')).use((file) => bindPinned(file, target, false));
-  assert.equal(await readFile(target, 'utf8'), 'own');
-  assert.deepEqual(await readdir(join(volume, 'moved')), ['own']);
-});
+test(
+  'a bind mount of a PinnedPath shows the directory that was opened, and removeTree deletes nothing inside the mount',
+  requires(privileged),
+  async (t) => {
+    const { dir, volume, root, swap } = await setUp(t);
+    const target = join(dir, 'pod/bound');
+    await (await root.descend('part')).use(async (part) => {
+      await swap();
+      await bindPinned(part, target, false);
+    });
+    await assert.rejects(removeTree(join(dir, 'pod')), /failed to delete .*EBUSY/);
+    assert.deepEqual(await readdir(target), ['own']);
+    await (await root.descend('moved/own')).use((file) => bindPinned(file, target, false));
+    assert.equal(await readFile(target, 'utf8'), 'own');
+    assert.deepEqual(await readdir(join(volume, 'moved')), ['own']);
+  },
+);
 
 for (const isShared of [false, true]) {
   test(

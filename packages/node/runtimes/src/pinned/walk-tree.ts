@@ -3,14 +3,17 @@ import { basename, dirname } from 'node:path';
 import { errorMessage, ignoreCodes } from '@flotilla/base';
 import { type EntryName, PinnedPath } from './pinned-path.js';
 
-/** Deeper directories are closed while a child is walked, so no tree exhausts the descriptors. */
+/**
+ * Beyond this depth, a directory is closed while its subdirectory is walked, so that a deep tree cannot
+ * exhaust file descriptors.
+ */
 const openDepthMax = 32;
 const concurrentVisitsMax = 16;
 
 export interface TreeVisitor {
   /** @returns whether the entry is a directory that should be walked */
   visit(parent: PinnedPath, name: EntryName): Promise<boolean>;
-  /** Called after the content of such a directory. */
+  /** Called for a subdirectory after all of its contents have been visited. */
   leave?(parent: PinnedPath, name: EntryName): Promise<void>;
 }
 
@@ -55,7 +58,8 @@ async function visitEntries(dir: PinnedPath, visitor: TreeVisitor): Promise<Buff
     const visits = names.splice(-concurrentVisitsMax).map(async (name) => {
       if (await visitor.visit(dir, name)) subdirectories.push(name);
     });
-    await Promise.allSettled(visits); // no visit may outlive the directory's descriptor
+    // Wait for all visits before throwing, so that none uses the directory's descriptor after it is closed.
+    await Promise.allSettled(visits);
     await Promise.all(visits);
   }
   return subdirectories;

@@ -8,7 +8,8 @@ import type { CatalogImage } from './image-catalog.js';
  * inside a per-container directory. `/etc/config` is at `$FLOTILLA_ROOT/etc/config`.
  */
 export function layOutRoot(root: string, mounts: readonly Mount[]): void {
-  rmSync(root, { recursive: true, force: true }); // start clean; volumes are only linked
+  // Deleting the old tree loses no volume data, because volumes are only symlinked into it.
+  rmSync(root, { recursive: true, force: true });
   mkdirSync(root, { recursive: true, mode: 0o755 });
   // Shorter paths first: a mount inside another one then lands in the outer volume, as it would when mounted.
   for (const mount of [...mounts].sort((a, b) => a.containerPath.length - b.containerPath.length)) {
@@ -16,7 +17,7 @@ export function layOutRoot(root: string, mounts: readonly Mount[]): void {
     if (link === root) continue;
     mkdirSync(dirname(link), { recursive: true, mode: 0o755 });
     rmSync(link, { recursive: true, force: true });
-    // a subPath that does not exist yet
+    // Create a missing mount source, such as a subPath that does not exist yet.
     if (!existsSync(mount.hostPath)) mkdirSync(mount.hostPath, { recursive: true });
     symlinkSync(mount.hostPath, link);
   }

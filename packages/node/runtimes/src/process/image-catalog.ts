@@ -8,14 +8,17 @@ import { RuntimeError } from '../runtime.js';
 
 /** One JSON file in a catalog directory: the command that the runtime starts for an image name. */
 export interface CatalogImage {
-  /** `flotilla/hello`, or with a tag: `flotilla/hello:v2`. Without a tag it matches every tag. */
+  /** The image name, such as `flotilla/hello` or `flotilla/hello:v2`. A name without a tag matches every tag. */
   readonly name: string;
-  /** `node` is this Node.js; an element that begins with `./` or `../` is a path from the JSON file. */
+  /**
+   * The image's entry point. `node` means the running Node.js executable, and an element that begins with
+   * `./` or `../` is relative to the catalog file.
+   */
   readonly command: readonly string[];
   readonly args: readonly string[];
   readonly env: readonly EnvEntry[];
   readonly workingDir: string | undefined;
-  /** `sha256:…` of the file. */
+  /** The digest of the image's catalog file, as `sha256:…`. */
   readonly digest: string;
 }
 
@@ -89,7 +92,7 @@ export function parseCatalogImage(file: string, text: string): CatalogImage {
   };
   let value: Record<string, unknown>;
   try {
-    value = JSON.parse(text) as Record<string, unknown>; // the fields are validated below
+    value = JSON.parse(text) as Record<string, unknown>; // The cast is safe, because the fields are validated below.
   } catch (error) {
     return fail(errorMessage(error));
   }

@@ -97,7 +97,7 @@ test('a restarted runtime detects that shim and container were killed, and isAli
   await untilState({ ...subject, runtime }, id, 'CONTAINER_EXITED');
 });
 
-test('a container that was created but never started can be started by the next runtime, once', {
+test('after a runtime restart, concurrent starts of a container that was only created run it exactly once', {
   timeout: 20_000,
 }, async (t) => {
   const subject = await open(t);

@@ -74,7 +74,8 @@ export class ProcessRuntime extends LocalRuntime {
 
   async updateContainerResources(): Promise<void> {} // this runtime enforces no limits
 
-  async removeUnusedImages(): Promise<void> {} // catalog files are written by users
+  // This runtime deletes no images, because they are catalog files that users maintain.
+  async removeUnusedImages(): Promise<void> {}
 
   async imageFolder(): Promise<undefined> {}
 

@@ -177,24 +177,27 @@ export function runtimeContract(
     assert.equal((await subject.runtime.containerStatus(id))?.state, 'CONTAINER_EXITED');
   });
 
-  contract('exec runs inside, with output and exit code, and is killed at its timeout', async (subject) => {
-    const id = await run(subject, { ...shell(subject, 'sleep 600'), envs: [{ name: 'GREETING', value: 'hi' }] });
-    const done = await subject.runtime.execSync(id, ['sh', '-c', 'echo $GREETING; echo oh >&2; exit 4'], 5_000);
-    assert.deepEqual(done, { stdout: 'hi\n', stderr: 'oh\n', exitCode: 4 });
-    const late = await subject.runtime.execSync(id, ['sleep', '600'], 100);
-    assert.equal(late.exitCode, undefined);
-    // Exit only after the background process has its own session; before that, it would be killed
-    // with the command's process group.
-    const leaves = ['sh', '-c', 'exec 3>&1; { setsid sh -c "echo up; sleep 0.2; echo last >&3" & } | read up; exit 3'];
-    assert.deepEqual(await subject.runtime.execSync(id, leaves, 5_000), { stdout: 'last\n', stderr: '', exitCode: 3 });
-    await assert.rejects(subject.runtime.execSync(id, ['nothing'], 5_000), (error: unknown) => {
-      assert.ok(error instanceof RuntimeError);
-      assert.match(error.message, /exec: "nothing": executable file not found in \$PATH/);
-      return true;
-    });
-    const stats = (await subject.runtime.containerStats()).get(id);
-    assert.ok((stats?.memoryBytes ?? 0) > 0);
-  });
+  contract(
+    "exec runs in the container's environment, returns output and exit code, and is killed at its timeout",
+    async (subject) => {
+      const id = await run(subject, { ...shell(subject, 'sleep 600'), envs: [{ name: 'GREETING', value: 'hi' }] });
+      const done = await subject.runtime.execSync(id, ['sh', '-c', 'echo $GREETING; echo oh >&2; exit 4'], 5_000);
+      assert.deepEqual(done, { stdout: 'hi\n', stderr: 'oh\n', exitCode: 4 });
+      const late = await subject.runtime.execSync(id, ['sleep', '600'], 100);
+      assert.equal(late.exitCode, undefined);
+      // Exit only after the background process has its own session; before that, it would be killed
+      // with the command's process group.
+      const leaves = ['sh', '-c', 'exec 3>&1; { setsid sh -c "echo up; sleep 0.2; echo last >&3" & } | read up; exit 3'];
+      assert.deepEqual(await subject.runtime.execSync(id, leaves, 5_000), { stdout: 'last\n', stderr: '', exitCode: 3 });
+      await assert.rejects(subject.runtime.execSync(id, ['nothing'], 5_000), (error: unknown) => {
+        assert.ok(error instanceof RuntimeError);
+        assert.match(error.message, /exec: "nothing": executable file not found in \$PATH/);
+        return true;
+      });
+      const stats = (await subject.runtime.containerStats()).get(id);
+      assert.ok((stats?.memoryBytes ?? 0) > 0);
+    },
+  );
 
   contract('exec and attach deliver all input and output to slow readers', async (subject) => {
     const { runtime, clock } = subject;
@@ -208,7 +211,7 @@ export function runtimeContract(
       let bytes = 0;
       for await (const chunk of stdout ?? []) {
         bytes += chunk.length;
-        // containerd ends an attach at the end of its input.
+        // Close stdin only after all output has arrived, because containerd ends an attach when its input ends.
         if (bytes === payload.length) stdin?.end();
       }
       assert.deepEqual([bytes, await ended], [payload.length, { exitCode: 0 }]);
@@ -224,7 +227,8 @@ export function runtimeContract(
     assert.ok(stdin !== undefined && stdout !== undefined);
     await once(stdout, 'readable');
     await new Promise((resolve) => stdin.write(Buffer.alloc(400_000, 'x'), resolve));
-    await sleep(subject.clock, 1_500); // longer than any relay waits after the exit
+    // Read late, after every timeout for draining a terminal's output has passed, to check that none is lost.
+    await sleep(subject.clock, 1_500);
     let output = '';
     for await (const chunk of stdout) output += chunk;
     assert.equal(output, `ready\n${'y\n'.repeat(20_000)}last\n`);
@@ -242,7 +246,7 @@ export function runtimeContract(
     assert.equal((await subject.runtime.containerStatus(id))?.state, 'CONTAINER_RUNNING');
   });
 
-  contract('a container sees the processes of its target container, and does not kill them', async (subject) => {
+  contract("a container with targetId sees the target container's processes, which survive its exit", async (subject) => {
     const { runtime, dir } = subject;
     if (!runtime.ownRoot) return; // without isolation, containers see all processes
     const sandbox = await runtime.runPodSandbox(pod('a'));
