@@ -55,6 +55,11 @@ export interface RemoteConversion {
   toStorage(objects: readonly KubernetesObject[]): Promise<readonly KubernetesObject[]>;
   /** @throws StatusError if the webhook fails */
   fromStorage(objects: readonly KubernetesObject[]): Promise<readonly KubernetesObject[]>;
+  /**
+   * Converts a partial object from any other version to this one, without defaulting it.
+   * @throws StatusError if the webhook fails
+   */
+  fromPartial?(object: KubernetesObject): Promise<KubernetesObject>;
 }
 
 /** Declared as a method for bivariance, so that `Definition<Pod>` is assignable to `Definition`. */

@@ -78,6 +78,7 @@ export {
   readJson,
   setMember,
   sortedMembers,
+  withoutNulls,
 } from './json.js';
 export { approvalOf, isProtectedGroup } from './kinds/apiextensions/crd-approval.js';
 export { customResourceCleanupFinalizer } from './kinds/apiextensions/custom-resource-definition.js';

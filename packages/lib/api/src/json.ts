@@ -21,6 +21,14 @@ function copy(value: unknown): unknown {
   return result;
 }
 
+/** Returns a deep copy without null properties. Null list items stay. */
+export function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (!isRecord(value)) return value;
+  const entries = Object.entries(value).filter(([, member]) => member !== null && member !== undefined);
+  return Object.fromEntries(entries.map(([name, member]) => [name, withoutNulls(member)]));
+}
+
 /** Deep equality of JSON values, ignoring key order. */
 export function equalJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;

@@ -1,4 +1,4 @@
-import { type Definition, type KubernetesObject, localConversion } from '@flotilla/api';
+import { apiVersionOf, type Definition, type KubernetesObject, localConversion, withoutNulls } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 
 /**
@@ -23,9 +23,21 @@ export async function convertObject(object: KubernetesObject, from: Definition, 
   return only(await to.conversion.fromStorage([stored]));
 }
 
-/** Synchronous `convertObject`, for kinds without a conversion webhook. */
+/**
+ * Converts an object for field management, which may have removed any field, even the metadata.
+ * A custom resource is not defaulted, because a default would hide that its field was removed.
+ * @throws StatusError if the conversion webhook fails
+ */
+export function convertPartial(object: KubernetesObject, from: Definition, to: Definition): Promise<KubernetesObject> {
+  const remote = to.conversion !== undefined && 'remote' in to.conversion ? to.conversion : undefined;
+  return remote?.fromPartial?.(object) ?? convertObject(object, from, to);
+}
+
+/** Synchronous `convertPartial`, for kinds without a conversion webhook. */
 export function convertLocally(object: KubernetesObject, from: Definition, to: Definition): KubernetesObject {
-  const stored = localConversion(from)?.toStorage(object) ?? object;
+  if (to.schema !== undefined) return { ...object, apiVersion: apiVersionOf(to) };
+  const decoded = withoutNulls(object) as KubernetesObject; // in a built-in kind, null means absent
+  const stored = localConversion(from)?.toStorage(decoded) ?? decoded;
   return localConversion(to)?.fromStorage(stored) ?? stored;
 }
 

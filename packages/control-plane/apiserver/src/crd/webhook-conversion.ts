@@ -1,13 +1,16 @@
 import {
   type CustomResourceDefinition,
+  dropForbiddenNulls,
   groupVersionKindText,
   type KubernetesObject,
   type LocalConversion,
   parseApiVersion,
+  pruneObject,
   type RemoteConversion,
   StatusError,
+  schemaOf,
 } from '@flotilla/api';
-import { type Clock, errorMessage, type Random } from '@flotilla/base';
+import { type Clock, defined, errorMessage, type Random } from '@flotilla/base';
 import { conversionAnswerBytesMax, conversionTimeoutMs } from '../limits.js';
 import { newUid } from '../storage/identity.js';
 import type { ServiceReads, WebhookClient } from '../webhooks/webhook-client.js';
@@ -57,6 +60,19 @@ export function webhookConversion(
     remote: true,
     toStorage: (objects) => convert(objects, storage),
     fromStorage: (objects) => convert(objects.map(defaulted), version),
+    async fromPartial({ apiVersion: from, kind, metadata = {}, ...fields }) {
+      const apiVersion = `${group}/${version}`;
+      const partial = { apiVersion: from, kind, metadata, ...fields } as KubernetesObject; // only metadata may have been added
+      // Webhooks do not expect an object without content.
+      if (Object.keys({ ...metadata, ...fields }).length === 0) return { ...partial, apiVersion };
+      const [result] = await callWebhook(crd, [partial], apiVersion, tools);
+      const converted = { ...defined(result, 'conversion returns one object per input') };
+      const target = crd.spec.versions.find(({ name }) => name === version);
+      const schema = schemaOf(defined(target, 'the CRD has the version'));
+      pruneObject(converted, schema);
+      dropForbiddenNulls(converted, schema);
+      return converted;
+    },
   };
 }
 

@@ -15,7 +15,7 @@ import {
   sameOwners,
   timeText,
 } from '@flotilla/api';
-import { convertLocally, convertObject } from '../catalogue/convert.js';
+import { convertLocally, convertPartial } from '../catalogue/convert.js';
 import type { RegistryContext } from './registry-context.js';
 
 /**
@@ -51,7 +51,7 @@ export async function owning<Result>(
       return work(ownershipOf(context, definition, subresource, convert));
     } catch (error) {
       if (!(error instanceof ConversionWanted)) throw error;
-      known.set(error.key, await convertObject(error.object, error.from, error.to));
+      known.set(error.key, await convertPartial(error.object, error.from, error.to));
     }
   }
 }
@@ -103,13 +103,17 @@ function ownershipOf(
 function otherVersion(own: Definition, other: Definition, convert: Convert): OtherVersion {
   return {
     schema: applySchemaOf(other),
-    // Only complete objects are converted.
+    hasSamePaths: other.schema !== undefined && !isRemote(other),
+    // These conversions accept partial objects.
     from: (object) => convert(object as KubernetesObject, own, other),
     back: (object) => convert(object as KubernetesObject, other, own),
   };
 }
 
-/** Sets a new object's managedFields so that `manager` owns the fields it sent. */
+/**
+ * Sets a new object's managedFields so that `manager` owns the fields it sent. The managedFields in
+ * the request are dropped if the conversion to one of their versions fails.
+ */
 export async function ownCreated(
   context: RegistryContext,
   definition: Definition,
@@ -117,7 +121,15 @@ export async function ownCreated(
   manager: string,
 ): Promise<void> {
   const nothing = emptyObjectOf(definition);
-  setOwners(draft, await owning(context, definition, '', (ownership) => ownersAfterUpdate(ownership, nothing, draft, manager)));
+  const compute = () => owning(context, definition, '', (ownership) => ownersAfterUpdate(ownership, nothing, draft, manager));
+  try {
+    setOwners(draft, await compute());
+  } catch (error) {
+    if (!(error instanceof StatusError)) throw error;
+    context.log.warn({ err: error, resource: definition.plural, name: draft.metadata?.name }, 'failed to update managedFields');
+    setOwners(draft, undefined);
+    setOwners(draft, await compute());
+  }
 }
 
 /**

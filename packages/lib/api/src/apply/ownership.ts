@@ -27,6 +27,8 @@ export interface Ownership {
 
 export interface OtherVersion {
   readonly schema: ApplySchema;
+  /** Whether conversion changes only apiVersion, so that field sets apply to both versions. */
+  readonly hasSamePaths?: boolean;
   /** `from` converts from the request's version to this one, and `back` does the reverse. */
   from(object: unknown): unknown;
   back(object: unknown): unknown;

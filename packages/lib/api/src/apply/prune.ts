@@ -15,7 +15,9 @@ import { removeFields } from './remove-fields.js';
  */
 export function prune(ownership: Ownership, merged: unknown, last: Manager | undefined, managers: readonly Manager[]): unknown {
   if (last === undefined || isEmptySet(last.fields)) return merged;
-  if (managers.every(({ apiVersion }) => apiVersion === ownership.apiVersion) && last.apiVersion === ownership.apiVersion) {
+  const needsNoConversion = ({ apiVersion }: Manager) =>
+    apiVersion === ownership.apiVersion || ownership.version(apiVersion)?.hasSamePaths === true;
+  if (managers.every(needsNoConversion) && needsNoConversion(last)) {
     const owners = managers.map(({ fields }) => fields);
     return removeFields(ownership.schema, merged, abandonedFields(ownership.schema, merged, last.fields, owners));
   }
