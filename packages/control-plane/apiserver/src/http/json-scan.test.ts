@@ -22,3 +22,12 @@ test('counts depth, objects and fields without parsing', () => {
   assert.deepEqual(scanJson('{"a":{"b":[1,{"c":"}:{"}]}}', 10), { depth: 4, objects: 3, members: 3 });
   assert.ok(scanJson('['.repeat(100), 10).depth > 10);
 });
+
+test('limits the total length of the paths below a long key, and still finds a later duplicate', () => {
+  const members = Array.from({ length: 1_000 }, (_, i) => `"u${i}":1`).join(',');
+  for (const repeated of ['"u0":2', members]) {
+    const fields = fieldsOf(`{"${'k'.repeat(10_000)}":{${members},${repeated}}}`);
+    assert.ok(fields.reduce((sum, { path }) => sum + path.length, 0) < 2_500_000);
+    assert.ok(duplicateFields(fields)[0]?.endsWith('.u0'));
+  }
+});

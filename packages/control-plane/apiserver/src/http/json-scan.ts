@@ -69,7 +69,21 @@ export function duplicateFields(fields: readonly BodyField[]): readonly string[]
   return [...new Set(fields.flatMap(({ path, isDuplicate }) => (isDuplicate ? [path] : [])))];
 }
 
-/** Every field of a valid JSON text, in the order of the text. */
+/** Each path repeats the keys above it, so all paths together can be far longer than the text. */
+const pathCharactersMax = 1024 * 1024;
+
+/** Duplicates have their own budget, so that other fields cannot hide them. */
+function withinBudget(fields: readonly BodyField[]): readonly BodyField[] {
+  const characters = { duplicates: 0, others: 0 };
+  return fields.filter(({ path, isDuplicate }) => {
+    const budget = isDuplicate ? 'duplicates' : 'others';
+    const fits = characters[budget] < pathCharactersMax;
+    characters[budget] += path.length;
+    return fits;
+  });
+}
+
+/** The fields of a valid JSON text, in the order of the text, up to `pathCharactersMax`. */
 export function fieldsOf(text: string): readonly BodyField[] {
   const found: BodyField[] = [];
   const levels: Level[] = [];
@@ -95,7 +109,7 @@ export function fieldsOf(text: string): readonly BodyField[] {
         break;
     }
   }
-  return found;
+  return withinBudget(found);
 }
 
 function isKey(text: string, closingQuote: number): boolean {

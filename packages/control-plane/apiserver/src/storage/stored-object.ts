@@ -24,7 +24,26 @@ export interface Storable {
 export function storable({ apiVersion, kind, metadata, ...rest }: KubernetesObject): Storable {
   const { resourceVersion: _revision, selfLink: _link, ...kept } = metadata as Record<string, unknown>; // read as plain JSON
   const object = { kind, apiVersion, metadata: kept, ...rest } as KubernetesObject; // only resourceVersion and selfLink were removed
-  return { object, bytes: Buffer.from(jsonText(object), 'utf8') };
+  return { object, bytes: encode(object) };
+}
+
+function encode(object: KubernetesObject): Buffer {
+  const bytes = Buffer.from(jsonText(object), 'utf8');
+  if (!startsWithNumericKey(bytes)) return bytes;
+  const { kind, apiVersion, metadata, ...rest } = object;
+  return Buffer.from(`${jsonText({ kind, apiVersion, metadata }).slice(0, -1)},${jsonText(rest).slice(1)}`, 'utf8');
+}
+
+/** JavaScript puts integer keys first, and a custom resource may have them at its top level. */
+function startsWithNumericKey(json: Buffer): boolean {
+  const first = json[2] ?? 0;
+  return first >= 0x30 && first <= 0x39 && json.toString('latin1', 0, 2) === '{"';
+}
+
+/** Reorders a stored value in which a numeric field precedes the metadata. */
+function withMetadataFirst(stored: Uint8Array): Buffer {
+  const text = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength);
+  return startsWithNumericKey(text) ? encode(parseJson(text.toString('utf8')) as KubernetesObject) : text; // only Storables are stored
 }
 
 /**
@@ -46,7 +65,7 @@ export class StoredObject {
 
   /** @param decoded the decoded form of `stored`, if already known */
   constructor(key: string, stored: Uint8Array, modRevision: number, decoded?: KubernetesObject) {
-    const text = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength);
+    const text = withMetadataFirst(stored);
     const found = text.indexOf(metadataStart);
     if (found <= 0) rejectEncrypted(key, stored);
     assert(found > 0, 'a stored object has metadata');

@@ -1,6 +1,6 @@
 import { cloneJson, isRecord } from '../json.js';
 import { type Decoded, DecodeError, decodeModel } from '../schema/decode.js';
-import { pruneObject } from '../structural/prune.js';
+import { pruneObject, reportedPaths } from '../structural/prune.js';
 import { memberSchema, type StructuralSchema } from '../structural/structural-schema.js';
 
 /**
@@ -26,7 +26,7 @@ export function decodeCustom(schema: StructuralSchema, input: Record<string, unk
   // No spread: there may be more paths than a call accepts arguments.
   for (const path of pruneObject(value, schema)) unknown.push(path);
   for (const name of Object.keys(value)) decodeEmbedded(value[name], memberSchema(schema, name), name, unknown);
-  return { value, unknownFields: unknown };
+  return { value, unknownFields: reportedPaths(unknown) };
 }
 
 /**

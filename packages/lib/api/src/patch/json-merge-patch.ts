@@ -1,12 +1,13 @@
-import { cloneJson, isRecord, setMember } from '../json.js';
+import { isRecord, setMember, withoutNulls } from '../json.js';
 
 /**
  * Applies a JSON merge patch (RFC 7386): values replace, null deletes, and objects are merged.
+ * As in Kubernetes, the objects in a list also lose their null properties.
  * @returns a new value that shares its unpatched parts with the target; neither argument is
  *   modified
  */
 export function jsonMergePatch(target: unknown, patch: unknown): unknown {
-  if (!isRecord(patch)) return cloneJson(patch);
+  if (!isRecord(patch)) return withoutNulls(patch);
   const result: Record<string, unknown> = isRecord(target) ? { ...target } : {};
   for (const [key, value] of Object.entries(patch)) {
     if (value === null) delete result[key];

@@ -1,5 +1,5 @@
 import { jsonText } from '../exact-json.js';
-import { cloneJson, isRecord, setMember } from '../json.js';
+import { cloneJson, isRecord, setMember, withoutNulls } from '../json.js';
 import { listRule } from '../schema/list-rules.js';
 import { modelSchema, type Schema } from '../schema/schema.js';
 import { mergeList } from './merge-list.js';
@@ -63,7 +63,7 @@ function mergeMember(
     return mergeList({ ...lists, mergeKey: undefined, field, items }, mergeMaps);
   }
   // Without a schema this is part of a replacement, whose lists Kubernetes takes as they are.
-  if (schema !== undefined && Array.isArray(value) && !Array.isArray(before)) return withoutDirectives(value);
+  if (schema !== undefined && Array.isArray(value) && !Array.isArray(before)) return withoutDirectives(withoutNulls(value));
   if (!isRecord(value)) return value === undefined ? before : cloneJson(value);
   // Deleting an absent object must not create an empty one, which may select a volume type or a probe.
   if (before === undefined && value['$patch'] === 'delete') return undefined;

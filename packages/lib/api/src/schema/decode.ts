@@ -10,6 +10,9 @@ export class DecodeError extends Error {
   override readonly name = 'DecodeError';
 }
 
+/** Kubernetes' limit on reported unknown fields. Each path repeats the map keys above it. */
+const unknownFieldsMax = 100;
+
 export interface Decoded {
   /**
    * A new object, as Go would serialize it: without unknown fields, nulls and omitted zero values,
@@ -62,8 +65,9 @@ function decodeStruct(model: string, input: unknown, struct: string, walk: Walk)
   for (const name in input) {
     const member = input[name];
     const schema = fields.get(name);
-    if (schema === undefined) walk.unknown.push(pathText([...walk.path, name]));
-    else if (member !== null && member !== undefined) {
+    if (schema === undefined) {
+      if (walk.unknown.length < unknownFieldsMax) walk.unknown.push(pathText([...walk.path, name]));
+    } else if (member !== null && member !== undefined) {
       walk.path.push(name);
       walk.names.push(name);
       const value = decodeValue(schema, member, model, walk);

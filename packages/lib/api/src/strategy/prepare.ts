@@ -1,6 +1,6 @@
 import type { Definition, PartUpdate } from '../definition.js';
 import { increment } from '../exact-json.js';
-import { cloneJson, equalButEmptyLists, equalJson } from '../json.js';
+import { cloneJson, equalButEmptyLists, equalJson, setMember } from '../json.js';
 import type { Draft, KubernetesObject } from '../objects.js';
 import { zeroStruct } from '../schema/decode.js';
 import { modelSchema } from '../schema/schema.js';
@@ -119,9 +119,9 @@ function keepSystemMeta(object: AnyObject, old: KubernetesObject): void {
 
 /** Restores a field to its old value, or deletes it if it was absent. */
 function keep(target: object, old: object, name: string): void {
-  const value: unknown = Reflect.get(old, name);
+  const value: unknown = Object.hasOwn(old, name) ? Reflect.get(old, name) : undefined;
   if (value === undefined) Reflect.deleteProperty(target, name);
-  else Reflect.set(target, name, cloneJson(value));
+  else setMember(target as Record<string, unknown>, name, cloneJson(value)); // every API object is a record
 }
 
 function withoutMeta(object: object): object {

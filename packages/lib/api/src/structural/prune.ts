@@ -9,14 +9,29 @@ import { additionalSchema, childPath, metaMembers, propertySchema, type Structur
 export function pruneObject(value: Record<string, unknown>, schema: StructuralSchema): readonly string[] {
   const unknown: string[] = [];
   prune(value, asResource(schema), '', unknown);
-  return unknown.sort();
+  return reportedPaths(unknown).sort();
 }
 
 /** Like `pruneObject`, for a value that is not a whole resource, such as a default. */
 export function pruneValue(value: unknown, schema: StructuralSchema): readonly string[] {
   const unknown: string[] = [];
   prune(value, schema, '', unknown);
-  return unknown.sort();
+  return reportedPaths(unknown).sort();
+}
+
+const reportedCharactersMax = 1024 * 1024;
+
+/**
+ * Returns the first paths, up to a total length. Paths share their prefixes in memory until they
+ * are compared or printed; many fields below a long map key would then take gigabytes.
+ */
+export function reportedPaths(paths: readonly string[]): string[] {
+  let characters = 0;
+  return paths.filter((path) => {
+    const fits = characters < reportedCharactersMax;
+    characters += path.length;
+    return fits;
+  });
 }
 
 /**

@@ -39,7 +39,11 @@ export const scale = handler({
     if (request.contentType === applyPatchType) return applyScale(context, definition, request);
     const type = patchType(request.contentType, definition);
     return write(context, definition, request, (old) =>
-      patchScale(definition, old, (current) => patched(scaleDefinition, type, current, request)),
+      patchScale(definition, old, (current) => {
+        const result = patched(scaleDefinition, type, current, request);
+        fitToTarget(result, definition, request);
+        return result;
+      }),
     );
   },
 });
