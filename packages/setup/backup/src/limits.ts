@@ -1,12 +1,15 @@
 /** The size of an archive member. One is held in memory while it is written. */
 export const partBytes = 16 * 2 ** 20;
-/** One request of a volume upload, which must arrive within the API server's 60 s. */
+/** The size of each request of a volume upload, small enough to finish within the API server's 60 s timeout. */
 export const uploadChunkBytes = 2 * 2 ** 20;
 export const fileReadBytes = 2 ** 20;
 export const pageItems = 100;
-/** One transaction of an import, within etcd's default limits of 128 operations and 1.5 MiB. */
+/** The size limits of one store transaction during a restore, within etcd's defaults of 128 operations and 1.5 MiB. */
 export const importBatch = { keys: 100, bytes: 512 * 1_024 } as const;
-/** A kubelet sends heartbeats, so this much silence means that it is lost. */
+/**
+ * A volume download fails after this long without data. The kubelet sends heartbeats, so such a gap means
+ * that it is unreachable.
+ */
 export const nodeSilenceMs = 60_000;
 export const discoveryTimeoutMs = 60_000;
 export const nodePollMs = 2_000;

@@ -1,6 +1,6 @@
 /** Receives the messages of a long operation. */
 export interface Reporter {
-  /** Called very often; the receiver limits the rate. */
+  /** Reports progress. It is called very often, so implementations must limit their output rate. */
   progress(text: string): void;
   step(text: string): void;
   warn(text: string): void;

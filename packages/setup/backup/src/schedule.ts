@@ -10,8 +10,9 @@ import type { RepositorySettings } from './locations/repository-settings.js';
 import type { Reporter } from './reporter.js';
 
 /**
- * Kept in the state directory. In the API, it would let a writer of Secrets send the CA keys
- * elsewhere, and a restored copy of the cluster would delete the original's backups.
+ * The settings of scheduled backups, stored in the state directory. If they were in the API, anyone who can
+ * write Secrets could redirect backups with the CA keys, and a restored copy of the cluster would delete the
+ * original's backups.
  */
 interface Schedule {
   readonly repository: RepositorySettings;
@@ -43,7 +44,7 @@ export async function removeSchedule({ state, client, host }: ControlPlane): Pro
   }
 }
 
-/** Creates a backup, applies the retention, and records the result for `status` and `why`. */
+/** Creates a backup, deletes old ones, and records the result for `flotilla status` and `flotilla why`. */
 export async function runScheduledBackup(plane: ControlPlane, reporter: Reporter): Promise<void> {
   const { clock } = plane.client;
   const files = backupFiles(plane.state);
@@ -52,9 +53,10 @@ export async function runScheduledBackup(plane: ControlPlane, reporter: Reporter
     const { repository: settings, everyMs, keep }: Schedule = JSON.parse(readFileSync(files.schedule, 'utf8'));
     const startMs = clock.wallMs();
     const retryMs = Math.min(everyMs, scheduleRetryMs);
-    postpone(retryMs); // first, so that a crashing backup does not pause pods again and again
+    postpone(retryMs); // Postpone the next run before starting, so that a crashing backup does not pause pods again and again.
     const repository = new Repository(settings);
-    await repository.list(); // unlike `ensure`, fails if the repository has vanished, as with an unmounted disk
+    // Fail if the repository is gone, as with an unmounted disk, instead of creating a new one with `ensure`.
+    await repository.list();
     const { manifest } = await createBackup(plane, repository, reporter).finally(() => postpone(retryMs));
     if (!existsSync(files.schedule)) return; // the schedule was removed during the backup
     const tookMs = clock.wallMs() - startMs;

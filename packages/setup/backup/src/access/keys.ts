@@ -11,7 +11,10 @@ export const encryptionConfigName = 'encryption-config.yaml';
 const pairOf = (name: string) => [`${name}.key`, `${name}.crt`];
 /** The key pairs that a backup must contain, because kubeconfigs and service account tokens depend on them. */
 const requiredPairs = [pairOf(certificateNames.ca), ['sa.key', 'sa.pub']];
-/** A new cluster can replace these CAs. Compose's control planes lack their keys. */
+/**
+ * The store and front proxy CAs are backed up only if present. A restored cluster can generate new ones, and
+ * Docker Compose control planes lack their keys.
+ */
 const optionalPairs = [pairOf(certificateNames.storeCa), pairOf(certificateNames.frontProxyCa)];
 
 /** Reads the keys from which all other credentials can be issued again. */
@@ -28,8 +31,9 @@ export function readKeys(pki: string, encryptionConfig: string | undefined): Key
 }
 
 /**
- * Writes the pairs that `pki` lacks, such as all but the store CA of existing store hosts.
- * @throws ConfigError before any write, if it has the keys of another cluster
+ * Writes a backup's key pairs into the `pki` directory, and keeps those that exist, such as the CA of
+ * existing store hosts.
+ * @throws ConfigError before any write, if the directory has the keys of another cluster
  */
 export function writeKeys(pki: string, keys: Keys): void {
   for (const [name = ''] of requiredPairs) {
@@ -37,7 +41,7 @@ export function writeKeys(pki: string, keys: Keys): void {
     if (existsSync(path) && readFileSync(path, 'utf8') !== keys[name])
       throw new ConfigError(`${path} belongs to another cluster; restore into an empty directory`);
   }
-  // A Compose host has read-only credentials, which were issued from these keys.
+  // Write nothing if credentials were already issued from these keys, as on a Docker Compose host, where they are read-only.
   if ([kubeconfigNames.admin, 'sa.key'].every((name) => existsSync(join(pki, name)))) return;
   for (const files of [...requiredPairs, ...optionalPairs, [encryptionConfigName]]) {
     if (existsSync(join(pki, files.at(-1) ?? ''))) continue;

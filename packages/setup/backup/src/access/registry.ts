@@ -4,12 +4,12 @@ import { type KeyValueStore, prefixEnd } from '@flotilla/store-client';
 import { pageItems } from '../limits.js';
 
 export interface Entry {
-  /** Without the API server's prefix: `pods/default/web`. */
+  /** The store key without the API server's prefix, such as `pods/default/web`. */
   readonly key: string;
   readonly value: Buffer;
 }
 
-/** A line of the section `store.jsonl`. */
+/** One store key and its value, as a line of `store.jsonl` in the backup archive. */
 export interface SavedEntry {
   readonly key: string;
   readonly base64: string;
@@ -18,13 +18,14 @@ export interface SavedEntry {
 /** @throws ConfigError if the value is encrypted */
 export function decodeEntry<T extends KubernetesObject>({ key, value }: Entry): Persisted<T> {
   const text = value.toString();
-  if (text.startsWith('{')) return parseJson(text) as Persisted<T>; // the key determines the type
+  // The cast is safe, because the resource in the key determines the object's type.
+  if (text.startsWith('{')) return parseJson(text) as Persisted<T>;
   throw new ConfigError(
     `${key} is encrypted at rest, so a restore could not move it to new nodes; exclude its resource in --encryption-provider-config`,
   );
 }
 
-/** The API servers' keys in the store. */
+/** Reads and writes API objects directly in the store, bypassing the API server. */
 export class Registry {
   readonly store: KeyValueStore;
   readonly #prefix: string;
@@ -43,7 +44,10 @@ export class Registry {
     return this.store.range({ key, rangeEnd: prefixEnd(key), countOnly: true });
   }
 
-  /** Skips keys with a lease: events, and the addresses of API servers. */
+  /**
+   * Yields the store entries under a prefix at one revision. Skips keys with a lease: events, and the
+   * addresses of API servers.
+   */
   async *entries(prefix: string, revision: number): AsyncGenerator<Entry> {
     const rangeEnd = prefixEnd(this.fullKey(prefix));
     for (let start = this.fullKey(prefix); ; ) {

@@ -33,7 +33,9 @@ export class ArchiveWriter {
         if (used === 0) await this.#writePart(section, fullParts++, partBytes);
       }
     }
-    await this.#writePart(section, fullParts, used); // a short part, even an empty one, ends the section
+    // Always write a last part, even an empty one: a part shorter than `partBytes` marks the end of the
+    // section.
+    await this.#writePart(section, fullParts, used);
     const summary = { bytes: fullParts * partBytes + used, sha256: hash.digest('hex') };
     this.#index[section] = summary;
     return summary;

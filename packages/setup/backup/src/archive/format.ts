@@ -1,6 +1,6 @@
 import type { BackupVolume } from '@flotilla/api';
 
-/** The package's README describes the format. */
+/** The version of the backup archive format, which this package's README describes. */
 export const formatVersion = 1;
 export const blockBytes = 512;
 
@@ -20,7 +20,7 @@ export interface SavedVolume extends BackupVolume {
 
 interface SavedNode {
   readonly name: string;
-  /** The keys of the taints that keep pods away. */
+  /** The keys of the node's `NoSchedule` and `NoExecute` taints. */
   readonly taints: readonly string[];
 }
 

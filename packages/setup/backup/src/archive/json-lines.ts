@@ -5,7 +5,7 @@ export function jsonLine(value: object): Buffer {
   return Buffer.from(`${jsonText(value)}\n`);
 }
 
-/** Reads an extracted section, whose name determines `T`. */
+/** Parses a JSON Lines file extracted from a backup. The lines are not validated against `T`. */
 export async function* readJsonLines<T>(path: string): AsyncGenerator<T> {
   let rest = '';
   for await (const text of createReadStream(path, 'utf8')) {

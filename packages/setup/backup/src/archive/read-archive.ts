@@ -77,7 +77,7 @@ function parseManifest(text: string): Manifest {
     throw new ConfigError(
       `the backup has format ${version}, but this release reads format ${formatVersion}; use the release that created it`,
     );
-  // Section names become file names.
+  // Accept only the expected section names, because they become file names on extraction.
   const hasLists = [namespaces, nodes, volumes, warnings].every(Array.isArray);
   if (!hasLists || volumes.some((volume, position) => volume?.section !== sections.volume(position)))
     throw damaged('its manifest is invalid');

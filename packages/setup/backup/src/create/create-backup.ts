@@ -12,7 +12,7 @@ import { downloadVolumes } from './download-volumes.js';
 import { exportObjects } from './export-objects.js';
 import { planVolumes } from './plan-volumes.js';
 
-/** Saves the keys, the store at one revision, and the volumes that existed at that revision. */
+/** Backs up the cluster's CA and signing keys, the store at one revision, and the volumes that existed at that revision. */
 export async function createBackup(plane: ControlPlane, destination: Destination, reporter: Reporter): Promise<Contents> {
   const { state, saved, client, registry } = plane;
   const encryptionConfig = encryptionConfigOf(saved);
@@ -52,7 +52,8 @@ export async function createBackup(plane: ControlPlane, destination: Destination
 
 async function* exportStore(registry: Registry, revision: number): AsyncGenerator<Buffer> {
   for await (const entry of registry.entries('', revision)) {
-    if (entry.key.startsWith('pods/')) decodeEntry(entry); // fails now, rather than during a restore
+    // A restore must decode pods, so fail the backup now if one is encrypted at rest.
+    if (entry.key.startsWith('pods/')) decodeEntry(entry);
     yield jsonLine({ key: entry.key, base64: entry.value.toString('base64') } satisfies SavedEntry);
   }
 }

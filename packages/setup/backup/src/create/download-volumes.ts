@@ -41,7 +41,8 @@ async function* dataUntil(reader: ByteReader, lastType: number): AsyncGenerator<
     if (type === lastType) return;
     if (type === volumeFrames.error) {
       const message = await reader.read(Math.min(bytes, errorTextMax));
-      throw new Error(message.toString().replace(/\p{Cc}+/gu, ' ')); // the message can contain a hook's output
+      // Replace control characters, because the message can contain a backup hook's output.
+      throw new Error(message.toString().replace(/\p{Cc}+/gu, ' '));
     }
     if (type === volumeFrames.data) yield* reader.stream(bytes);
     else if (type !== volumeFrames.heartbeat) throw new Error(`the kubelet sent an unexpected frame of type ${type}`);

@@ -21,7 +21,7 @@ export async function* exportObjects(client: ApiClient, reporter: Reporter): Asy
         next = metadata.continue;
       } while (next);
     } catch (error) {
-      // One broken conversion webhook must not prevent all backups.
+      // Tolerate a failure to list a custom resource, so that one broken conversion webhook does not prevent all backups.
       if (!(error instanceof StatusError && type.group.includes('.'))) throw error;
       warn(`${type.plural}.${type.group}`, error);
     }

@@ -12,7 +12,7 @@ import type { ApiClient } from '@flotilla/client';
 import { isReady, kubeletPath, volumeTitle } from '../access/nodes.js';
 import { type SavedVolume, sections } from '../archive/format.js';
 
-/** Volumes of one node that are copied in one pause. */
+/** Volumes of one node that are copied together while the pods that use them are paused. */
 export interface CopyGroup {
   readonly node: string;
   readonly volumes: readonly SavedVolume[];
@@ -59,7 +59,7 @@ function holdsData({ spec, status }: Volume): boolean {
 }
 
 function referenceTo({ metadata, spec, status }: Volume): BackupVolume {
-  // The claim name of a released volume may belong to a new claim.
+  // Omit the claim of a Released volume, because a new PVC may have taken its name.
   if (spec?.claimRef === undefined || status?.phase === 'Released') return { name: metadata.name };
   const { namespace = '', name = '' } = spec.claimRef;
   return { name: metadata.name, claim: { namespace, name } };
@@ -86,7 +86,10 @@ async function askNode(client: Pick<ApiClient, 'request'>, node: string, volumes
   }
 }
 
-/** @throws ConfigError for a volume of Flotilla's provisioner, which no backup may lack */
+/**
+ * Returns the warning for a volume whose data the backup omits.
+ * @throws ConfigError for a volume of Flotilla's local provisioner, which every backup must include
+ */
 function omissionWarning(volume: Volume): string {
   const title = volumeTitle(referenceTo(volume));
   if (volume.metadata.annotations?.['pv.kubernetes.io/provisioned-by'] === 'flotilla.local/folder')

@@ -33,7 +33,7 @@ test('a repository needs a password, and S3 an explicit endpoint and credentials
     assert.throws(() => repositorySettings(location, undefined, environment), /must be a directory or s3/);
 });
 
-// Each call of restic derives a key, which takes half a second of CPU time.
+// This test is slow, because each restic call spends half a second of CPU time on key derivation.
 test(
   "retention ignores interrupted backups and other clusters' backups",
   requires(longRun, releaseRun, program('restic')),
@@ -47,7 +47,8 @@ test(
     await repository.save(writing('old'), 'own');
     await repository.save(writing('new'), 'own');
     await assert.rejects(repository.save(failing, 'own'), /node lost/);
-    restic('backup', '--stdin', '--host=own', '--tag=flotilla-partial'); // as a killed command leaves it
+    // Create the partial snapshot that a killed backup would leave.
+    restic('backup', '--stdin', '--host=own', '--tag=flotilla-partial');
     await repository.retain('own', 1);
     const contents: string[] = [];
     for (const { id } of await repository.list()) contents.push(await text(repository.read(id)));

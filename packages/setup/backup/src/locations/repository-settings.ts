@@ -21,7 +21,8 @@ export function repositorySettings(
   if (!password)
     throw new ConfigError('the repository needs a password; pass a non-empty --password-file, or set RESTIC_PASSWORD');
   if (!isS3) return { RESTIC_REPOSITORY: resolve(location), RESTIC_PASSWORD: password };
-  // Without credentials, restic would query the cloud's metadata service, which pods can usually reach too.
+  // Require explicit S3 credentials. Otherwise restic would get them from the cloud's metadata service, which
+  // pods can usually reach too.
   if (requiredForS3.some((name) => !environment[name]))
     throw new ConfigError(`S3 needs credentials; set ${requiredForS3.join(' and ')}`);
   const forS3 = [...requiredForS3, ...optionalForS3].flatMap((name) => (environment[name] ? [[name, environment[name]]] : []));

@@ -9,17 +9,17 @@ import type { RepositorySettings } from './repository-settings.js';
 interface Snapshot {
   readonly id: string;
   readonly time: string;
-  /** The cluster's ID. */
+  /** restic's hostname field, in which Flotilla stores the cluster's ID. */
   readonly hostname: string;
 }
 
 const fileName = 'flotilla-backup.tar';
 /**
- * restic takes the end of its input for success, even if the writer was killed. So a snapshot counts
- * as a backup only after it has been retagged.
+ * Snapshots are tagged `partial` first, and count as backups only once retagged `complete`, because restic
+ * treats EOF as success even if the writer was killed.
  */
 const tags = { partial: 'flotilla-partial', complete: 'flotilla' } as const;
-/** restic retries an unreachable server for 15 minutes. */
+/** The timeout for opening the repository. Without it, restic retries an unreachable server for 15 minutes. */
 const openTimeoutMs = 60_000;
 
 /** A restic repository, which provides encryption, deduplication and S3. Requires restic 0.14. */
@@ -36,12 +36,13 @@ export class Repository implements Destination {
       await this.#open();
     } catch (error) {
       if (!errorMessage(error).includes('Is there a repository')) throw error;
-      await this.#run(['init'], openTimeoutMs); // never overwrites a repository
+      await this.#run(['init'], openTimeoutMs); // This is safe, because `restic init` never overwrites an existing repository.
     }
   }
 
   async save<T>(write: (sink: Sink) => Promise<T>, clusterId: string): Promise<T> {
-    await this.#run(['unlock']); // only stale locks, as a killed backup leaves
+    // Remove the locks that a killed backup left. `restic unlock` keeps those that are still in use.
+    await this.#run(['unlock']);
     const labels = [`--stdin-filename=${fileName}`, `--host=${clusterId}`, `--tag=${tags.partial}`];
     const restic = this.#start(['backup', '--stdin', '--json', '--quiet', ...labels]);
     const output = text(restic.stdout);
@@ -69,7 +70,10 @@ export class Repository implements Destination {
     return this.#snapshots(`--tag=${tags.complete}`);
   }
 
-  /** @param name `latest`, or the start of an ID */
+  /**
+   * Streams a backup from the repository.
+   * @param name `latest`, or a prefix of a snapshot ID
+   */
   async *read(name: string): AsyncGenerator<Buffer> {
     const matching = (await this.list()).filter(({ id }) => name === 'latest' || id.startsWith(name));
     const snapshot = matching.at(-1);
@@ -116,7 +120,7 @@ export class Repository implements Destination {
     child.stderr.setEncoding('utf8').on('data', (more: string) => {
       stderr = (stderr + more).slice(-errorTextMax);
     });
-    child.stdin.on('error', () => {}); // `succeeded` reports why restic failed
+    child.stdin.on('error', () => {}); // Ignore write errors, because `succeeded()` reports why restic failed.
     const failure = new Promise<string | undefined>((resolve) => {
       child.once('error', (error) => resolve(`${error.message}; install it, for example with "apt install restic"`));
       child.once('close', (code, signal) => resolve(code === 0 ? undefined : stderr.trim() || `it ended with ${signal ?? code}`));

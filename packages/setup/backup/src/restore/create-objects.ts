@@ -8,7 +8,7 @@ import { creatable, isKind, serviceFallbacks } from './namespace-objects.js';
 export interface Item {
   readonly saved: Persisted;
   readonly resource: ResourceClient<KubernetesObject>;
-  /** The object of that name in the running cluster. */
+  /** The object in the running cluster that has the backed-up object's name, if any. */
   readonly existing: Persisted | undefined;
 }
 
@@ -56,7 +56,8 @@ export async function createObjects(items: readonly Item[], reporter: Reporter):
       uids.set(item.saved.metadata.uid, (await create(item, reporter)).metadata.uid);
     } catch (error) {
       reject(item.saved, error);
-      // A StatefulSet would replace a missing claim with an empty one.
+      // Stop if a Namespace or PVC is rejected, because a StatefulSet restored later would replace a missing
+      // PVC with an empty one.
       if (['Namespace', 'PersistentVolumeClaim'].includes(item.saved.kind)) return rejections;
     }
   }
@@ -79,7 +80,7 @@ async function create({ saved, resource }: Item, reporter: Reporter): Promise<Pe
     try {
       return await resource.create(object);
     } catch (error) {
-      // A controller creates the default ServiceAccount, but without its imagePullSecrets.
+      // A controller may have created the default ServiceAccount first, without the saved imagePullSecrets, so update it.
       if (hasReason(error, 'AlreadyExists') && saved.kind === 'ServiceAccount')
         return resource.patch(name, object, { namespace, type: 'merge' });
       const fallback = hasReason(error, 'Invalid') ? fallbacks.shift() : undefined;

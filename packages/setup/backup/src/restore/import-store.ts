@@ -11,7 +11,7 @@ import { pendingVolume } from './placement.js';
 import { isFinished, isRecreated, unscheduled } from './pods.js';
 import { checkPreparedRestore, loadPlan } from './prepare-restore.js';
 
-/** Keys that describe the old machines. The new ones write their own. */
+/** Store keys that describe the old cluster's machines. They are not restored, because the new machines write their own. */
 const machineKeys = [
   /^(?:minions|csinodes|volumeattachments)\//,
   /^leases\/(?:kube-node-lease|kube-system)\//,
@@ -69,7 +69,7 @@ function restoredValue(entry: Entry, volumeKeys: ReadonlySet<string>): Buffer | 
     return Buffer.from(jsonText(pendingVolume(decodeEntry<PersistentVolume>(entry), 'Waiting for its turn.')));
   if (!entry.key.startsWith('pods/')) return entry.value;
   const pod = decodeEntry<Pod>(entry);
-  if (isFinished(pod)) return entry.value; // its Job may not have counted it yet
+  if (isFinished(pod)) return entry.value; // Keep a finished pod, because its Job may not have counted it yet.
   if (isRecreated(pod) || pod.metadata.deletionTimestamp !== undefined) return undefined;
   return Buffer.from(jsonText(unscheduled(pod)));
 }

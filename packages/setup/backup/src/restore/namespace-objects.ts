@@ -2,8 +2,9 @@ import type { Job, KubernetesObject, Persisted, PersistentVolumeClaim, Pod, Secr
 import { isFinished, isRecreated, unscheduled } from './pods.js';
 
 /**
- * Dependencies come first, and dependents before the owners that would otherwise create them anew.
- * `*` stands for all other kinds. A quota rejects requests until its usage is computed.
+ * The order in which kinds are restored; `*` stands for all others. Dependencies come first, and owned
+ * objects precede the owners that would otherwise recreate them. ResourceQuotas come late, because a quota
+ * rejects requests until its usage is computed.
  */
 const creationOrder = [
   'Namespace',

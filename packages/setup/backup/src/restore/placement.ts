@@ -49,7 +49,7 @@ export function assignNodes(
   return map;
 }
 
-/** Makes a volume match no node, so that its pods wait for the data. */
+/** Gives a PV a node affinity that matches no node, so that its pods stay Pending until its data is restored. */
 export function pendingVolume(volume: PersistentVolume, reason: string): PersistentVolume {
   const annotations = { ...volume.metadata.annotations, [backupAnnotations.restorePending]: reason };
   return {

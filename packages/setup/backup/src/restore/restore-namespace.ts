@@ -18,7 +18,7 @@ import { uploadVolume } from './upload-volume.js';
 
 interface Options {
   readonly namespace: string;
-  /** The values of `--node`. */
+  /** The `OLD=NEW` values of `--node`, which send an old node's volumes to a new node. */
   readonly nodePairs: readonly string[];
   readonly reporter: Reporter;
 }
@@ -42,7 +42,8 @@ export function restoreNamespace(
   options: Options,
 ): Promise<void> {
   const { namespace, nodePairs } = options;
-  const directory = mkdtempSync(join(state.root, 'restore-namespace-')); // /tmp may be in memory
+  // Extract into the state directory, because /tmp may be backed by memory.
+  const directory = mkdtempSync(join(state.root, 'restore-namespace-'));
   return withTemporary(directory, async () => {
     const contents = await readArchive(source, {
       directory,

@@ -15,7 +15,7 @@ import { uploadVolume } from './upload-volume.js';
 /** Copies the volumes of a prepared backup to nodes as they join, and then deletes the backup. */
 export async function restoreVolumes(plane: ControlPlane, reporter: Reporter): Promise<void> {
   const plan = loadPlan(plane.state);
-  // With Compose, every control plane has the backup.
+  // Only the first control plane uploads the volumes, because with Docker Compose every control plane has the backup.
   if (plan !== undefined && plane.host === plane.saved.cluster.controlPlanes[0]?.name) await deliverAll(plane, plan, reporter);
   rmSync(backupFiles(plane.state).restore, { recursive: true, force: true });
 }
@@ -69,7 +69,8 @@ async function deliver(
   const { sha256 } = defined(index[section], section);
   await setReason(plane, volume, `Copying to node ${node.metadata.name}.`);
   const path = await uploadVolume(plane.client, { node: node.metadata.name, name, file, sha256 }, reporter);
-  // The API rejects changes to a volume's path and node, and a webhook may be waiting for this volume.
+  // Write directly to the store: the API rejects changes to a PV's path and node affinity, and an admission
+  // webhook may itself be waiting for this volume.
   await plane.registry.update<PersistentVolume>(`persistentvolumes/${name}`, (stored) => placedVolume(stored, node, path));
   rmSync(file, { force: true });
   reporter.step(`Restored volume ${volumeTitle(volume)} to ${node.metadata.name}`);

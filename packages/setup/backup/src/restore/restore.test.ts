@@ -23,7 +23,7 @@ async function prepared(t: TestContext, backup: Buffer): Promise<StateDir> {
   return state;
 }
 
-test('changes nothing for a truncated backup, an unknown node, foreign keys or an existing cluster', async (t) => {
+test('a restore changes nothing if the backup is truncated, a node is unknown, or the directory has other keys or a cluster', async (t) => {
   const state = new StateDir(temporaryDirectory(t));
   const backup = await sampleBackup();
   await assert.rejects(prepareRestore(state, streamOf(backup.subarray(0, -1)), []), /incomplete/);
@@ -35,7 +35,7 @@ test('changes nothing for a truncated backup, an unknown node, foreign keys or a
   assert.deepEqual(readdirSync(state.root, { recursive: true }).sort(), ['cluster.json', 'pki', 'pki/ca.key']);
 });
 
-test('a prepared backup needs the same Service CIDR and its encryption keys, and cannot join', async (t) => {
+test('an unpacked backup requires the original Service CIDR and an encryption configuration, and blocks joining another cluster', async (t) => {
   const state = await prepared(t, await sampleBackup({ manifest: { encryptedAtRest: true } }));
   assert.deepEqual(readdirSync(state.root), ['pki', 'restore']);
   assert.throws(() => checkPreparedRestore(state, { cluster: { serviceCidr: '10.0.0.0/24' } } as never), /10\.96\.0\.0\/16/);
@@ -43,7 +43,7 @@ test('a prepared backup needs the same Service CIDR and its encryption keys, and
   assert.throws(() => refusePreparedRestore(state), /flotilla init/);
 });
 
-test('the import drops old nodes and managed pods, unschedules other pods, and holds volumes', async (t) => {
+test('restoring the store drops old Nodes and controller-owned pods, unschedules other pods, and marks PVs as awaiting their data', async (t) => {
   const ownerReferences = [{ apiVersion: 'apps/v1', controller: true }];
   const store = {
     'minions/old': {},
