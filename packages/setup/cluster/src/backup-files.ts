@@ -5,9 +5,9 @@ import type { StateDir } from './state-dir.js';
 export function backupFiles({ root }: Pick<StateDir, 'root'>) {
   const restore = join(root, 'restore');
   return {
-    /** The sections of a verified backup. Exists until all of them are restored. */
+    /** The directory into which a verified backup is unpacked. It exists until the restore is complete. */
     restore,
-    /** Exists until the store has been imported. */
+    /** The backup's store entries. The file exists until they have been imported. */
     storeToImport: join(restore, 'store.jsonl'),
     schedule: join(root, 'backup-schedule.json'),
     /** The time of the next scheduled backup, in RFC 3339. */

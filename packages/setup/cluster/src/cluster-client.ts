@@ -10,7 +10,7 @@ export async function openCluster(options: Readonly<Record<string, unknown>>): P
   const state = new StateDir(String(options['stateDir']));
   const saved = options['kubeconfig'] === undefined ? loadIfOurs(state) : undefined;
   const connection = await loadKubeconfig(String(options['kubeconfig'] ?? defaultKubeconfig(state, saved)));
-  // On a control plane, commands work while the cluster's endpoint is down.
+  // On a control plane, add its own API server as a fallback, so that commands work while the control plane endpoint is down.
   const own = saved?.machine?.controlPlane === true ? [apiUrl(saved.cluster)] : [];
   return new ApiClient({
     connection: { ...connection, servers: [...new Set([...connection.servers, ...own])] },

@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { ignoreCodes } from '@flotilla/base';
 
-/** The process has exited, or `hidepid` hides it because its PID now belongs to another user. */
+/**
+ * Ignores the /proc errors that mean a process is gone: it has exited, or `hidepid` hides its PID, which now
+ * belongs to another user.
+ */
 const ignoreGone = ignoreCodes('ENOENT', 'ESRCH', 'EACCES', 'EPERM');
 
 /** Identifies a process even if its PID is reused. */
@@ -9,9 +12,7 @@ export interface ProcessIdentity {
   readonly pid: number;
   /** Clock ticks after boot at which it started (proc(5), field 22 of /proc/pid/stat). */
   readonly startTicks: number;
-  /**
-   * PID and start time can recur after a reboot, such as a power cut. Absent in older pid files.
-   */
+  /** The kernel's boot ID, because the same PID and start time can recur after a reboot. Absent in older pid files. */
   readonly bootId?: string;
 }
 
@@ -42,7 +43,8 @@ export function parseIdentity(stat: string): ProcessIdentity | undefined {
  */
 export function readIdentity(file: string): ProcessIdentity | undefined {
   try {
-    return JSON.parse(readFileSync(file, 'utf8')) as ProcessIdentity; // only this package writes the file
+    // The cast is safe, because only this package writes the pid file.
+    return JSON.parse(readFileSync(file, 'utf8')) as ProcessIdentity;
   } catch (error) {
     return error instanceof SyntaxError ? undefined : ignoreCodes('ENOENT', 'ENOTDIR')(error);
   }

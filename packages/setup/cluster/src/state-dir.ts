@@ -17,31 +17,31 @@ const supervisorSocket = 'supervisor.sock';
 export interface SavedCluster {
   readonly cluster: Cluster;
   readonly specs: readonly ProcessSpec[];
-  /** Set by `init` and `join`. */
+  /** This machine's role and settings, if `flotilla init` or `flotilla join` set it up. */
   readonly machine?: Machine;
-  /** Set by `init-store`, instead of `machine`. */
+  /** The settings of a host that runs only a store member. `flotilla init-store` sets it instead of `machine`. */
   readonly storeHost?: StoreHost;
-  /** Set by `host`: the name of this host. */
+  /** The name of this host, if it was started with `flotilla host`. */
   readonly host?: string;
-  /** Set by `up`. Absent in the state directories of older versions. */
+  /** The flags and state that `flotilla up` saved. Absent in the state directories of older versions. */
   readonly up?: UpRecord;
 }
 
 /** The flags and state that `up` saves besides the topology. */
 interface UpRecord {
-  /** Undefined if an older version created the cluster. */
+  /** True if `--bare` disabled the example application. Undefined if an older version created the cluster. */
   readonly bare?: boolean | undefined;
   readonly extraArgs: ExtraArgs;
   /** Nodes that no longer run, and that may still be in the API. */
   readonly removedNodes?: readonly string[];
 }
 
-/** Whether `init`, `join` or `init-store` created it, as opposed to `up`. */
+/** Whether `flotilla init`, `join` or `init-store` created the saved cluster, as opposed to `flotilla up`. */
 export function isMachine(saved: SavedCluster | undefined): boolean {
   return saved?.machine !== undefined || saved?.storeHost !== undefined;
 }
 
-/** Nodes and store hosts have no administrator's kubeconfig. */
+/** Whether this host has the administrator's kubeconfig. Worker nodes and store-only hosts do not. */
 export function hasAdminKubeconfig({ cluster, host, machine, storeHost }: SavedCluster): boolean {
   if (host !== undefined) return cluster.controlPlanes.some(({ name }) => name === host);
   return storeHost === undefined && machine?.controlPlane !== false;
@@ -108,17 +108,17 @@ export class StateDir {
     return `flotilla-${process.getuid?.() ?? 0}-${createHash('sha256').update(this.root).digest('hex').slice(0, 12)}`;
   }
 
-  /** The socket of the egress proxy from namespace hosts to this machine's network. */
+  /** The socket of the egress proxy through which hosts simulated in Linux namespaces reach this machine's network. */
   get wayOut(): string {
     return join(this.sockets, 'way-out.sock');
   }
 
-  /** The socket that forwards from namespace hosts to the trace collector. */
+  /** The socket through which hosts simulated in Linux namespaces reach the trace collector. */
   get collectorSocket(): string {
     return join(this.sockets, 'collector.sock');
   }
 
-  /** The directory with the state of the namespace hosts. */
+  /** The directory with the state of the hosts that a local cluster simulates in Linux namespaces. */
   get hosts(): string {
     return join(this.root, 'hosts');
   }
@@ -127,7 +127,7 @@ export class StateDir {
     return join(this.root, 'resolv.conf');
   }
 
-  /** Exists once `up` has finished starting the running cluster. */
+  /** A marker file that exists once `flotilla up` has finished starting the running cluster. */
   get upFinished(): string {
     return join(this.pids, 'up-finished');
   }
@@ -147,7 +147,7 @@ export class StateDir {
     return { ...saved, specs };
   }
 
-  /** Where the cluster was last started, if that was under another path. */
+  /** The state directory's previous location, if it was moved or copied since the cluster last started. */
   get origin(): StateDir | undefined {
     return this.#originOf(this.#read());
   }
@@ -165,7 +165,8 @@ export class StateDir {
 
   #read(): SavedCluster | undefined {
     try {
-      const saved = JSON.parse(readFileSync(this.#saved, 'utf8')) as SavedCluster | null; // checked below
+      // The cast is safe, because the file's shape is checked below.
+      const saved = JSON.parse(readFileSync(this.#saved, 'utf8')) as SavedCluster | null;
       if (saved?.cluster instanceof Object && Array.isArray(saved.specs) && saved.specs.every((spec) => spec instanceof Object))
         return saved;
     } catch (error) {
@@ -177,14 +178,17 @@ export class StateDir {
     );
   }
 
-  /** A kubelet's root directory is always `<state directory>/data/<name>`. */
+  /**
+   * Finds the state directory's previous location from a saved kubelet root directory, which is always
+   * `<state directory>/data/<name>`. Undefined if it has not moved.
+   */
   #originOf(saved: SavedCluster | undefined): StateDir | undefined {
     const kubeletRoot = saved?.specs.find(({ podsRootDir }) => podsRootDir !== undefined)?.podsRootDir;
     const root = kubeletRoot === undefined ? this.root : resolve(kubeletRoot, '../..');
     return root === this.root ? undefined : new StateDir(root);
   }
 
-  /** An unchanged file is not rewritten, so that a host can restart on a full disk. */
+  /** Saves the cluster's configuration. An unchanged file is not rewritten, so that a host can restart on a full disk. */
   save(saved: SavedCluster): void {
     const text = `${JSON.stringify(saved, null, 2)}\n`;
     if (existsSync(this.#saved) && readFileSync(this.#saved, 'utf8') === text) return;

@@ -41,7 +41,10 @@ async function start(t: TestContext, saved: Pick<SavedCluster, 'cluster' | 'mach
     await api.stop();
   });
   const connect = () => new ApiClient({ connection: { servers: [api.url] }, clock, random: systemRandom, log: silentLogger });
-  /** @returns what this manager's probes find, by address; `ready` unless set */
+  /**
+   * Starts an add-on manager with fake health probes.
+   * @returns a map in which the test sets each address's probe result; the default is `ready`
+   */
   const addManager = () => {
     const health = new Map<string, Health>();
     const probe = async (_: unknown, { address }: { readonly address: string }) => health.get(address) ?? 'ready';
@@ -68,7 +71,7 @@ function slice(name: string, addresses: readonly string[], metadata: object): En
   };
 }
 
-test("an older release's EndpointSlices and Endpoints follow probes; an idle manager sends no requests", async (t) => {
+test('add-on EndpointSlices and Endpoints track health probes, even if an older release created them; no requests are sent while idle', async (t) => {
   const { api, client, slices, addManager, becomes, create } = await start(t);
   await create(slice('metrics-server', [first], { labels: { 'kubernetes.io/service-name': 'metrics-server' } }));
   const health = addManager();
@@ -91,7 +94,7 @@ test("an older release's EndpointSlices and Endpoints follow probes; an idle man
   });
 });
 
-test('a starting process serves only while no other is ready; the last endpoints stay if all probes time out', async (t) => {
+test('a starting add-on process gets traffic only while no other is ready; the last endpoints stay if all probes time out', async (t) => {
   const { addManager, becomes, ready } = await start(t);
   const health = addManager().set(first, 'starting');
   await becomes([second]);
@@ -122,7 +125,7 @@ test('probe results from a quorum outage remove no endpoint after quorum returns
   assert.equal(sliceWrites(), before);
 });
 
-test('managers that disagree about a host do not keep overwriting each other', async (t) => {
+test("add-on managers that disagree about a host's health do not keep overwriting its endpoint", async (t) => {
   const { addManager, becomes, sliceWrites } = await start(t);
   const health = addManager();
   addManager();
@@ -168,7 +171,7 @@ test('restores deleted objects, but not the StorageClass if the administrator ha
   );
 });
 
-test("the built-in DNS yields to the user's pods, and returns when they or the selector are gone", async (t) => {
+test("the built-in DNS endpoints are removed while kube-dns selects the user's pods, and return when the pods or the selector are gone", async (t) => {
   const { client, slices, addManager, becomes, create } = await start(t);
   addManager();
   const select = (selector: object | null) =>
@@ -194,7 +197,7 @@ test("the built-in DNS yields to the user's pods, and returns when they or the s
   await isGone('kube-dns-x');
 });
 
-test("on machines, add-ons run on the labelled Nodes and API servers' hosts, unless the cluster disables them", async (t) => {
+test('in a cluster created by init, enabled add-ons have endpoints on Nodes labelled as control planes and on API server hosts', async (t) => {
   const settings = { controlPlaneEndpoint: '10.0.0.1:6443', podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' };
   const machine: Machine = {
     host: { name: 'cp1', address: '10.0.0.1' },
@@ -223,7 +226,7 @@ test("on machines, add-ons run on the labelled Nodes and API servers' hosts, unl
   await assert.rejects(client.resource(resourceTypes.services).get('metrics-server', { namespace }), /not found/);
 });
 
-test('a stopping process serves until its endpoint is removed, but does not wait for a failing API', async (t) => {
+test('a stopping add-on process serves until its endpoint is removed, but does not wait for that if the API server fails', async (t) => {
   const { api, connect, addManager, becomes, ready } = await start(t);
   const health = addManager();
   await becomes([first, second]);

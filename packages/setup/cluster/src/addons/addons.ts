@@ -13,7 +13,7 @@ import { endpointsOf, readyAddresses, sliceOf } from './endpoint-objects.js';
 import { find, lostRace, remove, write } from './objects.js';
 
 const retry = { baseMs: 500, maxMs: 5_000 } as const;
-/** An API server that is unreachable for this many attempts, about a minute, is no longer starting. */
+/** How many failed attempts to apply the add-ons, about a minute's worth, are expected while the API server starts. */
 const quietFailures = 15;
 const dashboardManifest = 'addons/dashboard/manifests/dashboard.yaml';
 const cloudManifest = 'control-plane/cloud-controller-manager/manifests/rbac.yaml';
@@ -21,7 +21,7 @@ const cloudManifest = 'control-plane/cloud-controller-manager/manifests/rbac.yam
 /** The hosts behind each add-on's Service, by the name of the Service. */
 type AddonHosts = Readonly<Record<string, readonly Host[]>>;
 
-/** On machines, every control plane runs every add-on. */
+/** Assigns every add-on to every control plane, as in clusters created by `flotilla init` and `join`. */
 export function addonsEverywhere(controlPlanes: readonly Host[]): AddonHosts {
   return { 'kube-dns': controlPlanes, 'metrics-server': controlPlanes, gateway: controlPlanes };
 }
@@ -74,9 +74,7 @@ export async function introduceAddons(cluster: Cluster, pki: string, log: Logger
   }
 }
 
-/**
- * Creates or replaces an object. A merge patch cannot distinguish two ports with the same number.
- */
+/** Creates or replaces an object. It avoids a merge patch, which cannot distinguish two ports with the same number. */
 export async function put(client: ApiClient, object: KubernetesObject): Promise<void> {
   await retryLostRaces(async () => {
     if (isClass(object) && (await client.resource(resourceTypeOf(object)).list()).items.length > 0) return;
@@ -143,7 +141,9 @@ async function uninstall(client: ApiClient, objects: readonly KubernetesObject[]
   }
   const template = objects.find(({ kind }) => kind === 'EndpointSlice');
   const slice = template && (await find(client, template));
-  if (slice === undefined) return; // not installed, so any Service of that name is the user's
+  // Without its EndpointSlice the add-on is not installed, so a Service of that name is the user's and must
+  // stay.
+  if (slice === undefined) return;
   for (const object of await notTakenOver(client, objects)) {
     const current = ['Service', 'APIService'].includes(object.kind) ? await find(client, object) : undefined;
     if (current !== undefined) await remove(client, current);

@@ -18,15 +18,18 @@ export interface AddonService {
   /** The name in the serving certificate. Without it, probes use plain HTTP. */
   readonly serverName?: string;
   readonly readyPath: string;
-  /** A process that passes only this probe gets traffic while no other one is ready. */
+  /**
+   * An HTTP path that succeeds while the add-on is still starting. A process that passes only this probe gets
+   * traffic while no other is ready.
+   */
   readonly startingPath?: string;
-  /** A node prefers its own process, which then sees the client's address. */
+  /** True if a node's traffic should prefer the add-on process on that node, which then sees the client's address. */
   readonly prefersOwnNode?: boolean;
 }
 
 export interface Addon {
   readonly name: AddonName;
-  /** Relative to `packages/`. */
+  /** The path of the add-on's manifest file, relative to `packages/`. */
   readonly manifest: string;
   readonly service?: AddonService;
 }
@@ -46,8 +49,8 @@ export const addons: readonly Addon[] = [
       healthPort: addonPorts.metrics,
       serverName: `metrics-server.${addonNamespace}.svc`,
       readyPath: '/readyz',
-      // Metrics are unready until the second scrape, but discovery and namespace deletion need the
-      // API.
+      // Allow traffic before readiness: the metrics server is unready until its second scrape, but API
+      // discovery and namespace deletion need its API.
       startingPath: '/healthz',
     },
   },
@@ -88,17 +91,20 @@ function withCaBundle(object: APIService, caPem: string): APIService {
   return { ...applied, metadata: { ...applied.metadata, annotations } };
 }
 
-/** A Service with a selector belongs to pods that the user runs in place of the built-in add-on. */
+/** Whether an add-on's Service has a selector, which means that the user's pods replace the built-in add-on. */
 export function hasSelector(service: Service | undefined): boolean {
   return Object.keys(service?.spec.selector ?? {}).length > 0;
 }
 
-/** The administrator decides which classes exist, so a built-in one is created only if there is no other. */
+/**
+ * Whether the object is a StorageClass or IngressClass. The administrator decides which of those exist, so a
+ * built-in one is created only if there is no other.
+ */
 export function isClass({ kind }: KubernetesObject): boolean {
   return kind === 'StorageClass' || kind === 'IngressClass';
 }
 
-/** Unlike `typeOf`, this does not load the schemas of all kinds. */
+/** Returns the resource type of a built-in object. Unlike `typeOf`, this does not load the schemas of all kinds. */
 export function resourceTypeOf({ kind }: KubernetesObject): ResourceType<KubernetesObject> {
   const type = Object.values(resourceTypes).find((one) => one.kind === kind);
   return defined(type, `${kind} is a built-in kind`) as ResourceType<KubernetesObject>;

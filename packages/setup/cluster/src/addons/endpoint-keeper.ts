@@ -71,7 +71,8 @@ export class EndpointKeeper {
         const failure = errorMessage(error);
         if (!lostRace(error) && failure !== lastFailure && !signal.aborted)
           log.warn({ service: this.#key, error: failure }, 'failed to update the endpoints of an add-on; retrying');
-        await sleep(clock, failure === lastFailure ? probePeriodMs : syncRetryMs, signal).catch(() => {}); // ignore the abort
+        // `sleep` rejects only on abort, which also ends the loop.
+        await sleep(clock, failure === lastFailure ? probePeriodMs : syncRetryMs, signal).catch(() => {});
         lastFailure = failure;
       }
     }
@@ -85,7 +86,7 @@ export class EndpointKeeper {
     if (members.length === 0) return;
     if (!isServing) return this.#stepAside();
     await this.#syncSlice(members);
-    // With a selector, the other objects belong to the endpoint controllers.
+    // If the Service has a selector, leave its Endpoints and other EndpointSlices to Kubernetes' controllers.
     if (hasSelector(this.#services.get(this.#key))) return;
     await this.#syncEndpoints();
     await this.#removeLeftoverSlices();
@@ -122,12 +123,12 @@ export class EndpointKeeper {
     client.log.info({ service: this.#key }, 'the Service selects pods; the built-in add-on no longer serves it');
   }
 
-  /** The EndpointSlice controller leaves its slices behind when a Service loses its selector. */
+  /** Deletes the slices that the EndpointSlice controller leaves behind when the Service loses its selector. */
   async #removeLeftoverSlices(): Promise<void> {
     const { client, template } = this.#options;
     const leftovers = this.#podSlices();
     if (leftovers.length === 0) return;
-    // The cache may not show the selector yet.
+    // Read the Service from the API before deleting slices, because the informer cache may not show a new selector yet.
     if (hasSelector(await this.#read<Service>({ apiVersion: 'v1', kind: 'Service', metadata: template.metadata, spec: {} })))
       return;
     for (const slice of leftovers) await remove(client, slice, AbortSignal.timeout(writeTimeoutMs));
@@ -170,8 +171,8 @@ export class EndpointKeeper {
   }
 
   /**
-   * A member's health. Undefined for `overruledMs` after this keeper removed an endpoint that it
-   * cannot reach, if another keeper has restored it.
+   * The probe result to apply to an endpoint. It is undefined, which changes nothing, for `overruledMs` after
+   * this control plane removed an endpoint that it cannot reach, if another control plane has restored it.
    */
   #verdictOn(address: string, before: ReadonlySet<string>): Health | undefined {
     const health = this.#probes.healthOf(address);

@@ -6,7 +6,7 @@ import type { AddonService } from './catalog.js';
 /** A host that runs an add-on. */
 export interface Member {
   readonly address: string;
-  /** Unknown for a control plane whose Node is not labelled yet. */
+  /** The host's node name. Undefined for a control plane whose Node does not have the control plane label yet. */
   readonly name?: string;
   /** The loopback address that forwards to the host; see `Host.outside`. */
   readonly outside?: string;
@@ -28,7 +28,7 @@ export function sliceOf(
     .toSorted((a, b) => compareText(a.address, b.address))
     .map(({ address, name }) => ({
       addresses: [address],
-      // An unset `serving` means true, and proxies move UDP flows only off endpoints that are not serving.
+      // Set `serving` explicitly: unset means true, and proxies move UDP flows only off endpoints that are not serving.
       conditions: { ready: ready.has(address), serving: ready.has(address) },
       ...(prefersOwnNode && name !== undefined && { nodeName: name, hints: { forNodes: [{ name }] } }),
     }));
@@ -36,7 +36,7 @@ export function sliceOf(
   return { ...template, metadata: { ...template.metadata, labels }, endpoints };
 }
 
-/** The same addresses for clients of the older API, such as the Prometheus operator. */
+/** Converts an EndpointSlice to an Endpoints object, for clients of that older API, such as the Prometheus operator. */
 export function endpointsOf(slice: EndpointSlice): Endpoints {
   const { name = '', namespace = '' } = slice.metadata;
   const ready = readyAddresses(slice);
@@ -56,7 +56,10 @@ export function endpointsOf(slice: EndpointSlice): Endpoints {
   };
 }
 
-/** Ports are not compared, so that two versions do not overwrite each other during an upgrade. */
+/**
+ * Whether an EndpointSlice already has the wanted labels and endpoints. Ports are not compared, so that two
+ * Flotilla versions do not overwrite each other during an upgrade.
+ */
 export function isSameSlice(current: EndpointSlice | undefined, wanted: EndpointSlice): boolean {
   const summary = ({ endpoints }: EndpointSlice) =>
     JSON.stringify(

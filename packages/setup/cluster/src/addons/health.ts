@@ -14,7 +14,7 @@ import { probeTimeoutMs } from './limits.js';
 export type Health = 'ready' | 'starting' | 'unready' | 'closed' | 'silent';
 
 export interface Prober {
-  /** Never rejects. */
+  /** Checks the health of an add-on's process on one host. Never rejects. */
   probe(service: AddonService, member: Member): Promise<Health>;
   close(): void;
 }
@@ -38,7 +38,8 @@ export function httpProber(caPem: string): Prober {
         const { startingPath } = service;
         return startingPath !== undefined && (await passes(service, member, startingPath)) ? 'starting' : 'unready';
       } catch (error) {
-        const { code } = error as NodeJS.ErrnoException; // requests reject only with such errors
+        // The cast is safe, because HTTP requests reject only with Node.js system errors.
+        const { code } = error as NodeJS.ErrnoException;
         return code === 'ECONNREFUSED' || code === 'ECONNRESET' ? 'closed' : 'silent';
       }
     },

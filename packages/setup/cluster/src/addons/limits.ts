@@ -1,20 +1,32 @@
 /**
- * An unreachable host is removed after one period and two timeouts, 8 s, plus the time to reach a
- * working API server. The timeout is long enough that a busy process is not mistaken for a lost
- * one.
+ * The interval between add-on health probes. An unreachable host's endpoint is removed after one period and
+ * two probe timeouts, 8 s, plus the time to reach a working API server. The timeout is long enough that a
+ * busy process is not mistaken for a lost one.
  */
 export const probePeriodMs = 2_000;
 export const probeTimeoutMs = 3_000;
-/** While this host shuts down, its processes wait to be removed from their Services. */
+/**
+ * The probe interval while this host shuts down. It is short, because its add-on processes wait to be removed
+ * from their Services.
+ */
 export const shutdownProbePeriodMs = 100;
-/** After this long, the next request goes to another API server. */
+/** The timeout of the add-on manager's API reads. After a timeout, the next request goes to another API server. */
 export const readTimeoutMs = 3_000;
 export const writeTimeoutMs = 10_000;
 export const syncRetryMs = 250;
-/** How long after removing an endpoint a manager defers to another manager that restores it. */
+/**
+ * After a control plane removes an add-on endpoint and another restores it, the first does not remove it
+ * again within this time.
+ */
 export const overruledMs = 30_000;
-/** How long a replacement may have no pods before the built-in add-on returns; longer than a rollout's gap. */
+/**
+ * How long a user's replacement for an add-on may have no pods before the built-in one serves again. It
+ * exceeds the gap during a rollout.
+ */
 export const replacementGoneMs = 30_000;
-/** Leaves time for `kubectl replace --force` to recreate the object that it deleted. */
+/**
+ * The delay before a deleted add-on object is recreated, so that `kubectl replace --force` can create its own
+ * version first.
+ */
 export const restoreDelayMs = 3_000;
 export const restoreRetryMs = 10_000;

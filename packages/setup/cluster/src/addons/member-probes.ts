@@ -23,7 +23,7 @@ export class MemberProbes {
     this.#onResult = onResult;
   }
 
-  /** The latest result, if there is one. */
+  /** The latest health probe result for a host, if it has one. */
   healthOf(address: string): Health | undefined {
     return this.#byAddress.get(address)?.health;
   }

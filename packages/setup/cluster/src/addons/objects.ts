@@ -10,7 +10,8 @@ export async function find<T extends KubernetesObject>(
 ): Promise<Persisted<T> | undefined> {
   const { name = '', namespace } = object.metadata;
   try {
-    return (await client.resource(resourceTypeOf(object)).get(name, { namespace, signal })) as Persisted<T>; // the response has the kind of `object`
+    // The cast is safe, because the response has the same kind as `object`.
+    return (await client.resource(resourceTypeOf(object)).get(name, { namespace, signal })) as Persisted<T>;
   } catch (error) {
     if (hasReason(error, 'NotFound')) return undefined;
     throw error;

@@ -12,7 +12,7 @@ export interface Placement {
   membersOf(name: AddonName): readonly Member[];
 }
 
-/** For a local cluster and Compose, whose hosts are fixed. */
+/** The add-on placement of a local or Docker Compose cluster, whose hosts are fixed. */
 export function fixedPlacement(cluster: Cluster): Placement {
   return {
     isEnabled: (name) => hasAddon(cluster, name),
@@ -21,8 +21,9 @@ export function fixedPlacement(cluster: Cluster): Placement {
 }
 
 /**
- * For machines, where every control plane runs every add-on. Control planes are the labelled Nodes,
- * and the hosts of running API servers, whose Nodes may be missing.
+ * The add-on placement of a cluster created by `flotilla init`, where every control plane runs every add-on.
+ * Control planes are the Nodes labelled as such, and the hosts of running API servers, whose Nodes may be
+ * missing.
  * @param cluster as this machine knows it; the settings in the API take precedence
  */
 export function machinePlacement(cluster: Cluster, informers: InformerFactory): Placement {

@@ -51,5 +51,6 @@ function flatten(value: unknown, path: string): KubernetesObject[] {
   if (value['kind'] === 'List')
     return (Array.isArray(value['items']) ? value['items'] : []).flatMap((item) => flatten(item, path));
   const metadata = isRecord(value['metadata']) ? value['metadata'] : {};
-  return [{ ...value, metadata } as unknown as KubernetesObject]; // the API server validates the rest
+  // The cast needs no further checks, because the API server validates the remaining fields.
+  return [{ ...value, metadata } as unknown as KubernetesObject];
 }

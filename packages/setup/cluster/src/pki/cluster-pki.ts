@@ -154,7 +154,10 @@ const addonKubeconfigs: readonly Named[] = [
 
 const cloudControllerKubeconfig: Named = [kubeconfigNames.cloudControllerManager, client('system:cloud-controller-manager')];
 
-/** The port forwarder is in the proxies' group, because it also watches Services and Nodes. */
+/**
+ * The identity of the process that forwards this machine's ports into the cluster. It shares the node
+ * proxies' group, because it also watches Services and Nodes.
+ */
 const portForwarderKubeconfig: Named = [kubeconfigNames.portForwarder, client('flotilla:port-forwarder', proxyIdentity.group)];
 
 const administrator = client('kubernetes-admin', 'system:masters');

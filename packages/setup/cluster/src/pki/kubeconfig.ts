@@ -6,9 +6,9 @@ export interface KubeconfigInput {
   readonly userName: string;
   /** The name of the context and of its cluster. Default: `flotilla`. */
   readonly context?: string;
-  /** Default: the context's name. */
+  /** The name of the kubeconfig's cluster entry. Defaults to the context's name. */
   readonly cluster?: string | undefined;
-  /** PEM */
+  /** The cluster's CA certificate, in PEM. */
   readonly caCert: string;
   readonly pair: KeyPair;
   /**

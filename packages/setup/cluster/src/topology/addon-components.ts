@@ -25,7 +25,8 @@ export function dns({ cluster, paths }: Plan, host: Host, index?: number): Proce
 
 /** Metrics for `kubectl top` and autoscalers, which API servers reach by a Service. */
 export function metrics({ paths }: Plan, host: Host, index = 0): ProcessSpec {
-  const name = index === 0 ? 'metrics' : numbered('metrics', index); // scripts rely on the first one's name
+  // The first replica has no number, because scripts rely on the name `metrics`.
+  const name = index === 0 ? 'metrics' : numbered('metrics', index);
   const address = `${host.address}:${addonPorts.metrics}`;
   const args = [
     `--kubeconfig=${join(paths.pki, kubeconfigNames.metrics)}`,
@@ -83,7 +84,10 @@ export function dashboard({ cluster, paths, dashboardAddress: address }: Plan): 
   return { name: 'dashboard', component: 'dashboard', host: loadbalancerHost, args, address, health, stage: stages.views };
 }
 
-/** The port forwarder from this machine into namespace hosts. It runs on their bridge. */
+/**
+ * The process that forwards this machine's ports to the hosts simulated in Linux namespaces. It runs on the
+ * bridge that connects them.
+ */
 export function portForwarder({ cluster, paths }: Plan, always: readonly string[]): ProcessSpec {
   const { nodes, bridge } = cluster;
   const port = 10_254;

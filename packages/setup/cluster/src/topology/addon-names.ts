@@ -6,7 +6,7 @@ export type AddonName = (typeof addonNames)[number];
 
 export const disableFlagDescription = `built-in add-ons to omit: ${addonNames.join(', ')}, or none (default: as last time)`;
 
-/** k3s's names for the same add-ons. */
+/** Maps k3s's add-on names to Flotilla's, so that `--disable` accepts both. */
 const k3sNames: ReadonlyMap<string, AddonName> = new Map([
   ['coredns', 'dns'],
   ['traefik', 'gateway'],
@@ -35,7 +35,10 @@ export function storedDisabledAddons(text = ''): readonly AddonName[] {
   return addonNames.filter((name) => text.split(',').includes(name));
 }
 
-/** Add-ons with processes need hosts that have their own networks. */
+/**
+ * Whether a cluster runs an add-on. It must not be disabled, and all but `local-storage` need hosts with
+ * their own networks.
+ */
 export function hasAddon(
   cluster: { readonly dnsAddress?: string; readonly disabledAddons?: readonly AddonName[] },
   name: AddonName,

@@ -7,13 +7,13 @@ export interface Host {
   readonly address: string;
   /** For a host with its own network namespace: the loopback address that forwards to it. */
   readonly outside?: string;
-  /** A node that has credentials but need not run. */
+  /** True for a spare node, which has credentials but is not expected to be running. */
   readonly spare?: boolean;
 }
 
 /** An external etcd that replaces the built-in store. */
 export interface ExternalStore {
-  /** `https://host:port` each. */
+  /** The etcd client URLs, each as `https://host:port`. */
   readonly endpoints: readonly string[];
   /** Absolute paths; see the API server's `--etcd-cafile`, `--etcd-certfile`, `--etcd-keyfile`. */
   readonly caFile?: string;
@@ -32,7 +32,10 @@ export interface Instance {
  */
 export interface Cluster {
   readonly name: string;
-  /** Set by `up --name`. The slot, from 1, selects its default ports and loopback ranges. */
+  /**
+   * Identifies a cluster created with `flotilla up --name`. Its `slot` number, from 1, selects its default
+   * ports and loopback ranges.
+   */
   readonly instance?: Instance;
   readonly controlPlanes: readonly Host[];
   readonly nodes: readonly Host[];
@@ -53,15 +56,19 @@ export interface Cluster {
   readonly storeAddresses?: readonly string[];
   /** kubeadm's `clusterName`, which kubeconfigs use. */
   readonly clusterName?: string;
-  /** Default: `cluster.local`. */
+  /** The cluster's DNS domain. Default: `cluster.local`. */
   readonly dnsDomain?: string;
   /** Whether the control planes run a cloud-controller-manager. */
   readonly hasCloudController?: boolean;
   /**
-   * The bridge that connects namespace hosts. Without it, hosts are loopback addresses or machines.
+   * The bridge that connects hosts simulated in network namespaces. Absent if hosts are loopback addresses or
+   * separate machines.
    */
   readonly bridge?: Host;
-  /** Directories of which each node has its own. Absent if an older version created the cluster. */
+  /**
+   * Host directories that `hostPath` volumes redirect to a separate location for each node. Absent if an
+   * older version created the cluster.
+   */
   readonly privateHostPaths?: readonly string[] | undefined;
   /** Set if the hosts are Docker Compose containers. */
   readonly compose?: {
@@ -70,11 +77,11 @@ export interface Cluster {
   };
   /** The cluster IP of the DNS Service. */
   readonly dnsAddress?: string;
-  /** Set by `--disable`. */
+  /** The built-in add-ons that `--disable` turned off. */
   readonly disabledAddons?: readonly AddonName[];
   /** The local addresses at which this machine reaches Services of type LoadBalancer. */
   readonly loadBalancerAddresses?: readonly string[];
-  /** LoadBalancer Services, including the gateway's, use the nodes' own addresses. */
+  /** True if LoadBalancer Services, including the gateway's, are served on the nodes' own addresses. */
   readonly hasNodeLoadBalancer?: boolean;
   /** `host:port` of the OpenTelemetry collector, as reached from this machine. */
   readonly tracingEndpoint?: string;
@@ -88,7 +95,10 @@ export interface LocalClusterOptions {
   readonly controlPlanes: number;
   readonly nodes: number;
   readonly apiPort: number;
-  /** Loopback ranges; each host takes the first address of its own /24. */
+  /**
+   * The loopback CIDR for nodes, as `controlPlaneCidr` is for control planes. Each host takes the first
+   * address of its own /24.
+   */
   readonly clusterCidr: string;
   readonly controlPlaneCidr: string;
   readonly serviceCidr: string;
@@ -132,7 +142,7 @@ export interface NamespaceClusterOptions {
   readonly serviceCidr: string;
 }
 
-/** The subnet that all namespace hosts share. It is not visible outside the namespaces. */
+/** The subnet of the hosts that a local cluster simulates in network namespaces. It is not visible outside them. */
 const hostsCidr = '172.31.241.0/24';
 /** Address offsets within `hostsCidr`. */
 const firstOf = { bridge: 1, loadbalancer: 10, controlPlane: 11, node: 21 } as const;
@@ -148,7 +158,7 @@ const dnsOffset = 10;
 export function namespaceCluster(options: NamespaceClusterOptions): Cluster {
   const inside = parseCidr(hostsCidr);
   const outside = parseCidr(options.outsideCidr);
-  parseCidr(options.clusterCidr); // validates now, rather than when a component starts
+  parseCidr(options.clusterCidr); // Reject an invalid cluster CIDR now, rather than when a component starts.
   const half = outside.size / 2;
   const hosts = (prefix: string, count: number, first: number, outsideBase: number): Host[] =>
     Array.from({ length: count }, (_, i) => ({
@@ -195,7 +205,7 @@ export function controlsOtherHosts({ compose, nodes }: Cluster, host: string): b
   return compose !== undefined && !nodes.some(({ name }) => name === host);
 }
 
-/** The URL that kubeconfigs name. */
+/** The API server URL in the kubeconfigs of cluster components. */
 export function apiUrl(cluster: Cluster): string {
   return `https://${cluster.apiHost}:${cluster.apiPort}`;
 }
@@ -211,7 +221,8 @@ export function outsideAddress({ address, outside }: Host): string {
 }
 
 /**
- * The local address that forwards node ports to any node. 127.0.0.1 belongs to the unnamed cluster.
+ * The loopback address whose node ports forward to any node: 127.0.0.1, or a separate address for a cluster
+ * created with `--name`.
  */
 export function anyNodeAddress({ instance, nodes: [first] }: Cluster): string {
   return instance === undefined || first === undefined ? '127.0.0.1' : outsideAddress(first).replace(/\.1$/, '.2');
