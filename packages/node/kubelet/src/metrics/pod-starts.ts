@@ -3,7 +3,7 @@ import type { Metrics } from '@flotilla/process';
 import { Counter } from 'prom-client';
 
 /** The result of a sync that tried to create a pod's sandbox. */
-export type PodStartOutcome = 'started' | 'sandbox failed' | 'container failed';
+type PodStartOutcome = 'started' | 'sandbox failed' | 'container failed';
 
 export type CountPodStart = (pod: Pod, outcome: PodStartOutcome) => void;
 
