@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { checkoutRoot } from '@flotilla/cluster';
 
-// The package dependency check cannot follow `#daemon/` imports, so using them elsewhere would bypass it.
+// The layer rules cannot follow these imports, so any other use would bypass them.
 test('only daemons.ts imports through #daemon/', () => {
   const packages = join(checkoutRoot, 'packages');
   const importers = readdirSync(packages, { withFileTypes: true })
