@@ -26,7 +26,8 @@ export function isTransientError(error: unknown): boolean {
 function describe(cause: unknown): string {
   if (!(cause instanceof Error)) return String(cause);
   if (cause instanceof AggregateError && cause.errors.length > 0) return describe(cause.errors[0]);
-  return cause.message !== '' ? cause.message + clockHint(cause) : String((cause as { code?: unknown }).code ?? cause.name); // Node's errors carry a code
+  // The cast is safe, because it only reads the optional `code` of Node.js errors.
+  return cause.message !== '' ? cause.message + clockHint(cause) : String((cause as { code?: unknown }).code ?? cause.name);
 }
 
 const beforeSendingCodes = new Set([
@@ -50,7 +51,7 @@ const beforeSendingCodes = new Set([
 export function mayHaveBeenSent(error: unknown): boolean {
   if (error instanceof AggregateError) return error.errors.some(mayHaveBeenSent);
   if (!(error instanceof Error)) return true;
-  const { code } = error as { code?: unknown }; // Node's errors carry a code
+  const { code } = error as { code?: unknown }; // The cast is safe, because the type of `code` is checked before use.
   if (typeof code === 'string' && beforeSendingCodes.has(code)) return false;
   return !error.message.includes('before secure TLS connection was established');
 }

@@ -50,6 +50,6 @@ function sessionOver(socket: TLSSocket, server: string): ClientHttp2Session {
     createConnection: () => socket,
     settings: { enablePush: false, initialWindowSize: streamWindowBytes },
   });
-  session.on('error', () => session.destroy()); // each stream gets its own error event
+  session.on('error', () => session.destroy()); // The error can be dropped here, because each stream gets its own error event.
   return session;
 }

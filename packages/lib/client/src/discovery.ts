@@ -52,7 +52,7 @@ interface GroupVersions {
  * abort
  */
 export async function discover(client: ApiClient, signal: AbortSignal): Promise<Discovery> {
-  setMaxListeners(0, signal); // each group version's request adds an abort listener
+  setMaxListeners(0, signal); // Lift the listener limit, because the request for each group version adds an abort listener.
   const groups = await groupsOf(client, signal);
   const failed = new Map<string, Error>();
   const lists = await Promise.all(
@@ -111,7 +111,7 @@ export async function discoverVersion(
         singular: singularName || kind.toLowerCase(),
       }));
   } catch (error) {
-    if (hasReason(error, 'NotFound')) return []; // removed since the groups were listed
+    if (hasReason(error, 'NotFound')) return []; // The group version may have been removed since the groups were listed.
     throw error;
   }
 }

@@ -31,7 +31,7 @@ const cases: readonly [string, Failure, number][] = [
   ['a server that is not ready', { verb: 'list', error: status(503), durationMs: 5 }, 5_000],
 ];
 for (const [name, failure, maxMs] of cases) {
-  test(`backs off up to ${maxMs} ms from ${name}`, () => {
+  test(`backs off up to ${maxMs} ms after repeated failures caused by ${name}`, () => {
     const { fail } = setUp();
     const delays = Array.from({ length: 20 }, () => fail(failure));
     assert.ok(delays[0]! <= 200);
@@ -39,7 +39,7 @@ for (const [name, failure, maxMs] of cases) {
   });
 }
 
-test('resets the overload backoff after two minutes without overload, not after one event', () => {
+test('resets the overload backoff after two minutes without a 429, but not after one successful watch', () => {
   const { clock, backoff, fail } = setUp();
   const failure: Failure = { verb: 'watch', error: status(429), durationMs: 5 };
   for (let i = 0; i < 10; i++) fail(failure);

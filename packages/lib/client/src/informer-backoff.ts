@@ -28,17 +28,23 @@ export class InformerBackoff {
     this.#random = random;
   }
 
-  /** Failures since a watch last worked. */
+  /** The number of failed lists and watches since the last successful watch. */
   get failures(): number {
     return this.#failures;
   }
 
-  /** Does not reset the overload backoff: an overloaded server lets some requests through. */
+  /**
+   * Resets the failure count after a successful watch. Keeps the overload backoff, because even an overloaded
+   * server serves some requests.
+   */
   watchWorked(): void {
     this.#failures = 0;
   }
 
-  /** @returns milliseconds to wait */
+  /**
+   * Records a failed list or watch.
+   * @returns the milliseconds to wait before retrying
+   */
   failed(failure: Failure): number {
     this.#failures++;
     const reconnectMs = backoffMs(this.#failures, reconnectBackoff, this.#random);
@@ -55,7 +61,7 @@ function suggestsOverload({ verb, error, durationMs }: Failure): boolean {
   if (error instanceof ConnectionError) return isSlowList && error.sent;
   if (!(error instanceof StatusError)) return isSlowList;
   const { code } = error;
-  // A 410 counts because it causes an expensive relist. A quick 503 does not: the server is starting or has
-  // no quorum.
+  // A 410 counts as overload, because it causes an expensive relist. A quick 503 does not: the server is
+  // starting or has no quorum.
   return isSlowList || code === 410 || code === 429 || (code >= 500 && code !== 503);
 }

@@ -30,7 +30,8 @@ export class InformerFactory {
     const known = this.#shared.get(key);
     if (known !== undefined) {
       known.users++;
-      return known.informer as unknown as Informer<T>; // the key's resource determines the type
+      // The cast is safe, because the map key includes the resource, which determines T.
+      return known.informer as unknown as Informer<T>;
     }
     const informer = new Informer<T>(this.#client.resource<T>(type), { ...this.#defaults, ...options });
     const shared = { informer, stop: new AbortController(), users: 1 };
@@ -62,7 +63,7 @@ export class InformerFactory {
   run(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return resolve();
-      setMaxListeners(0, signal); // every informer and request adds a listener
+      setMaxListeners(0, signal); // Lift the listener limit, because every informer and request adds an abort listener.
       const running = new Set<Promise<void>>();
       this.#start = ({ informer, stop }) => {
         setMaxListeners(0, stop.signal);
@@ -85,7 +86,7 @@ export class InformerFactory {
    * @throws the signal's reason
    */
   async synced(signal: AbortSignal): Promise<void> {
-    setMaxListeners(0, signal); // every informer adds a listener
+    setMaxListeners(0, signal); // Lift the listener limit, because every informer adds an abort listener.
     await Promise.all([...this.#shared.values()].map(({ informer }) => informer.synced(signal)));
   }
 }

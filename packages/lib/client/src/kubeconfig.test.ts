@@ -38,7 +38,7 @@ users:
     user: { token: secret }
 `;
 
-test('reads inline data, and files relative to the kubeconfig', async () => {
+test('loadKubeconfig reads inline credentials, and resolves file paths relative to the kubeconfig', async () => {
   const path = await written(good);
   assert.deepEqual(await loadKubeconfig(path), {
     servers: ['https://10.0.0.1:6443'],
@@ -56,7 +56,7 @@ test('reads inline data, and files relative to the kubeconfig', async () => {
   });
 });
 
-test('reads UTF-16, YAML 1.1 booleans, and names that earlier versions wrote without quotes', async () => {
+test('loadKubeconfig accepts UTF-16, YAML 1.1 booleans, and unquoted strings that look like booleans or numbers', async () => {
   const text = good
     .replaceAll('there', 'no')
     .replace('secret', '0123')

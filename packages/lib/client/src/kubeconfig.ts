@@ -75,7 +75,7 @@ async function parseYaml(bytes: Buffer): Promise<unknown> {
   try {
     return JSON.parse(bytes.toString('utf8'));
   } catch {
-    // Not JSON: the YAML parser reports any error.
+    // The kubeconfig is not JSON. Fall back to the YAML parser, which reports any syntax error.
     const { parseConfig } = await import('@flotilla/yaml');
     return parseConfig(bytes, { allowsDuplicates: true });
   }
@@ -154,5 +154,5 @@ function text(value: unknown): string | undefined {
 
 function defined(fields: { [K in keyof ConnectionConfig]: ConnectionConfig[K] | undefined }): ConnectionConfig {
   const kept = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-  return kept as unknown as ConnectionConfig; // only undefined fields were removed
+  return kept as unknown as ConnectionConfig; // The cast is safe, because only undefined fields were removed.
 }

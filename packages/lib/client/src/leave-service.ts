@@ -41,7 +41,7 @@ async function waitUntilRemoved(client: ApiClient, { service, addresses }: Addon
     const { metadata, endpoints } = await slices.get(service, { namespace: 'kube-system', signal });
     if (metadata.labels?.[addonSliceLabel.name] !== addonSliceLabel.value) return;
     const ready = (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).flatMap((one) => one.addresses);
-    if (ready.length === 0) return; // no other endpoint can take the traffic
+    if (ready.length === 0) return; // Stop waiting, because no other endpoint can take over the traffic.
     if (!ready.some((address) => addresses.includes(address))) return sleep(clock, leaving.propagationMs);
     await sleep(clock, leaving.pollMs);
   }

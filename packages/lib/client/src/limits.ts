@@ -14,9 +14,15 @@ export const keepAliveMs = 90_000;
 export const connectionsMax = 16;
 /** The pause between pings on an HTTP/2 connection that carries watches. */
 export const pingIntervalMs = 3_000;
-/** When a ping's response is this late, the client probes with a new connection. */
+/**
+ * If an HTTP/2 ping gets no response for this long, the client opens a new connection to test whether the old
+ * one is dead.
+ */
 export const pingSuspectMs = 2_000;
-/** A connection whose ping is this late is closed in any case. Also the interval of WebSocket pings. */
+/**
+ * An HTTP/2 connection is closed if a ping gets no response for this long, even if reconnecting fails. Also
+ * the interval of WebSocket pings.
+ */
 export const pingTimeoutMs = 30_000;
 /** The HTTP/2 flow-control window of one watch. */
 export const streamWindowBytes = 256 * 1024;
@@ -35,7 +41,7 @@ export const overloadBackoff = { baseMs: 200, maxMs: 30_000 };
 export const overloadResetMs = 120_000;
 /** A list that takes this long to fail has probably cost the server work. */
 export const slowFailureMs = 1_000;
-/** How often a request refused with Retry-After (429, or 503 for reads) is tried again. */
+/** The retry limit for a request that is rejected with Retry-After (429, or 503 for reads). */
 export const retryAfterAttemptsMax = 5;
 /** Objects per page of an informer's list. Bounds the size of a response. */
 export const listPageSize = 2_000;
@@ -44,16 +50,22 @@ export const listPageSize = 2_000;
  * because credentials are renewed long before they expire.
  */
 export const kubeconfigAgeMsMax = 60_000;
-/** The size of each delegated cache: authenticated tokens and authorization decisions. */
+/** The maximum number of entries in each of the caches of TokenReview and SubjectAccessReview results. */
 export const accessCacheEntriesMax = 1_000;
-/** Kubernetes' default cache TTLs for components other than the kubelet. */
+/**
+ * How long TokenReview and SubjectAccessReview results are cached. These are Kubernetes' defaults for
+ * components other than the kubelet.
+ */
 export const pageAccessTtls = { tokenMs: 10_000, allowedMs: 10_000, deniedMs: 10_000 };
 
 /** The API must be unreachable for this long before it is logged: failing over to another server takes less. */
 export const unreachableWarnMs = 2_000;
 export const unreachableRepeatMs = 30_000;
 
-/** How long a stopping add-on waits to be removed from its Service, and then for proxies to follow. */
+/**
+ * How long a stopping add-on waits to be removed from its EndpointSlice, and then for the Service proxies to
+ * apply that change.
+ */
 export const leaving = { timeoutMs: 5_000, requestTimeoutMs: 2_000, pollMs: 100, propagationMs: 1_000 } as const;
 
 /** The timeout of a delegated TokenReview or SubjectAccessReview, including its retries. */

@@ -35,18 +35,18 @@ async function simulate(pingMs: number, handshakeMs: number) {
 
 const never = Number.POSITIVE_INFINITY;
 
-test('opens no connection while pings are answered', async () => {
+test('does not probe with a new connection while pings get timely responses', async () => {
   assert.deepEqual(await simulate(100, 100), { deadAtMs: undefined, probes: 0 });
 });
 
-test('drops a silent connection as soon as a new one succeeds', async () => {
+test('drops a connection whose ping is overdue as soon as a new connection succeeds', async () => {
   assert.deepEqual(await simulate(never, 100), { deadAtMs: 5_100, probes: 1 });
 });
 
-test('keeps the connection to a server that is slow for new connections too', async () => {
+test('keeps a connection with slow ping responses if a new handshake is just as slow', async () => {
   assert.equal((await simulate(10_000, 10_000)).deadAtMs, undefined);
 });
 
-test('drops a silent connection after 30 s if there is no alternative', async () => {
+test('drops a connection 30 s after an unanswered ping if no new connection succeeds', async () => {
   assert.deepEqual(await simulate(never, never), { deadAtMs: 33_000, probes: 4 });
 });

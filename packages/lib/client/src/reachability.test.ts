@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { Reachability } from './reachability.js';
 
-test('ignores a brief failure, logs a lasting one every 30 seconds, and logs the recovery', () => {
+test('ignores a brief API server outage, logs a lasting one every 30 seconds, and logs the recovery', () => {
   const clock = new ManualClock();
   const lines: string[] = [];
   const note = (level: string) => () => lines.push(level);

@@ -39,7 +39,7 @@ export interface WriteOptions extends CallOptions {
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 
 export interface PatchOptions extends WriteOptions {
-  /** Default: strategic. */
+  /** The patch format. Defaults to a strategic merge patch. */
   readonly type?: PatchType;
   readonly subresource?: string;
   readonly force?: boolean;
@@ -134,12 +134,15 @@ export class ResourceClient<T extends KubernetesObject> {
     return this.#call('DELETE', this.#path(options), { labelSelector, fieldSelector }, options, deleteBody(options));
   }
 
-  /** `getSubresource<Scale>('hello', 'scale', { namespace })` */
+  /** Reads a subresource, for example `getSubresource<Scale>('hello', 'scale', { namespace })`. */
   getSubresource<R>(name: string, subresource: string, options: CallOptions = {}): Promise<R> {
     return this.#call<R>('GET', this.#path(options, name, subresource), {}, options);
   }
 
-  /** Binding, eviction, token: `createSubresource('web-1', 'binding', { … }, { namespace })`. */
+  /**
+   * Posts to a subresource such as binding, eviction or token, for example `createSubresource('web-1',
+   * 'binding', { … }, { namespace })`.
+   */
   createSubresource<R>(name: string, subresource: string, body: unknown, options: WriteOptions = {}): Promise<R> {
     return this.#call<R>('POST', this.#path(options, name, subresource), writeQuery(options), options, body);
   }

@@ -54,7 +54,7 @@ export class SharedConnection {
       this.retire(); // the next request uses a new connection
       stream.destroy(new Error(`no response within ${connectTimeoutMs} ms`));
     });
-    stream.once('response', cancelTimeout); // after its headers, a watch may be idle
+    stream.once('response', cancelTimeout); // The timeout covers only the response headers, because a watch may then be idle.
     stream.once('close', () => {
       cancelTimeout();
       this.#streams -= 1;
@@ -91,15 +91,15 @@ export class SharedConnection {
     const session = this.#session;
     const ping = (onResponse: () => void) => {
       if (session.destroyed) return;
-      // After the server's GOAWAY, Node.js cancels every ping. That is no response, so the streams
-      // move to a connection that can be checked.
+      // After the server's GOAWAY, Node.js cancels every ping. Treat a cancelled ping as unanswered, so that
+      // the watches move to a connection that can be pinged.
       session.ping((error) => {
         if (error === null) onResponse();
       });
     };
     const onDead = (reason: string) => {
       const error = new Error(reason);
-      // A server that sent GOAWAY is draining, and still finishes its requests.
+      // Do not report a server that sent GOAWAY as dead, because it is draining and still finishes its requests.
       if (!session.closed) this.#failover.onDead(this.server, error);
       session.destroy(error);
     };

@@ -20,7 +20,7 @@ const pair = authority.issue({ commonName: 'server', hosts: ['127.0.0.1'] });
 const event = (name: string) => `${JSON.stringify({ type: 'ADDED', object: { metadata: { name, resourceVersion: '1' } } })}\n`;
 
 function portOf(server: { address(): unknown }): number {
-  return (server.address() as AddressInfo).port; // always an AddressInfo for TCP
+  return (server.address() as AddressInfo).port; // The cast is safe, because a TCP server's address is always an AddressInfo.
 }
 
 function clientOf(port: number, clock = new ManualClock()): ApiClient {
@@ -46,7 +46,10 @@ describe('watches over HTTP/2', () => {
   let client: ApiClient;
   const watch = (namespace = 'default') => client.resource(kinds.configMaps).watch({ namespace });
 
-  /** Advances the clock across the first ping, and lets its response arrive in time. */
+  /**
+   * Advances the clock by `ms`, pausing for the response to the first HTTP/2 ping so that the connection is
+   * not declared dead.
+   */
   async function passWithPing(ms: number): Promise<void> {
     clock.advance(pingIntervalMs);
     for (let roundTrips = 0; roundTrips < 2; roundTrips++) await new Promise((resolve) => sessions[0]?.ping(resolve));
@@ -181,7 +184,7 @@ describe('watches over HTTP/2', () => {
     await Promise.all([first.return(), next.return()]);
   });
 
-  test('keep pinging a retired connection, and close it after its last watch', async () => {
+  test('keep pinging a connection that takes no new watches, and close it when its last watch ends', async () => {
     const first = watch('a');
     await nextName(first);
     answer = () => {};
@@ -205,7 +208,7 @@ describe('watches over HTTP/2', () => {
     const ended = assert.rejects(stranded.next(), ConnectionError);
     sessions[0]?.goaway();
     await eventually('the watch fails', () => {
-      clock.advance(100); // slowly enough for every real ping to be answered
+      clock.advance(100); // Advance in small steps, so that real ping responses arrive before their timeouts.
       return sessions[0]?.destroyed === true;
     });
     await ended;

@@ -4,7 +4,7 @@ import type { Clock } from '@flotilla/base';
 import { dialHttp2 } from './dial-http2.js';
 import { type Failover, SharedConnection } from './shared-connection.js';
 
-/** The transport's side of a failover. */
+/** Callbacks into `Transport` that choose another API server and report a dead one. */
 interface Servers {
   /** The server to try in place of this one: the same address, if it is the only one. */
   alternativeTo(server: string): string;

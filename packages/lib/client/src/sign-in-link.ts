@@ -10,7 +10,10 @@ const linkLifetimeMs = 24 * 3_600_000;
 const serviceAccount = 'administrator';
 const label = { 'flotilla.local/sign-in': 'link' } as const;
 
-/** A hash, so that the Secret does not reveal the link's code. */
+/**
+ * Returns the name of a sign-in link's Secret. It contains a hash of the link's code, so that it does not
+ * reveal the code.
+ */
 export function signInSecretName(code: string): string {
   return `sign-in-${createHash('sha256').update(code).digest('hex').slice(0, 40)}`;
 }
@@ -47,7 +50,7 @@ export async function createSignInLink(client: ApiClient, url: string): Promise<
   const { items } = await secrets.list({ ...names, labelSelector: 'flotilla.local/sign-in=link' });
   for (const { metadata } of items) {
     const ageMs = client.clock.wallMs() - Date.parse(metadata.creationTimestamp ?? '');
-    // retried with the next link
+    // Ignore a failure to delete an expired link's Secret, because creating the next link retries it.
     if (ageMs > linkLifetimeMs) await secrets.delete(metadata.name, names).catch(() => {});
   }
   return `${url}/login/${code}`;

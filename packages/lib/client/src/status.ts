@@ -16,7 +16,7 @@ export function statusErrorOf(code: number, body: string): StatusError {
 }
 
 export function isStatus(value: unknown): value is Status {
-  // checked to be an object
+  // The cast is safe, because the value has just been checked to be an object.
   return typeof value === 'object' && value !== null && (value as { kind?: unknown }).kind === 'Status';
 }
 

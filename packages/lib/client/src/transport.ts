@@ -66,7 +66,7 @@ function contextOf(connection: ConnectionConfig): SecureContext {
  */
 export class Transport {
   readonly reachability: Reachability;
-  /** Set if an in-process wire replaces the network. */
+  /** Set if requests reach the API server through in-process calls instead of the network. */
   readonly wire: WireClient | undefined;
   readonly #options: TransportOptions;
   #connection: ConnectionConfig;
@@ -107,7 +107,7 @@ export class Transport {
     const before = [this.#agent, this.#streams];
     this.#agent = this.#openAgent(connectionsMax);
     this.#streams = this.#openAgent(null);
-    for (const agent of before) void agent.close(); // waits for in-flight requests
+    for (const agent of before) void agent.close(); // `close` lets the old agents finish their in-flight requests.
     this.#watches.retire();
     this.#watches = this.#openWatches();
     log.info({ path: source.path }, 'kubeconfig reloaded');
@@ -126,8 +126,9 @@ export class Transport {
   }
 
   /**
-   * Closes the request connections too. HTTP/1.1 has no ping, and behind a load balancer any of them
-   * may lead to the dead server. Pending reads are retried; pending writes fail.
+   * Fails over when the HTTP/2 watch connection to a server is dead. Also closes the HTTP/1.1 request
+   * connections, which cannot be pinged and, behind a load balancer, may lead to the dead server. Pending
+   * reads are retried; pending writes fail.
    */
   #abandon(server: string, error: Error): void {
     if (server !== this.server) return;
@@ -225,7 +226,8 @@ export class Transport {
         return response;
       } catch (error) {
         if (request.signal?.aborted) {
-          // A caller with a short deadline must not keep trying a server that hangs.
+          // Fail over if the aborted request was slow. Otherwise a caller with a short deadline would keep
+          // trying a server that hangs.
           if (this.#options.clock.monotonicMs() - startMs >= pingSuspectMs) this.failed(server);
           throw request.signal.reason;
         }

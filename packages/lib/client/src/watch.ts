@@ -47,7 +47,7 @@ export async function* openWatch<T extends KubernetesObject>(
 }
 
 function eventOf<T extends KubernetesObject>(text: string): WatchEvent<T> {
-  // the documented watch event format
+  // The cast is safe, because the API server sends watch events in this documented format.
   const event = parseJson(text) as WatchEvent<T> | { type: 'ERROR'; object: Status };
   if (event.type === 'ERROR') throw statusErrorFrom(event.object);
   if (isStatus(event)) throw statusErrorFrom(event);

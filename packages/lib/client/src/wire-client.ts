@@ -5,7 +5,7 @@ import type { RawRequest, RawResponse } from './raw-request.js';
 import { statusErrorOf } from './status.js';
 import type { WatchFeed } from './watch-request.js';
 
-/** Sends a client's requests and watches over an in-process wire. */
+/** Sends a client's requests and watches to an API server in the same process, without sockets. */
 export class WireClient {
   readonly #wire: Wire;
   /** One function per in-flight request, which fails it with the given error. */
@@ -88,7 +88,10 @@ function closedError(): Error {
   return new Error('the client is closed');
 }
 
-/** Only a streamed response pays for a `Readable`. Others are read with `text` or `dump`. */
+/**
+ * Wraps the chunks as a response body. Creates a `Readable` only for a streamed response, because other
+ * responses are read with `text` or `dump`.
+ */
 function bodyOf(chunks: EventStream, streaming = false): RawResponse['body'] {
   const text = async () => {
     let whole = '';
@@ -97,7 +100,7 @@ function bodyOf(chunks: EventStream, streaming = false): RawResponse['body'] {
   };
   const readers = { text, dump: async () => {} };
   const body = streaming ? Object.assign(Readable.from(bytesOf(chunks)), readers) : readers;
-  return body as unknown as RawResponse['body']; // the part of undici's body that this package uses
+  return body as unknown as RawResponse['body']; // The cast is safe, because this package uses no other part of undici's body.
 }
 
 async function* bytesOf(chunks: EventStream): AsyncGenerator<Buffer> {

@@ -55,7 +55,7 @@ export class FakeApi {
   /** The served resources. A test may add and remove some. */
   readonly definitions = new Set<Definition>(definitions);
   readonly requests: string[] = [];
-  /** Called with `POST /api/v1/…` for every request. */
+  /** Chooses the fault to inject into each request, given its method and URL, such as `POST /api/v1/…`. */
   fault: (request: string) => Fault = () => undefined;
   /** Called before every create. May reject the object by throwing a StatusError. */
   admit: (object: KubernetesObject) => void = () => {};
@@ -104,19 +104,21 @@ export class FakeApi {
     }
     if (method === 'GET') return name === undefined ? this.#list(target) : storage.get(definition, namespace, name);
     if (method === 'POST') {
-      this.admit(body as KubernetesObject); // test clients send well-formed objects
+      this.admit(body as KubernetesObject); // The cast is safe, because test clients send well-formed objects.
       return storage.create(definition, namespace, body);
     }
     if (method === 'DELETE' && name === undefined) {
       const all = this.#selected(target);
-      for (const { metadata } of all) storage.delete(definition, metadata.namespace ?? '', metadata.name, body as object); // a DELETE body is DeleteOptions
+      // The cast is safe, because a DELETE body is a DeleteOptions object.
+      for (const { metadata } of all) storage.delete(definition, metadata.namespace ?? '', metadata.name, body as object);
       return { kind: 'Status', apiVersion: 'v1', status: 'Success' };
     }
     if (name === undefined) throw statusErrors.notFoundPath();
-    if (method === 'DELETE') return storage.delete(definition, namespace, name, body as object); // a DELETE body is DeleteOptions
+    // The cast is safe, because a DELETE body is a DeleteOptions object.
+    if (method === 'DELETE') return storage.delete(definition, namespace, name, body as object);
     const old = storage.get(definition, namespace, name);
     if (subresource === 'finalize') return storage.delete(definition, namespace, name, {});
-    // applyPatch rejects an unknown type
+    // The cast is safe, because applyPatch rejects an unknown patch type.
     const next = method === 'PATCH' ? applyPatch(definition, contentType as PatchType, old, body) : body;
     return storage.update(definition, namespace, name, next, subresource === 'status');
   }
@@ -183,7 +185,8 @@ export class FakeApi {
         pathname,
       );
     const [, group = '', version, namespace = '', plural, name, subresource] = match ?? [];
-    // The pattern parses `/namespaces/x/finalize` as a resource `finalize` in the namespace x.
+    // Detect the subresources of a Namespace, because the path pattern misreads `/namespaces/x/finalize` as a
+    // resource `finalize` in the namespace x.
     const ofNamespace = plural === 'finalize' || plural === 'status';
     const resource = ofNamespace ? 'namespaces' : plural;
     const definition = [...this.definitions].find(
@@ -202,7 +205,7 @@ type Replicated = Persisted & {
 
 /** Builds the Scale of an object that has `spec.replicas` and `status.replicas`. */
 function scaleOf({ selector }: NonNullable<Definition['scale']>, object: Persisted): unknown {
-  const { metadata, spec, status } = object as Replicated; // the kind has a scale subresource
+  const { metadata, spec, status } = object as Replicated; // The cast is safe, because the kind has a scale subresource.
   const { name, namespace, uid, resourceVersion } = metadata;
   return {
     apiVersion: 'autoscaling/v1',
@@ -214,7 +217,7 @@ function scaleOf({ selector }: NonNullable<Definition['scale']>, object: Persist
 }
 
 function scaled(object: Persisted, scale: unknown): unknown {
-  const { spec } = object as Replicated; // the kind has a scale subresource
+  const { spec } = object as Replicated; // The cast is safe, because the kind has a scale subresource.
   return { ...object, spec: { ...spec, replicas: (scale as Replicated).spec?.replicas } };
 }
 

@@ -60,7 +60,8 @@ export class FakeCluster extends FakeApi {
 
   get url(): string {
     if (this.#wire !== undefined) return 'http://fake';
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`; // always an AddressInfo for TCP
+    // The cast is safe, because a TCP server's address is always an AddressInfo.
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
   /**
@@ -81,7 +82,7 @@ export class FakeCluster extends FakeApi {
     return path;
   }
 
-  /** A client that `stop` closes. */
+  /** Creates an API client, which is closed when this fake server stops. */
   client(servers: readonly string[] = [this.url], options: Pick<ApiClientOptions, 'onAttempt'> = {}): ApiClient {
     const tools = { clock: this.clock, random: this.#random, log: silentLogger, wire: this.#wire };
     const client = new ApiClient({ connection: { servers }, ...tools, ...options });

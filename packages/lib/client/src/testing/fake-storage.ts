@@ -53,7 +53,10 @@ export class FakeStorage {
     return () => this.#listeners.delete(listener);
   }
 
-  /** @throws StatusError Expired */
+  /**
+   * Returns the watch events after a revision.
+   * @throws StatusError Expired if they have been compacted
+   */
   eventsAfter(revision: number): readonly FakeEvent[] {
     if (revision < this.compacted) throw statusErrors.expired(`too old resource version: ${revision} (${this.compacted})`);
     return this.#history.filter((event) => event.revision > revision);
@@ -68,11 +71,12 @@ export class FakeStorage {
   list<T extends KubernetesObject>(definition: Definition<T>, namespace = ''): readonly Persisted<T>[] {
     const prefix = `${definition.storagePath}/${namespace === '' ? '' : `${namespace}/`}`;
     const found = [...this.#objects].filter(([key]) => key.startsWith(prefix)).map(([, object]) => object);
-    return found as unknown as Persisted<T>[]; // the definition names the type
+    return found as unknown as Persisted<T>[]; // The cast is safe, because the resource definition determines the stored type.
   }
 
   find<T extends KubernetesObject>(definition: Definition<T>, namespace: string, name: string): Persisted<T> | undefined {
-    return this.#objects.get(keyFor(definition, namespace, name)) as Persisted<T> | undefined; // the definition names the type
+    // The cast is safe, because the resource definition determines the stored type.
+    return this.#objects.get(keyFor(definition, namespace, name)) as Persisted<T> | undefined;
   }
 
   get(definition: Definition, namespace: string, name: string): Persisted {
@@ -92,12 +96,13 @@ export class FakeStorage {
     const metadata = { uid, creationTimestamp, ...object.metadata };
     const draft = { ...object, apiVersion: apiVersionOf(definition), kind: definition.kind, metadata };
     const type = old === undefined ? 'ADDED' : 'MODIFIED';
-    // The caller passed an object of type T.
+    // The cast is safe, because the caller passed an object of type T.
     return this.#write(definition, keyFor(definition, namespace, name), type, draft) as unknown as Persisted<T>;
   }
 
   create(definition: Definition, namespace: string, body: unknown): Persisted {
-    const draft = decodeObject(definition, body, { fieldValidation: 'Strict' }).object as AnyDraft; // decoding completes the metadata
+    // The cast is safe, because decoding fills in `metadata`.
+    const draft = decodeObject(definition, body, { fieldValidation: 'Strict' }).object as AnyDraft;
     const meta = draft.metadata;
     const name = (meta.name ?? '') === '' ? `${meta.generateName}${randomSuffix(this.#random, 5)}` : (meta.name ?? '');
     meta.name = name;
@@ -114,7 +119,8 @@ export class FakeStorage {
 
   update(definition: Definition, namespace: string, name: string, body: unknown, status: boolean): Persisted {
     const old = this.get(definition, namespace, name);
-    const draft = decodeObject(definition, body, { fieldValidation: 'Strict' }).object as AnyDraft; // decoding completes the metadata
+    // The cast is safe, because decoding fills in `metadata`.
+    const draft = decodeObject(definition, body, { fieldValidation: 'Strict' }).object as AnyDraft;
     const { uid = old.metadata.uid, resourceVersion = '' } = draft.metadata;
     if (uid !== old.metadata.uid || (resourceVersion !== '' && resourceVersion !== old.metadata.resourceVersion)) {
       throw statusErrors.conflict(resourceOf(definition), name);
@@ -148,9 +154,10 @@ export class FakeStorage {
 
   #write(definition: Definition, key: string, type: 'ADDED' | 'MODIFIED', draft: object): Persisted {
     this.revision++;
-    const copy = cloneJson(draft) as AnyDraft; // callers pass objects with metadata
+    const copy = cloneJson(draft) as AnyDraft; // The cast is safe, because callers pass objects with metadata.
     copy.metadata.resourceVersion = String(this.revision);
-    const object = copy as unknown as Persisted; // name, uid, times and version are set by now
+    // The cast is safe, because the name, UID, timestamps and resourceVersion are set.
+    const object = copy as unknown as Persisted;
     this.#objects.set(key, object);
     this.#notify({ revision: this.revision, definition, type, object });
     return object;

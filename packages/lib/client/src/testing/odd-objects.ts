@@ -63,7 +63,8 @@ export class OddObjects {
     this.#random = seededRandom(seed);
   }
 
-  readonly one = <T>(items: readonly T[]): T => items[randomInt(this.#random, 0, items.length)] as T; // the index is in bounds
+  // The cast is safe, because the random index is in bounds.
+  readonly one = <T>(items: readonly T[]): T => items[randomInt(this.#random, 0, items.length)] as T;
   readonly some = <T>(make: () => T, max = 3): T[] => Array.from({ length: randomInt(this.#random, 0, max + 1) }, () => make());
   readonly maybe = <T>(value: T): T | undefined => (this.#random.next() < 0.5 ? value : undefined);
   readonly ip = (): string => this.one(ips);
@@ -92,10 +93,12 @@ export class OddObjects {
         const created = this.#storage.create(definition, namespace, body);
         if (status !== undefined) {
           const updated = { ...created, status: { ...(created as { status?: object }).status, ...status } };
-          checkStatusUpdate(definition, updated as unknown as Draft<KubernetesObject>, created); // validation only reads it
+          // The cast to a mutable draft is safe, because validation only reads the object.
+          checkStatusUpdate(definition, updated as unknown as Draft<KubernetesObject>, created);
           this.#storage.update(definition, namespace, name, updated, true);
         }
-        return this.#storage.get(definition, namespace, name) as Persisted<T>; // the definition names the type
+        // The cast is safe, because the resource definition determines the stored type.
+        return this.#storage.get(definition, namespace, name) as Persisted<T>;
       } catch (error) {
         if (!hasReason(error, 'Invalid')) throw error;
         cause = error;
@@ -146,7 +149,11 @@ export class OddObjects {
     });
   }
 
-  /** @param service by default one of the generated names, or a label value that is no Service name */
+  /**
+   * Generates an EndpointSlice.
+   * @param service its Service's name; by default a generated name, or a label value that is not a Service
+   * name
+   */
   slice(service?: string) {
     const { one, some, maybe } = this;
     const addressType = one(['IPv4', 'IPv4', 'IPv4', 'IPv6', 'FQDN']);

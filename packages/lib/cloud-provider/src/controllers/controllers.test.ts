@@ -117,7 +117,7 @@ test('syncs routes with the nodes, and reports failures in node conditions', asy
   await eventually('its route is gone', () => table.length === 1);
 });
 
-test('addresses are announced while a Service has them', async (t) => {
+test('a load balancer address is announced for as long as it is assigned to a Service', async (t) => {
   let announced: readonly string[] = [];
   const announcer = {
     async set(addresses: readonly string[]) {

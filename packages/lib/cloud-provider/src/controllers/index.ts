@@ -9,16 +9,16 @@ export interface CloudSettings {
   readonly nodeStatusUpdateMs: number;
   readonly nodeMonitorPeriodMs: number;
   readonly routeReconciliationMs: number;
-  /** Undefined: no routes are configured. */
+  /** The cluster's pod CIDR. If undefined, no routes are configured. */
   readonly clusterCidr: string | undefined;
 }
 
 export interface CloudController {
-  /** Its name in `--controllers`, and its name before Kubernetes 1.28. */
+  /** The controller's name in `--controllers`, and its name before Kubernetes 1.28. */
   readonly names: readonly [name: string, alias: string];
   /**
-   * Registers informers, and must not act yet.
-   * @returns undefined if it has nothing to do
+   * Creates the controller and registers its informers. It must not reconcile until it is run.
+   * @returns undefined if the provider or the settings do not need this controller
    */
   start(context: ManagerContext, provider: CloudProvider, settings: CloudSettings): Runnable | undefined;
 }

@@ -24,7 +24,7 @@ export function startNodeController(
       return { requeueAfterMs: periodMs };
     }
     const addresses = addressesOf(node, metadata);
-    // Addresses come first: pods must not be scheduled to a node that has none.
+    // Set the addresses before removing the uninitialized taint, so that no pod is scheduled to a node without addresses.
     if (!equalJson(addresses, node.status?.addresses ?? []))
       node = await nodes.resource.updateStatus({ ...node, status: { ...node.status, addresses } }, { signal });
     if (isUninitialized(node)) {

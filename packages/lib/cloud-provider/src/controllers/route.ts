@@ -24,7 +24,7 @@ export function startRouteController(context: ManagerContext, routes: Routes, cl
     () => [everything],
     changed(routeOf),
   );
-  controller.queue.add(everything); // deletes stale routes even if there is no node
+  controller.queue.add(everything); // Queue an initial sync, so that leftover routes are deleted even if there are no nodes.
 
   const ensure = async (node: Persisted<Node>, route: Route): Promise<boolean> => {
     try {

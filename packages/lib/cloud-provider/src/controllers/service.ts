@@ -34,7 +34,8 @@ export function startServiceController(
   };
 
   const reconcile = async (_key: string, signal: AbortSignal) => {
-    // Statuses are written to the versions that the provider saw, so a Service that has changed conflicts.
+    // Keep the Services as the provider saw them, so that the status update fails with a conflict if a
+    // Service has changed since.
     const seen = new Map(services.list().map((service) => [keyOf(service), service]));
     await tryEach(await loadBalancers.sync([...seen.values()]), signal, async ([key, assignment]) => {
       const service = seen.get(key);

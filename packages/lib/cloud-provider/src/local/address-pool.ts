@@ -7,7 +7,10 @@ import { isServed, planAddresses } from './plan-addresses.js';
 const localPolicy =
   'externalTrafficPolicy Local drops traffic unless the host that announces the address runs an endpoint; set it to Cluster';
 
-/** Load balancers that are only addresses: the proxy on whichever host receives a packet forwards it. */
+/**
+ * Implements LoadBalancer Services by assigning IP addresses from a pool. The Service proxy on whichever host
+ * receives a packet forwards it.
+ */
 export class AddressPool implements LoadBalancers {
   readonly #pool: readonly string[];
   readonly #announcer: Pick<Announcer, 'set' | 'run'> | undefined;

@@ -45,7 +45,7 @@ export class Announcer {
     }
   }
 
-  /** Holds exactly these addresses from now on. Failures are logged, and retried with the next refresh. */
+  /** Replaces the set of addresses that this host announces. Failures are logged, and retried with the next refresh. */
   set(addresses: readonly string[]): Promise<void> {
     this.#wanted = addresses;
     return this.#apply(false);
