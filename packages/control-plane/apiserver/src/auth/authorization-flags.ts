@@ -8,7 +8,7 @@ import { readRemoteServer } from '../webhooks/kubeconfig.js';
 import type { AuthorizationMode } from './authorization.js';
 import type { AuthorizationWebhook } from './authorizers/webhook/index.js';
 
-/** Durations are milliseconds. */
+/** The parsed `--authorization-…` flags. The cache TTLs are in milliseconds. */
 export interface AuthorizationFlags {
   readonly authorizationMode: readonly string[];
   readonly authorizationConfig?: string;
@@ -56,7 +56,8 @@ export function checkAuthorizationFlags(flags: AuthorizationFlags): void {
 }
 
 /**
- * The authorizers in order, with their files read.
+ * Returns the settings of the configured authorizers in order, reading the configuration files that the flags
+ * name.
  * @throws ConfigError
  */
 export function readAuthorizationModes(flags: AuthorizationFlags, log?: Pick<Logger, 'warn'>): readonly AuthorizationMode[] {

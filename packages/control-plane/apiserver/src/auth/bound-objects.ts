@@ -13,7 +13,7 @@ export async function boundObject(
   name: string,
 ): Promise<KubernetesObject | undefined> {
   const bound = { serviceaccounts: kinds.serviceAccounts, pods: kinds.pods, secrets: kinds.secrets, nodes: kinds.nodes };
-  const definition = bound[resource] as unknown as Definition; // the cast widens the kind's type
+  const definition = bound[resource] as unknown as Definition; // widens the definition to the generic type
   // The cache logs its own failure. This object may be readable even if the whole list is not.
   const cache = await Promise.resolve(registry.cached(definition)).catch(() => undefined);
   const cached = cache?.get(namespace, name);

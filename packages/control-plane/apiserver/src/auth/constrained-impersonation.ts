@@ -7,12 +7,15 @@ import { attributesOf, authenticationGroup, serviceAccountOf, type Target, targe
 /** A mode of constrained impersonation (KEP-5284) that applies to one request. */
 export interface Mode {
   readonly name: 'associated-node' | 'arbitrary-node' | 'serviceaccount' | 'user-info';
-  /** The requester, as the authorizer sees it. */
+  /** The impersonating user, as passed to the authorizer for this mode's checks. */
   readonly requester: UserInfo;
   readonly targets: readonly Target[];
 }
 
-/** The result of a mode's checks. `partial` means that the requester holds one of its two permissions. */
+/**
+ * The result of authorizing one constrained impersonation mode. `partial` is true if the requester has only
+ * one of `impersonate:MODE` and `impersonate-on:MODE:VERB`.
+ */
 type Outcome = { readonly allowed: true } | { readonly allowed: false; readonly partial: boolean; readonly error: StatusError };
 
 const nodeNameKey = 'authentication.kubernetes.io/node-name';
@@ -43,14 +46,14 @@ function nodeOf(username: string): string | undefined {
 }
 
 /**
- * A mode needs `impersonate-on:MODE:VERB` on the request itself, and `impersonate:MODE` on each
- * value of the identity.
+ * Authorizes one constrained impersonation mode. The requester needs `impersonate-on:MODE:VERB` for the
+ * request itself, and `impersonate:MODE` for each impersonated username, group, UID and extra value.
  */
 export async function authorizeMode(mode: Mode, request: Omit<Attributes, 'user'>, authorizer: Authorizer): Promise<Outcome> {
   const action = { ...request, user: mode.requester, verb: `impersonate-on:${mode.name}:${request.verb}` };
   const actionError = await denialOf(action, authorizer);
   if (actionError !== undefined) {
-    // This check only selects the error message.
+    // This impersonation mode is already denied. The identity check only decides which error the client gets.
     const partial = (await identityDenial({ ...mode, targets: mode.targets.slice(0, 1) }, authorizer)) === undefined;
     return { allowed: false, partial, error: actionError };
   }
@@ -76,7 +79,10 @@ async function identityDenial({ name, requester, targets }: Mode, authorizer: Au
   return undefined;
 }
 
-/** Returns why no role can allow the value in a constrained mode, if that is so. */
+/**
+ * Returns the reason if constrained impersonation forbids this group or extra regardless of RBAC, as it does
+ * for system:masters.
+ */
 function prohibition({ resource, subresource: key = '', name }: Target): string | undefined {
   if (resource === 'groups' && name === '') return 'impersonating the empty string group is not allowed';
   if (resource === 'groups' && name === systemMasters) return `impersonating the ${systemMasters} group is not allowed`;

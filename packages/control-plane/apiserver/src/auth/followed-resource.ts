@@ -26,7 +26,7 @@ export interface FollowOptions {
   readonly registry: Registry;
   readonly definition: Definition;
   readonly follower: Follower;
-  /** If absent, all objects are followed. */
+  /** Restricts the list and watch to matching objects. If absent, they cover all objects of the resource. */
   readonly selection?: Partial<Pick<ListRequest, 'namespace' | 'labelSelector' | 'fieldSelector'>>;
   readonly signal: AbortSignal;
   readonly clock: Clock;
@@ -98,7 +98,7 @@ async function listAndWatch(options: FollowOptions, known: Map<string, GoneObjec
 }
 
 function applyEvent(event: WatchEvent, known: Map<string, GoneObject>, follower: Follower): void {
-  const object = event.object as KubernetesObject; // only an ERROR carries a Status
+  const object = event.object as KubernetesObject; // safe cast: only ERROR events carry a Status instead
   if (event.type === 'DELETED') {
     known.delete(keyOf(object));
     follower.delete(object);

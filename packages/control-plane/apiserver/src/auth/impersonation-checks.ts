@@ -4,7 +4,7 @@ import type { Attributes } from './authorizers/authorizer.js';
 
 export const authenticationGroup = 'authentication.k8s.io';
 
-/** One value of an impersonated identity, as the object of an authorization check. */
+/** An impersonated username, group, UID or extra value, expressed as the resource that the authorizer checks. */
 export interface Target {
   readonly apiGroup: string;
   readonly resource: string;

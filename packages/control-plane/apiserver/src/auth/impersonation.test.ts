@@ -14,8 +14,8 @@ const agent: UserInfo = {
 };
 
 /**
- * Impersonates for a list of pods.
- * @param granted entries of the form `VERB RESOURCE[/SUBRESOURCE][.GROUP] [NAME]`
+ * Runs `impersonate` on a request that lists pods.
+ * @param granted the requester's permissions, as `VERB RESOURCE[/SUBRESOURCE][.GROUP] [NAME]`
  */
 function listPods(user: UserInfo, wanted: Record<string, string[]>, granted: readonly string[], constrained = true) {
   const authorizer: Authorizer = {
@@ -39,7 +39,8 @@ function listPods(user: UserInfo, wanted: Record<string, string[]>, granted: rea
   };
   const query = new URLSearchParams({ labelSelector: 'team=a' });
   const exchange = { user, info, query, request: { headers, headersDistinct: headers } };
-  return impersonate(exchange as unknown as Exchange, authorizer, constrained); // the fake has every field that is read
+  // safe cast: the fake has every field that is read
+  return impersonate(exchange as unknown as Exchange, authorizer, constrained);
 }
 
 const alice = { user: ['alice'] };

@@ -40,7 +40,7 @@ export async function impersonate(
 ): Promise<Impersonation | undefined> {
   const wanted = wantedUser(exchange);
   if (wanted === undefined) return undefined;
-  // A requester who has a part of a mode's permissions is told which part is missing.
+  // If the requester has only some of the permissions for a constrained impersonation mode, this error names the missing one.
   let missing: StatusError | undefined;
   for (const mode of constrained ? modesFor(exchange.user, wanted) : []) {
     const outcome = await authorizeMode(mode, requestAttributes(exchange), authorizer);

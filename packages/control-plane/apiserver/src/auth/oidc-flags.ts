@@ -37,7 +37,8 @@ export function oidcFlags(flags: AuthenticationFlags): readonly OidcOptions[] {
 }
 
 /**
- * Defaults to the issuer URL to avoid name clashes, except for emails, which are already unique.
+ * Returns the prefix for OIDC usernames. It defaults to the issuer URL to avoid name clashes, except for
+ * email addresses, which are already unique.
  */
 function usernamePrefix(
   { oidcUsernamePrefix: prefix, oidcUsernameClaim: claim }: AuthenticationFlags,

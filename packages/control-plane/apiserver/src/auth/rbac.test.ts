@@ -124,7 +124,7 @@ for (const [what, user, path, body, code, message] of table) {
   });
 }
 
-test('a role update requires holding its rules, unless it changes only finalizers', async () => {
+test('a user may update a Role only if they hold the permissions that it grants, or change only its finalizers', async () => {
   await made(`${inDefault}/roles`, role('Role', 'powerful', [pods('*')], {}));
   const patch = (body: object) =>
     server.call(`${inDefault}/roles/powerful`, {

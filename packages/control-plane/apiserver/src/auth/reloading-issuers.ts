@@ -21,7 +21,7 @@ export function reloadingIssuers(
   let pending: AbortController | undefined;
   const authenticatorsOf = (issuers: readonly OidcOptions[]) => {
     const entries = issuers.map((issuer) => {
-      // An unchanged issuer keeps its keys, which matters while the provider is down.
+      // Reuse the authenticator of an unchanged issuer, so that its cached keys survive a reload while the provider is down.
       const key = JSON.stringify(issuer);
       return [key, current.get(key) ?? oidcAuthenticator(issuer, tools)] as const;
     });

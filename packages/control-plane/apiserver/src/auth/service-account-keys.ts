@@ -5,7 +5,7 @@ import { ConfigError } from '@flotilla/process';
 /** One key that service-account tokens are signed or verified with. */
 export interface TokenKey {
   readonly key: KeyObject;
-  /** As Kubernetes computes it: the digest of the public key, base64url. */
+  /** The key ID (`kid`). As in Kubernetes, it is the base64url-encoded digest of the public key. */
   readonly id: string;
   readonly algorithm: 'RS256' | 'ES256' | 'ES384' | 'ES512';
 }

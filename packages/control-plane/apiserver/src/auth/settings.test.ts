@@ -28,7 +28,7 @@ test('accepts an ECDSA P-521 service account key', () => {
   assert.equal(readPublicKeys(pem.toString(), 'sa.pub')[0]?.algorithm, 'ES512');
 });
 
-test('the kubeconfig of a webhook needs no kind, and its empty fields are unset', () => {
+test('accepts a webhook kubeconfig without a kind, and treats its empty fields as unset', () => {
   const config = {
     'current-context': 'x',
     clusters: [{ name: 'c', cluster: { server: 'https://hook.example.com', 'certificate-authority': '' } }],
@@ -39,7 +39,7 @@ test('the kubeconfig of a webhook needs no kind, and its empty fields are unset'
   assert.deepEqual([url, authorization, tls.ca, tls.key], ['https://hook.example.com', undefined, undefined, undefined]);
 });
 
-test('empty fields of an AuthenticationConfiguration are unset', () => {
+test('treats empty fields of an AuthenticationConfiguration as unset', () => {
   const jwt = {
     issuer: { url: 'https://id.example.com', audiences: ['a'], discoveryURL: '' },
     claimMappings: { username: { claim: 'sub', prefix: '' }, groups: {}, uid: {} },

@@ -26,7 +26,7 @@ export async function readTokenRequest(exchange: Exchange): Promise<SubmittedTok
   }
   draft.metadata = { ...draft.metadata, name };
   fitToTarget(draft, { namespaced: true }, { namespace, name });
-  // Decoded as a TokenRequest, and its metadata is set above.
+  // The cast is safe, because the body was decoded as a TokenRequest and its metadata is set above.
   const { spec, metadata } = draft as SubmittedTokenRequest;
   const typed = { apiVersion: 'authentication.k8s.io/v1', kind: tokenRequestKind.kind, metadata };
   return { ...typed, spec: { expirationSeconds: tokenLifetimeByDefaultSeconds, ...spec } };
@@ -41,7 +41,7 @@ export function completeTokenRequest(
   account: KubernetesObject,
   apiAudiences: readonly string[],
 ): void {
-  const request = draft as SubmittedTokenRequest; // decoded as a TokenRequest
+  const request = draft as SubmittedTokenRequest; // safe cast: the body was decoded as a TokenRequest
   checkAccount(request, account);
   const { name, namespace, uid } = account.metadata;
   const { audiences = [], expirationSeconds } = request.spec ?? {};

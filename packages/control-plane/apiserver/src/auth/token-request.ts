@@ -57,7 +57,7 @@ export function tokenRequestHandler(issuer: TokenIssuer | undefined): Subresourc
     const rendering = negotiateObject(exchange.header('accept'));
     const sent = await readTokenRequest(exchange);
     const context = { user, signal, namespace: info.namespace };
-    // The cast widens the kind's type.
+    // The cast only widens the ServiceAccount definition to the generic type that the registry takes.
     const accounts = kinds.serviceAccounts as unknown as Definition;
     const { object: account } = await issuer.registry.get(accounts, { ...context, name: info.name, resourceVersion: '' });
     const request: SubmittedTokenRequest = await issuer.registry.admitConnection(accounts, {
@@ -107,7 +107,7 @@ async function boundClaims(
     const type = groupVersionKindText({ ...parseApiVersion(apiVersion), kind });
     throw statusErrors.badRequest(`cannot bind token to object of type ${type}`);
   }
-  const definition = boundKinds[kind] as Definition; // the table has definitions only
+  const definition = boundKinds[kind] as Definition; // safe cast: every value of `boundKinds` is a resource definition
   const { user, signal } = context;
   const namespace = definition.namespaced ? context.namespace : undefined;
   const { object } = await registry.get(definition, { user, signal, namespace, name, resourceVersion: '' });
@@ -117,7 +117,7 @@ async function boundClaims(
   }
   const bound = { [kind.toLowerCase()]: boundTo(object) };
   if (kind !== 'Pod') return bound;
-  const { spec } = object as Pod; // `kind` is Pod
+  const { spec } = object as Pod; // safe cast: other kinds have returned above
   if (spec.serviceAccountName !== account) {
     throw statusErrors.badRequest(
       `cannot bind token for serviceaccount ${JSON.stringify(account)} to pod running with different serviceaccount name.`,
@@ -154,7 +154,7 @@ async function sign(
   bound: Readonly<Record<string, Bound>>,
   { id, audiences, nowSeconds, seconds }: Terms,
 ): Promise<string> {
-  const { SignJWT } = await import('jose'); // loaded on first use, as many clusters never need it
+  const { SignJWT } = await import('jose'); // imported lazily, because many clusters never issue a token
   const forUs = audiences.every((audience) => own.includes(audience));
   const extended = extend && seconds === extendableTokenSeconds && 'pod' in bound && forUs;
   const { namespace = '' } = account.metadata;

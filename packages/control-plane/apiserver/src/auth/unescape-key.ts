@@ -6,7 +6,7 @@ export function unescapeKey(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    // Not percent-encoded.
+    // The percent-encoding is malformed, so use the key as it is.
     return text;
   }
 }

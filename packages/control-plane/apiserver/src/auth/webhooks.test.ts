@@ -57,7 +57,7 @@ for (const [failure, retryAfter, delays] of [
   ['503 down', undefined, []],
   ['400 wrong', '2', []],
 ] as const) {
-  test(`a review that fails with "${failure}" is retried ${delays.length} times`, async (t) => {
+  test(`a webhook call that fails with "${failure}" is retried ${delays.length} times`, async (t) => {
     const waited: number[] = [];
     const clock = new ManualClock();
     clock.after = (delayMs, fn) => {
@@ -164,7 +164,7 @@ test('an authorization webhook allows, denies or leaves the decision to the next
   assert.equal(await verdict('two'), 'allow');
 });
 
-test('an AuthorizationConfiguration sets the failure policy, and its match conditions are rejected', async () => {
+test("applies a webhook's failurePolicy from an AuthorizationConfiguration, and rejects matchConditions", async () => {
   const config = (more: object) => {
     const connectionInfo = { type: 'KubeConfigFile', kubeConfigFile: kubeconfig };
     const webhook = { timeout: '30s', subjectAccessReviewVersion: 'v1', connectionInfo, ...more };

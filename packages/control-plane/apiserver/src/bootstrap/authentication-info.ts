@@ -34,7 +34,7 @@ export async function keepAuthenticationInfo(options: AuthenticationInfoOptions)
   };
   tls.onChange(again);
   authentication.frontProxy?.authority.onChange(again);
-  const definition = kinds.configMaps as unknown as Definition; // the cast widens the kind's type
+  const definition = kinds.configMaps as unknown as Definition; // widens the ConfigMap definition to the generic type
   const { namespace, name } = authenticationInfoName;
   const selection = { namespace, fieldSelector: `metadata.name=${name}` };
   await follow({ ...options, definition, selection, follower: { set: again, delete: again } });

@@ -195,7 +195,7 @@ test('compaction lags one interval behind and runs on only one API server per in
   await assert.rejects(store.range({ key: Buffer.from('/registry/x'), revision: early - 1 || 1 }), /compacted/);
 });
 
-test('losing the race for the kubernetes Service is no error, but a taken cluster IP is', async (t) => {
+test('creating the kubernetes Service succeeds if it already exists, but fails if another Service has its cluster IP', async (t) => {
   const registries = new Registries(1, systemClock);
   t.after(() => registries.close());
   const { registry } = registries.at();
@@ -204,9 +204,9 @@ test('losing the race for the kubernetes Service is no error, but a taken cluste
   const service = { serviceCidr: '10.96.0.0/24', clusterIp: '10.96.0.1', port: 6443 };
   const options = { ...service, registry, leases, clock: systemClock, log: silentLogger, signal: never };
   await leaveKubernetesService(options);
-  t.mock.method(registry, 'cached', () => ({ get: () => undefined })); // a cache that lags
+  t.mock.method(registry, 'cached', () => ({ get: () => undefined })); // simulates a cache that has not seen the Service
   await leaveKubernetesService(options);
-  t.mock.method(registry, 'get', () => Promise.reject(new Error('not found'))); // another Service has the address
+  t.mock.method(registry, 'get', () => Promise.reject(new Error('not found'))); // as if another Service had the cluster IP
   await assert.rejects(leaveKubernetesService(options), /already allocated/);
 });
 

@@ -37,7 +37,7 @@ test('drops an expired CA after the grace period, and the front proxy headers wi
   assert.deepEqual(combineAuthenticationInfo(existing, {}, goneMs), {});
 });
 
-test('ignores malformed certificates, malformed lists and unknown keys', () => {
+test('merging authentication info ignores malformed certificates, malformed JSON lists and unknown ConfigMap keys', () => {
   const spoilt = '-----BEGIN CERTIFICATE-----\nnone\n-----END CERTIFICATE-----\n';
   const existing = { 'client-ca-file': spoilt, ...proxy(one, 'a'), 'requestheader-group-headers': '{', other: 'x' };
   const own = { 'client-ca-file': `by hand\n${two}`, ...proxy(one, 'a') };

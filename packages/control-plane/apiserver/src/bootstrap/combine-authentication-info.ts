@@ -47,7 +47,7 @@ function certificateOf(pem: string): X509Certificate | undefined {
   try {
     return new X509Certificate(pem);
   } catch {
-    // Not a certificate.
+    // The PEM block is not a valid certificate, so it is skipped.
     return undefined;
   }
 }
@@ -61,7 +61,7 @@ function namesIn(text = '[]'): readonly string[] {
     const names: unknown = JSON.parse(text);
     return Array.isArray(names) ? names.filter((name) => typeof name === 'string') : [];
   } catch {
-    // Not JSON.
+    // Treat a value that is not valid JSON as an empty list.
     return [];
   }
 }

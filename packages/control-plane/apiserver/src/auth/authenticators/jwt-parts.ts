@@ -7,10 +7,10 @@ export function unverifiedPart(token: string, index: 0 | 1): Readonly<Record<str
   const parts = token.split('.');
   if (parts.length !== 3) return undefined;
   try {
-    // Callers check each field's type.
+    // The cast is safe, because callers check the type of each field that they read.
     return JSON.parse(Buffer.from(parts[index] ?? '', 'base64url').toString('utf8')) as Record<string, unknown>;
   } catch {
-    // Not JSON.
+    // The part is not JSON, so the token is not a JWT.
     return undefined;
   }
 }

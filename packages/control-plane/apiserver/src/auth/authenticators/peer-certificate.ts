@@ -5,16 +5,19 @@ import { certificateBlocks } from '../../http/certificate-blocks.js';
 
 /** A client certificate that the handshake has verified. */
 export interface PeerCertificate {
-  /** Empty if the subject has none. */
+  /** The common name (CN) of the certificate's subject, or an empty string if it has none. */
   readonly commonName: string;
-  /** Empty if the subject has none. */
+  /** The user's UID from the certificate's subject, or an empty string if it has none. */
   readonly uid: string;
   readonly organizations: readonly string[];
   /** The expiry time, in milliseconds since the epoch. */
   readonly notAfterMs: number;
   /** SHA-256, hexadecimal. */
   readonly fingerprint: string;
-  /** The certificate and its alleged issuers, as DER. The client chose them: see `isSignedBy`. */
+  /**
+   * The certificate and the issuers that the client sent with it, as DER. They are untrusted until
+   * `isSignedBy` has checked their signatures.
+   */
   readonly chain: readonly Buffer[];
 }
 
@@ -27,13 +30,13 @@ export type Authorities = (certificate: PeerCertificate) => boolean;
 /** The subject attribute in which Kubernetes expects a user's UID. */
 const uidAttribute = '1.3.6.1.4.1.57683.2';
 
-// A certificate cannot change during the connection.
+// Caches the parsed client certificate per socket, because it cannot change during a connection.
 const known = new WeakMap<Socket, PeerCertificate | 'none' | 'invalid'>();
 
 export function peerCertificate(socket: Socket): PeerCertificate | 'none' | 'invalid' {
   let found = known.get(socket);
   if (found === undefined) {
-    found = read(socket as TLSSocket); // the server listens with TLS only
+    found = read(socket as TLSSocket); // safe cast: the server accepts only TLS connections
     known.set(socket, found);
   }
   return found;
@@ -89,7 +92,8 @@ function read(socket: TLSSocket): PeerCertificate | 'none' | 'invalid' {
   const uid: unknown = Reflect.get(certificate.subject, uidAttribute);
   if (uid === '' || Array.isArray(uid)) return 'invalid';
   return {
-    // As in Go, the last common name wins. Active Directory lists its containers first.
+    // As in Go, use the last of several common names. In Active Directory subjects, the earlier ones name
+    // directory containers, not the user.
     commonName: [CN].flat().at(-1) ?? '',
     uid: typeof uid === 'string' ? uid : '',
     organizations: [O].flat(),
@@ -102,7 +106,7 @@ function read(socket: TLSSocket): PeerCertificate | 'none' | 'invalid' {
 function chainOf(leaf: DetailedPeerCertificate): readonly Buffer[] {
   const chain = new Map<string, Buffer>();
   for (let at: DetailedPeerCertificate | undefined = leaf; at !== undefined; at = at.issuerCertificate) {
-    if (chain.has(at.fingerprint256)) break; // a root is its own issuer
+    if (chain.has(at.fingerprint256)) break; // stop at the root certificate, which is its own issuer
     chain.set(at.fingerprint256, at.raw);
   }
   return [...chain.values()];

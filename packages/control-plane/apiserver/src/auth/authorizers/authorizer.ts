@@ -17,7 +17,7 @@ export interface Attributes
     | 'fieldSelector'
   > {
   readonly user: UserInfo;
-  /** In query string syntax, where it narrows a list, watch or deletecollection. */
+  /** The label selector of a list, watch or deletecollection request, in query string syntax. */
   readonly labelSelector?: string;
 }
 

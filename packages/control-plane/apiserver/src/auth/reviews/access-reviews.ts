@@ -85,7 +85,7 @@ function accessQueryOf({ metadata, spec }: SubmittedReview, user: UserInfo, scop
     ...metadataProblems(metadata, scope),
     ...(scope.namespace === undefined ? [] : localProblems(resource, nonResource, scope.namespace)),
   ];
-  // Kubernetes' message omits the kind.
+  // Leave the kind empty to match Kubernetes' error message.
   if (problems.length > 0) throw statusErrors.invalid({ group, kind: '' }, '', problems);
   const source: Record<string, unknown> = resource ?? nonResource ?? {};
   const { fieldSelector, labelSelector, ignored } = readSelectors(source);
@@ -151,7 +151,7 @@ function localProblems(resource: Json | undefined, nonResource: Json | undefined
   ];
 }
 
-/** Uses the field names of Kubernetes' internal type, as its error messages do. */
+/** Returns `nonResourceAttributes` as shown in validation errors, with the capitalized field names that Kubernetes prints. */
 function shownPath({ path, verb }: Json): object {
   return { Path: text(path), Verb: text(verb) };
 }

@@ -5,7 +5,7 @@ import { type Review, text, texts } from './review.js';
 
 const group = 'authentication.k8s.io';
 
-/** `kubectl auth whoami`. */
+/** Returns the caller's own user information, for `kubectl auth whoami`. */
 export const selfSubjectReview: Review = {
   group,
   version: 'v1',
@@ -26,7 +26,7 @@ export const tokenReview: Review = {
   async answer({ spec }, context) {
     const token = text(spec['token']);
     if (token === '') throw statusErrors.badRequest('token is required for TokenReview in authentication');
-    // A token that was read from a file often ends with a newline.
+    // Trim the token, because one that was read from a file often ends with a newline.
     const identity = await context.authenticateToken(token.trimEnd(), texts(spec['audiences'])).catch((error: unknown) => {
       if (error instanceof TokenRejectedError) return error;
       throw error;

@@ -9,9 +9,12 @@ export interface ReviewContext {
   /** The namespace in the URL; empty for cluster-scoped reviews. */
   readonly namespace: string;
   readonly authorizer: Authorizer;
-  /** Milliseconds since the epoch. */
+  /** The current time, in milliseconds since the epoch. */
   readonly nowMs: number;
-  /** @param audiences if empty, those of the API server */
+  /**
+   * Authenticates a bearer token.
+   * @param audiences the accepted audiences; an empty list means the API server's
+   */
   authenticateToken(token: string, audiences: readonly string[]): Promise<TokenIdentity | undefined>;
 }
 
@@ -24,7 +27,7 @@ export interface Review {
   readonly namespaced: boolean;
   /** Whether the response is a new object instead of an echo of the request's metadata and spec. */
   readonly returnsNewObject?: boolean;
-  /** @returns the status */
+  /** Evaluates the submitted review and returns the `status` of the response. */
   answer(asked: SubmittedReview, context: ReviewContext): Promise<object>;
 }
 
@@ -41,7 +44,7 @@ export const reviewVerbs: readonly Verb[] = ['create'];
  * @returns the object with its status
  */
 export async function createReview(review: Review, object: Draft<KubernetesObject>, context: ReviewContext): Promise<object> {
-  const { metadata = {}, spec } = object as Partial<SubmittedReview>; // decoded as its kind
+  const { metadata = {}, spec } = object as Partial<SubmittedReview>; // safe cast: the body was decoded as a review
   const status = await review.answer({ metadata, spec: spec ?? {} }, context);
   const anew = review.returnsNewObject === true;
   return {

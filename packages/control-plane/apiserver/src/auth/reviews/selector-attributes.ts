@@ -59,7 +59,7 @@ function problemsOf(
  * requirement only broadens the access being checked.
  */
 export interface ReviewSelectors {
-  /** In query string syntax. */
+  /** The review's field selector, in the syntax of the `fieldSelector` query parameter. */
   readonly fieldSelector: string;
   readonly labelSelector: string;
   readonly ignored: readonly string[];
@@ -92,7 +92,10 @@ function readRequirements<T>(
   return { known, complete: known.length === requirements.length };
 }
 
-/** Authorizers take the query string syntax, which supports only one value per requirement. */
+/**
+ * Converts a single-valued In or NotIn requirement to `=` or `!=`. Returns undefined for any other, because
+ * authorizers take the query string syntax, which cannot express it.
+ */
 function fieldRequirement({ key, operator, values: [value, ...more] }: Requirement): FieldRequirement | undefined {
   const known = operator === 'In' ? '=' : operator === 'NotIn' ? '!=' : undefined;
   return known === undefined || value === undefined || more.length > 0 ? undefined : { field: key, operator: known, value };

@@ -15,7 +15,7 @@ export function clientCertificateAuthenticator(
   clock: Pick<Clock, 'wallMs'>,
   used: (remainingSeconds: number) => void = () => undefined,
 ): Authenticator {
-  // One UserInfo object per connection, so that others can use it as a cache key.
+  // Reuses one UserInfo object per connection, so that later request handling can use its identity as a cache key.
   const users = new WeakMap<Socket, { readonly user: UserInfo; readonly certificate: PeerCertificate }>();
   const known = (socket: Socket) => {
     const found = users.get(socket);
@@ -36,7 +36,7 @@ export function clientCertificateAuthenticator(
       if (!isSignedByClientCa(found.certificate)) throw statusErrors.unauthorized();
       const remainingMs = found.certificate.notAfterMs - clock.wallMs();
       used(remainingMs / 1_000);
-      // A connection may outlive its certificate.
+      // Check expiry on every request, because a connection may outlive its certificate.
       if (remainingMs < 0) throw statusErrors.unauthorized();
       return found.user;
     },

@@ -13,7 +13,7 @@ function requestOf(subject: object): Exchange {
   return { request: { socket: { authorized: true, getPeerCertificate: () => certificate } } } as unknown as Exchange;
 }
 
-test('accepts at most one UID, and adds no system:authenticated if the subject has it or system:unauthenticated', () => {
+test('rejects a certificate subject with two UIDs, and adds no group to one in system:authenticated or system:unauthenticated', () => {
   const { authenticate } = clientCertificateAuthenticator(() => true, new ManualClock());
   const userOf = (subject: object) => authenticate(requestOf(subject)) as UserInfo;
   assert.equal(userOf({ [uid]: 'u-1' }).uid, 'u-1');
@@ -21,7 +21,7 @@ test('accepts at most one UID, and adds no system:authenticated if the subject h
   for (const O of ['system:authenticated', 'system:unauthenticated']) assert.deepEqual(userOf({ O }).groups, [O]);
 });
 
-test('an open connection loses its identity when its CA is removed', () => {
+test('rejects requests on an open connection once the CA of its client certificate is no longer trusted', () => {
   let isTrusted = true;
   const { authenticate } = clientCertificateAuthenticator(() => isTrusted, new ManualClock());
   const exchange = requestOf({});

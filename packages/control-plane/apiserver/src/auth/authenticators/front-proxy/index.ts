@@ -12,7 +12,7 @@ import { authoritiesOf, peerCertificate } from '../peer-certificate.js';
 export interface FrontProxyOptions {
   /** The PEM contents of `--requestheader-client-ca-file`, reloaded when the file changes. */
   readonly authority: Pick<ReloadingFile, 'current' | 'onChange'>;
-  /** Common names that a proxy may have; empty: any. */
+  /** The common names that the front proxy's client certificate may have. An empty list allows any name. */
   readonly allowedNames: readonly string[];
   readonly usernameHeaders: readonly string[];
   readonly uidHeaders: readonly string[];
@@ -37,7 +37,7 @@ export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<
   const userOf = (request: Request): UserInfo | undefined => {
     const certificate = peerCertificate(request.socket);
     if (certificate === 'none' || certificate === 'invalid' || !isProxy(certificate)) return undefined;
-    // A connection may outlive its certificate.
+    // Check expiry on every request, because a connection may outlive its certificate.
     if (certificate.notAfterMs < clock.wallMs()) throw statusErrors.unauthorized();
     if (options.allowedNames.length > 0 && !options.allowedNames.includes(certificate.commonName)) {
       throw statusErrors.unauthorized();

@@ -17,7 +17,7 @@ export function userOfClaims(claims: Readonly<Record<string, unknown>>, mapping:
   const { claim, prefix } = mapping.username;
   const name = claims[claim];
   if (typeof name !== 'string' || name === '') return undefined;
-  // An unverified email address may belong to another person.
+  // Reject an unverified email address as the username, because it may belong to another person.
   if (claim === 'email' && 'email_verified' in claims && claims['email_verified'] !== true) return undefined;
   const groups = groupsOf(claims, mapping.groups);
   const uid = mapping.uidClaim === undefined ? '' : claims[mapping.uidClaim];

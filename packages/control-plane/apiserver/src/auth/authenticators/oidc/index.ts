@@ -46,7 +46,7 @@ export function oidcAuthenticator(
     async authenticateToken(token): Promise<TokenIdentity | undefined> {
       const issuer = unverifiedPart(token, 1)?.['iss'];
       if (!namesOf(url).some((name) => name === issuer)) return undefined;
-      keys ??= load(); // loaded on first use
+      keys ??= load(); // set up the issuer's key cache when its first token arrives
       const claims = await verifiedClaims(token, await keys, options, clock).catch((error: unknown) => {
         log.warn({ err: error, issuer: url }, 'token not accepted');
         return undefined;
@@ -63,7 +63,7 @@ function namesOf(url: string): string[] {
 }
 
 async function verifiedClaims(token: string, keys: IssuerKeys, { issuerUrl, audiences, algorithms }: OidcOptions, clock: Clock) {
-  const { jwtVerify } = await import('jose'); // loaded on first use, as many clusters never need it
+  const { jwtVerify } = await import('jose'); // imported lazily, because many clusters do not use OIDC
   const key = await signingKey(token, keys, algorithms);
   const nowMs = clock.wallMs();
   const { payload } = await jwtVerify(token, key, {
@@ -79,7 +79,10 @@ async function verifiedClaims(token: string, keys: IssuerKeys, { issuerUrl, audi
   return payload;
 }
 
-/** A provider may omit key IDs, or reuse one for a new key: a failed signature causes a refresh. */
+/**
+ * Returns the issuer's key that signed the token. If no cached key did, refreshes the keys, because a
+ * provider may omit key IDs or reuse one for a new key.
+ */
 async function signingKey(token: string, keys: IssuerKeys, algorithms: readonly string[]): Promise<JWK> {
   const { compactVerify } = await import('jose');
   const id = unverifiedPart(token, 0)?.['kid'];

@@ -26,7 +26,7 @@ export class IssuerKeys {
   readonly #agent: Agent;
   #keysUrl: string | undefined;
   #known: { readonly keys: JSONWebKeySet['keys']; readonly fetchedAtMs: number } | undefined;
-  /** The last or current fetch, which is shared until `#refreshAtMs`. */
+  /** The latest fetch of the issuer's keys. Until `#refreshAtMs`, `refresh` returns it instead of fetching again. */
   #refresh: Promise<void> = Promise.resolve();
   #refreshAtMs = Number.NEGATIVE_INFINITY;
 
@@ -40,7 +40,8 @@ export class IssuerKeys {
   }
 
   /**
-   * @param id from the token's header; without one, every key is a candidate
+   * Returns the issuer's keys with the given key ID, and refreshes the cache if it has none.
+   * @param id the token's `kid` header; undefined matches every key
    * @throws Error when the provider cannot be reached and no known key matches
    */
   async candidates(id: unknown): Promise<JSONWebKeySet['keys']> {

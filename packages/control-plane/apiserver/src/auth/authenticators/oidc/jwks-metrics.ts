@@ -16,7 +16,7 @@ function hashOf(text: string): string {
 export function jwksMetrics({ registry }: Metrics): JwksObserver {
   const gauge = (suffix: string, help: string, label: string) => {
     const name = `${prefix}_${suffix}`;
-    const known = registry.getSingleMetric(name) as Gauge | undefined; // registered only here
+    const known = registry.getSingleMetric(name) as Gauge | undefined; // safe cast: only this function registers the name
     return known ?? new Gauge({ name, help, labelNames: ['jwt_issuer_hash', 'apiserver_id_hash', label], registers: [registry] });
   };
   const times = gauge(

@@ -11,7 +11,7 @@ import { startOidcIssuer } from '../../../testing/oidc-issuer.js';
 import { oidcAuthenticator } from './index.js';
 import { IssuerKeys } from './issuer-keys.js';
 
-test('OIDC keys follow a rotation, need no IDs, and outlast an outage of the provider', async (t) => {
+test('OIDC authentication keeps working after a key rotation, without key IDs and during a provider outage', async (t) => {
   const issuer = await startOidcIssuer();
   t.after(() => issuer.close());
   const clock = new ManualClock();

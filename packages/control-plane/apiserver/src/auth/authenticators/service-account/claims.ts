@@ -8,9 +8,12 @@ export interface BoundClaims {
   readonly serviceAccount: Bound;
   readonly pod: Bound | undefined;
   readonly secret: Bound | undefined;
-  /** Informational if the token is bound to a pod; otherwise the node that it is bound to. */
+  /** The node that the token is bound to. In a pod-bound token, it is the pod's node and is only informational. */
   readonly node: Bound | undefined;
-  /** For an extended token, the originally requested expiry, in seconds since the epoch. */
+  /**
+   * The requested expiry in seconds since the epoch, if the API server issued the token with a longer
+   * lifetime than requested.
+   */
   readonly warnAfter: number | undefined;
 }
 

@@ -16,8 +16,8 @@ export interface ServiceAccountOptions extends LegacyTokenOptions {
   readonly audiences: readonly string[];
   readonly clock: Clock;
   /**
-   * Called when an extended token is used after its requested expiry, which means that the client
-   * does not reload it.
+   * Called when a token whose lifetime the API server extended is used after the expiry that was requested.
+   * This means that the client does not reload its token.
    */
   onStale(): void;
 }
@@ -39,7 +39,7 @@ export function serviceAccountAuthenticator(options: ServiceAccountOptions): Tok
       const nowMs = options.clock.wallMs();
       checkTimes(payload, nowMs);
       const isLegacy = issuer === legacyIssuer;
-      // A legacy token has no audience and is meant for the API server.
+      // A legacy (Secret-based) token has no audience claim, so it gets the API server's audiences.
       const addressed = isLegacy ? options.audiences : [payload.aud ?? []].flat();
       const audiences = commonAudiences(addressed, wanted.length === 0 ? options.audiences : wanted);
       const identity = isLegacy ? legacyIdentity(token, payload, options) : boundIdentity(payload, options, nowMs);
@@ -106,7 +106,7 @@ function keysFor(token: string, byId: ReadonlyMap<string, TokenKey>, all: readon
 
 /** @returns undefined if none of the keys has signed the token */
 async function verifySignature(token: string, keys: readonly TokenKey[]): Promise<JWTPayload | undefined> {
-  // Loaded on first use, as many clusters never need it.
+  // Import jose lazily, because many clusters never verify a service account token.
   const { compactVerify, decodeJwt } = await import('jose');
   for (const { key, algorithm } of keys) {
     try {

@@ -12,12 +12,13 @@ const dayMs = 24 * 3_600_000;
  * cleaner, that it is still in use. A failure is only logged.
  */
 export function lastUseRecorder(registry: Registry, clock: Clock, log: Logger): (secret: Secret) => Promise<void> {
-  const secrets = kinds.secrets as unknown as Definition; // the cast widens the kind's type
+  const secrets = kinds.secrets as unknown as Definition; // widens the Secret definition to the generic type
   /** UIDs of Secrets being patched. Prevents recursion if a webhook on the patch uses the token. */
   const pending = new Set<string>();
   return async ({ metadata: { namespace, name = '', uid = '', labels } }) => {
     const dateIn = (days: number) => new Date(clock.wallMs() + days * dayMs).toISOString().slice(0, 10);
-    // Another API server's clock may be past midnight.
+    // Skip the patch if the last-used label has today's date, or tomorrow's from an API server whose clock is
+    // already past midnight.
     if (pending.has(uid) || [dateIn(0), dateIn(1)].includes(labels?.[lastUsedLabel] ?? '')) return;
     pending.add(uid);
     try {

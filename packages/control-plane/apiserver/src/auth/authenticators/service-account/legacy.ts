@@ -39,11 +39,13 @@ export async function legacyIdentity(
   const user = serviceAccountUser(namespace, { name, uid }, {});
   if (payload['sub'] !== user.username) throw new TokenRejectedError('sub claim is invalid');
 
-  const secret = (await objects.get('secrets', namespace, secretName)) as Secret | undefined; // the resource name determines the type
+  // safe cast: `secrets` holds only Secrets
+  const secret = (await objects.get('secrets', namespace, secretName)) as Secret | undefined;
   if (secret === undefined || secret.metadata.deletionTimestamp !== undefined)
     throw new TokenRejectedError('Token has been invalidated');
   if (!holds(secret, token)) throw new TokenRejectedError("Token does not match server's copy");
-  const account = (await objects.get('serviceaccounts', namespace, name)) as ServiceAccount | undefined; // the resource name determines the type
+  // safe cast: the resource holds only this type
+  const account = (await objects.get('serviceaccounts', namespace, name)) as ServiceAccount | undefined;
   if (account?.metadata.uid !== uid || account.metadata.deletionTimestamp !== undefined) {
     throw new TokenRejectedError(`ServiceAccount ${namespace}/${name} has been deleted`);
   }
@@ -53,7 +55,8 @@ export async function legacyIdentity(
     throw new TokenRejectedError(`the token in secret ${namespace}/${secretName} has been marked invalid. ${advice}`);
   }
 
-  // Kubernetes up to 1.23 generated a Secret for each account and listed it there.
+  // A Secret listed in the service account's `secrets` counts as auto-generated, because Kubernetes up to
+  // 1.23 listed the token Secrets that it generated there.
   const isGenerated = account.secrets?.some((reference) => reference.name === secretName) === true;
   const annotations = {
     [annotationPrefix]: user.username,

@@ -75,7 +75,10 @@ function decideServiceAccount(node: string, attributes: Attributes, graph: NodeG
   return related(node, graph.needs(node, 'serviceaccounts', namespace, name), name);
 }
 
-/** NodeRestriction admission checks writes, because a create has no name at this point. */
+/**
+ * Authorizes a kubelet's request for a Node object. NodeRestriction admission limits writes to the kubelet's
+ * own Node, because a create request has no name during authorization.
+ */
 function decideNode(node: string, { verb, name, subresource }: Attributes): NodeDecision {
   const writes = verb === 'update' || verb === 'patch';
   if (subresource === 'status') return writes ? 'allow' : refuse('');
@@ -101,7 +104,10 @@ function decidePod(node: string, attributes: Attributes, graph: NodeGraph): Node
   return refuse('can only list/watch pods with spec.nodeName field selector');
 }
 
-/** Uses the parser that filters the objects: an escaped comma does not begin a requirement. */
+/**
+ * Whether the field selector requires `spec.nodeName` to equal `node`. Uses the same parser as list
+ * filtering, so that a client cannot fake the requirement with an escaped comma.
+ */
 function selectsNode(fieldSelector: string, node: string): boolean {
   try {
     return parseFieldSelector(fieldSelector).some(

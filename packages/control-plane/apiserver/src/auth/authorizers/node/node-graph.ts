@@ -14,7 +14,7 @@ interface Placed {
 }
 
 interface Claimed {
-  /** `persistentvolumeclaims/namespace/name` */
+  /** The key of the PVC that the PV is bound to, as `persistentvolumeclaims/namespace/name`. */
   readonly claim: string;
   readonly secrets: readonly string[];
 }
@@ -25,19 +25,20 @@ interface Claimed {
  */
 export class NodeGraph {
   readonly #pods = new Map<string, Placed>();
-  /** Reference → node → the number of pods on that node with the reference. */
+  /** For each object key, such as `secrets/namespace/name`, how many pods on each node reference the object. */
   readonly #needs = new Map<string, Map<string, number>>();
   readonly #volumes = new Map<string, Claimed>();
   /** Secret → the names of the volumes that need it. */
   readonly #volumesBySecret = new Map<string, Set<string>>();
-  /** `resource/name` → node. */
+  /** The node name of each VolumeAttachment and ResourceSlice, keyed by `resource/name`. */
   readonly #bound = new Map<string, string>();
 
   setPod(pod: Pod): void {
     const node = pod.spec?.nodeName ?? '';
     const placed = this.#pods.get(podKey(pod));
     if (node === '' && placed === undefined) return;
-    // Ephemeral containers and generated claims add references later, but most updates add none.
+    // Recompute the pod's references on every update, because ephemeral containers and generated claims can
+    // add some. Most updates add none and return early.
     const references = grantsOfPod(pod);
     if (placed?.node === node && sameTexts(placed.references, references)) return;
     this.deletePod(pod);

@@ -29,7 +29,7 @@ export function referencesOfPod(pod: Pod): readonly string[] {
   for (const claim of spec?.resourceClaims ?? []) add('resourceclaims', claim.resourceClaimName ?? claims.get(claim.name));
   add('resourceclaims', pod.status?.extendedResourceClaimStatus?.resourceClaimName);
   for (const container of [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]) addEnvironment(container, add);
-  // An ephemeral container has all the fields of a container.
+  // The cast is safe, because an ephemeral container has all the fields of a container.
   for (const container of (spec?.ephemeralContainers ?? []) as readonly Container[]) addEnvironment(container, add);
   return [...found];
 }
@@ -47,7 +47,7 @@ export function secretsOfVolume({ spec }: PersistentVolume): readonly string[] {
     cinder?.secretRef,
     storageos?.secretRef,
   ];
-  // In these sources, the namespace defaults to the claim's.
+  // In these volume sources, the Secret's namespace defaults to the namespace of the bound PVC.
   const defaulted = [
     { name: azureFile?.secretName, namespace: azureFile?.secretNamespace },
     ...[cephfs, flexVolume, iscsi, rbd, scaleIO].map((source) => source?.secretRef),

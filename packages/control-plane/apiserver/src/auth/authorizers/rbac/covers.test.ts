@@ -5,24 +5,24 @@ import { describeRules, missingRules } from './covers.js';
 const many = (prefix: string) => Array.from({ length: 200 }, (_, i) => `${prefix}${i}`);
 const wide = { verbs: many('v'), apiGroups: many('g'), resources: many('r'), resourceNames: many('n') };
 
-test('checks a rule with 1.6 billion combinations without enumerating them', () => {
+test('missingRules checks a rule that grants 1.6 billion permissions without enumerating them', () => {
   assert.deepEqual(missingRules([{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }], [wide]), []);
   assert.equal(missingRules([], [wide], 10).length, 10);
 });
 
-test('finds the only combination that no owned rule covers', () => {
+test("missingRules finds the single requested permission that none of the user's rules covers", () => {
   const owned = Object.entries(wide).map(([field, values]) => ({ ...wide, [field]: values.slice(0, -1) }));
   assert.deepEqual(missingRules(owned, [wide]), [
     { verbs: ['v199'], apiGroups: ['g199'], resources: ['r199'], resourceNames: ['n199'] },
   ]);
 });
 
-test('a rule with resource names does not cover one without', () => {
+test('a rule with resourceNames does not cover the same rule without resourceNames', () => {
   const all = { verbs: ['get'], apiGroups: [''], resources: ['secrets'] };
   assert.deepEqual(missingRules([{ ...all, resourceNames: [''] }], [all]), [all]);
 });
 
-test('merges the missing verbs of one named object', () => {
+test('describeRules prints the missing verbs for the same resource name as one rule', () => {
   const wanted = { verbs: ['get', 'patch'], apiGroups: [''], resources: ['secrets'], resourceNames: ['a'] };
   assert.deepEqual(describeRules(missingRules([], [wanted])), [
     '{APIGroups:[""], Resources:["secrets"], ResourceNames:["a"], Verbs:["get" "patch"]}',

@@ -69,9 +69,10 @@ function productsOf({
 }
 
 /**
- * Yields the combinations that no candidate covers. A small role can have billions, so candidates
- * that have covered the remaining axes once are not checked again.
- * @param candidates the owned rules that cover `chosen`, with their indexes
+ * Yields the permissions (one value from each axis, such as verbs or resources) that no candidate rule
+ * covers. A small role can grant billions, so a set of candidates that has covered the remaining axes once is
+ * not checked again.
+ * @param candidates the user's rules that cover `chosen`, with their indexes
  */
 function* uncovered(
   candidates: readonly (readonly [number, PolicyRule])[],
@@ -127,7 +128,7 @@ function ruleText({ apiGroups, resources, nonResourceURLs, resourceNames, verbs 
   return `{${parts.join(', ')}}`;
 }
 
-/** As Go prints a list of quoted strings. */
+/** Formats strings like Go's `%q` for a slice: `["a" "b"]`. */
 export function quotedList(values: readonly string[]): string {
   return `[${values.map((value) => JSON.stringify(value)).join(' ')}]`;
 }

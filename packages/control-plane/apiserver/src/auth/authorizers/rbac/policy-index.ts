@@ -27,7 +27,7 @@ interface Binding {
 /** A binding that applies to a user, with the rules of its role. */
 export interface Grant {
   readonly bindingName: string;
-  /** Empty: a ClusterRoleBinding. */
+  /** The namespace of the RoleBinding, or an empty string for a ClusterRoleBinding. */
   readonly bindingNamespace: string;
   readonly roleKind: string;
   readonly roleName: string;
@@ -44,7 +44,10 @@ export interface Grant {
 export class PolicyIndex {
   readonly #roles = new Map<string, readonly PolicyRule[]>();
   readonly #bindings = new Map<string, Binding>();
-  /** Subject key within a namespace (empty: the cluster) → its bindings. */
+  /**
+   * The bindings of each user or group, keyed by `subjectKey`. The key includes the binding's namespace,
+   * which is empty for a ClusterRoleBinding.
+   */
   readonly #bySubject = new Map<string, Set<Binding>>();
 
   setRole(role: StoredRole): void {
@@ -118,7 +121,10 @@ function keyOf(stored: Stored): string {
 
 type Subject = { readonly kind: string; readonly name: string; readonly namespace?: string };
 
-/** A service account is the user that its tokens authenticate as. */
+/**
+ * Returns the index key for a subject of a binding in `namespace`. A ServiceAccount gets the key of its
+ * username, `system:serviceaccount:NAMESPACE:NAME`.
+ */
 function subjectKey(namespace: string, subject: Subject): string {
   if (subject.kind === 'Group') return `${namespace}|G|${subject.name}`;
   if (subject.kind === 'ServiceAccount') {

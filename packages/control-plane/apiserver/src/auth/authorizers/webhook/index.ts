@@ -16,7 +16,7 @@ export interface AuthorizationWebhook {
   readonly denyOnFailure: boolean;
 }
 
-/** Clients get no details, which would reveal the webhook's address. They are in the log. */
+/** The error that clients see. The details are only logged, because they would reveal the webhook's address. */
 const failure = 'the authorization webhook failed';
 
 /** Sends every decision to a webhook as a SubjectAccessReview. */
