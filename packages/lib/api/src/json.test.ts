@@ -17,7 +17,7 @@ const cases: readonly [unknown, unknown, boolean][] = [
   [1, 1, true],
 ];
 for (const [a, b, wanted] of cases) {
-  test(`equalButEmptyLists compares ${JSON.stringify(a)} and ${JSON.stringify(b)}`, () => {
+  test(`equalButEmptyLists returns ${wanted} for ${JSON.stringify(a)} and ${JSON.stringify(b)}`, () => {
     assert.equal(equalButEmptyLists(a, b), wanted);
     assert.equal(equalButEmptyLists(b, a), wanted);
   });

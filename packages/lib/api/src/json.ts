@@ -1,6 +1,6 @@
 /** Returns a deep copy of `value`, omitting undefined properties. */
 export function cloneJson<T>(value: T): Mutable<T> {
-  return copy(value) as Mutable<T>; // a copy has the shape of its original
+  return copy(value) as Mutable<T>; // The cast is safe, because a copy has the shape of its original.
 }
 
 /** Removes `readonly` recursively. */
@@ -57,7 +57,7 @@ export function sortedMembers(value: unknown): unknown {
  * them as equal.
  */
 export function equalButEmptyLists(a: unknown, b: unknown): boolean {
-  return equalJson(a, b) || sameItems(a, b); // the first check is fast and usually decides
+  return equalJson(a, b) || sameItems(a, b); // Try `equalJson` first, because it is faster and usually succeeds.
 }
 
 function sameItems(a: unknown, b: unknown): boolean {
@@ -81,17 +81,17 @@ export function readJson(text: string): { readonly value?: unknown; readonly pro
   try {
     return { value: JSON.parse(text) };
   } catch {
-    // V8's message differs between versions.
+    // Return a fixed message, because V8's own differs between versions.
     return { problem: 'invalid character in JSON' };
   }
 }
 
-/** A JSON object: neither null nor a list. */
+/** Whether the value is a JSON object, which excludes null and arrays. */
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Includes `bigint`, which `parseJson` uses for integers that JavaScript would round. */
+/** Whether the value is a `number` or a `bigint`. `parseJson` uses `bigint` for integers that JavaScript would round. */
 export function isNumber(value: unknown): value is number | bigint {
   return typeof value === 'number' || typeof value === 'bigint';
 }

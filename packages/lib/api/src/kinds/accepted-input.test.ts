@@ -13,7 +13,7 @@ test('stringData is merged into data by defaulting, before admission sees the Se
   assert.deepEqual(secret, { type: 'Opaque', data: { a: 'eg==' } });
 });
 
-test('a StatefulSet may repeat the name of a claim template', () => {
+test('accepts a StatefulSet with two volumeClaimTemplates of the same name', () => {
   const claim = {
     metadata: { name: 'data' },
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },

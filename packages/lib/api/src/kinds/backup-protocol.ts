@@ -1,15 +1,15 @@
 /** The annotations that `flotilla backup`, the kubelet and `flotilla why` share. */
 export const backupAnnotations = {
-  /** On a pod: a command, as a JSON array, that replaces pausing the pod. */
+  /** Pod annotation: a command, as a JSON array, that a volume backup runs instead of pausing the pod. */
   preHook: 'backup.flotilla.local/pre-hook',
   postHook: 'backup.flotilla.local/post-hook',
   hookContainer: 'backup.flotilla.local/hook-container',
   hookTimeout: 'backup.flotilla.local/hook-timeout',
-  /** On a PersistentVolume whose data is not on a node yet. The value is the reason. */
+  /** Marks a PersistentVolume whose data has not been restored to a node yet. The value is the reason. */
   restorePending: 'backup.flotilla.local/restore-pending',
-  /** On a PersistentVolume with a pending restore: the node that gets the data. */
+  /** PersistentVolume annotation: the node to which a pending restore writes the data. */
   restoreTo: 'backup.flotilla.local/restore-to',
-  /** On a schedule's ConfigMap in `kube-system`: the host that runs the schedule. */
+  /** Annotation on a backup schedule's ConfigMap in `kube-system`: the host that runs the scheduled backups. */
   host: 'backup.flotilla.local/host',
   lastSuccess: 'backup.flotilla.local/last-success',
   lastError: 'backup.flotilla.local/last-error',

@@ -4,7 +4,7 @@ import type { Draft } from '../../objects.js';
 import { problemsOf } from '../../validation/check.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
 
-/** Limited because every match condition is evaluated on every request. */
+/** The number of match conditions is limited, because each is evaluated on every request. */
 const conditionsMax = 64;
 
 /** Validates match conditions without compiling their CEL expressions. */

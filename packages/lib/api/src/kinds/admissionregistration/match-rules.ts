@@ -101,7 +101,7 @@ function validateResources(resources: readonly string[], field: string): FieldEr
   if (resources.length > 1 && resources.includes('*/*')) {
     errors.push(invalid(field, resources, "if '*/*' is present, must not specify other resources"));
   }
-  // Kubernetes checks only the last entry that has no subresource.
+  // As in Kubernetes, `*` conflicts with a named resource only if `*` is not the last entry without a subresource.
   const last = resources.findLast((resource) => resource !== '' && !resource.includes('/'));
   if (resources.includes('*') && last !== '*') {
     errors.push(invalid(field, resources, "if '*' is present, must not specify other resources without subresources"));

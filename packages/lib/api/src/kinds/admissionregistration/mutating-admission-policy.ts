@@ -8,7 +8,7 @@ import { defaultMatchResources } from './match-rules.js';
 import { bindingColumns, validateBindingSpec } from './policy-binding.js';
 import { defaultPolicy, paramKindColumn, validatePolicySpec } from './policy-spec.js';
 
-/** A DELETE has no object to mutate. */
+/** The operations that a mutating policy may match. DELETE is excluded, because it has no object to mutate. */
 const mutableOperations = ['*', 'CONNECT', 'CREATE', 'UPDATE'];
 const reinvocationPolicies = ['IfNeeded', 'Never'];
 /** The field of a mutation that holds the expression for each `patchType`. */

@@ -28,7 +28,10 @@ export function defaultPolicy(draft: Draft<{ readonly spec?: PolicySpec }>): voi
   defaultMatchResources(draft.spec.matchConstraints);
 }
 
-/** Does not compile the CEL expressions. The API server compiles them separately on write. */
+/**
+ * Validates the fields that both admission policy kinds share. The API server compiles their CEL expressions
+ * separately on write.
+ */
 export function validatePolicySpec(spec: Draft<PolicySpec>): FieldError[] {
   const { paramKind, matchConstraints, matchConditions = [], variables = [] } = spec;
   const errors = [

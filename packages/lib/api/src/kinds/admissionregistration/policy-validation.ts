@@ -13,7 +13,10 @@ import { utf8Length } from '../../values/utf8.js';
 import { validatePolicySpec } from './policy-spec.js';
 
 const auditAnnotationsMax = 20;
-/** Half the size limit of an audit annotation, because concatenation yields longer values. */
+/**
+ * The size limit of an audit annotation's `valueExpression`. It is half the limit of the resulting value,
+ * which concatenation can make longer than the expression.
+ */
 const auditExpressionBytesMax = 5 * 1024;
 const reasons = ['Forbidden', 'Invalid', 'RequestEntityTooLarge'];
 

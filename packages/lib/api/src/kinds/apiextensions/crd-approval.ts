@@ -1,6 +1,6 @@
 import { type FieldError, invalid, required } from '../../errors/field-error.js';
 
-/** CRDs in the Kubernetes project's API groups record its approval in this annotation. */
+/** A CRD in a `k8s.io` or `kubernetes.io` API group records the Kubernetes project's approval in this annotation. */
 const approvalAnnotation = 'api-approved.kubernetes.io';
 const proposal = 'see https://github.com/kubernetes/enhancements/pull/1111';
 

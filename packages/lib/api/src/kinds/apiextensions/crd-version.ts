@@ -28,9 +28,13 @@ export function checkVersion(path: string, version: Version, status: boolean): F
   return [...checkDeprecation(`${path}.deprecationWarning`, version), ...checkParts(path, `${path}.schema`, version, status)];
 }
 
-/** @param schemaPath the field path of the parent of `openAPIV3Schema` */
+/**
+ * Validates the schema, subresources, printer columns and selectable fields of a CRD version.
+ * @param schemaPath the field path of the parent of `openAPIV3Schema`
+ */
 export function checkParts(path: string, schemaPath: string, parts: Version, status: boolean): FieldError[] {
-  const schema = parts.schema?.openAPIV3Schema as StructuralSchema | undefined; // validated below
+  // The cast is unchecked here; `checkVersionSchema` validates the schema below.
+  const schema = parts.schema?.openAPIV3Schema as StructuralSchema | undefined;
   const columns = parts.additionalPrinterColumns ?? [];
   return [
     ...(schema === undefined ? [] : checkVersionSchema(`${schemaPath}.openAPIV3Schema`, schema, status)),
@@ -63,7 +67,7 @@ function checkVersionSchema(path: string, schema: StructuralSchema, status: bool
   if (status) errors.push(...checkRootWithStatus(path, schema));
   if (schema.nullable === true) errors.push(forbidden(`${path}.nullable`, 'nullable cannot be true at the root'));
   const refused = checkSchema(path, schema);
-  // Unsupported keywords would be reported a second time by the structural check.
+  // Skip the structural schema check, which would report the unsupported keywords a second time.
   if (hasUnsupported(refused)) return [...errors, ...refused];
   const structural = checkStructural(path, schema);
   if (structural.length > 0) return [...errors, ...structural, ...refused];

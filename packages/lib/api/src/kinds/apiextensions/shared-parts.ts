@@ -10,24 +10,25 @@ type Parts = Pick<Version, Part>;
 const parts: readonly Part[] = ['schema', 'subresources', 'additionalPrinterColumns', 'selectableFields'];
 
 export interface SeparatedParts {
-  /** The fields that are identical in all versions. */
+  /** The per-version fields, such as `schema`, that are identical in all versions of the CRD. */
   readonly shared: Parts;
-  /** The versions without the shared fields. */
+  /** The CRD's versions, without the fields that are identical in all of them. */
   readonly versions: readonly Version[];
 }
 
 /**
- * Separates the fields that are identical in all versions, or belong to the only one. Kubernetes
- * reports errors in them at the top level: `spec.validation.openAPIV3Schema` instead of
+ * Separates out the fields that are identical in all versions of a CRD, even if it has only one version.
+ * Kubernetes reports errors in them at the top level: `spec.validation.openAPIV3Schema` instead of
  * `spec.versions[0].schema.openAPIV3Schema`.
  */
 export function separateParts(versions: readonly Version[]): SeparatedParts {
   const [first] = versions;
   const alike = parts.filter((part) => versions.every((version) => sameParts(version[part], first?.[part])));
   const without = (version: Version) =>
-    // only optional fields are removed
+    // The cast is safe, because only optional fields are removed.
     Object.fromEntries(Object.entries(version).filter(([name]) => !alike.some((part) => part === name))) as Version;
-  const shared = Object.fromEntries(alike.map((part) => [part, first?.[part]])) as Parts; // picked from a Version
+  // The cast is safe, because the fields are picked from a `Version`.
+  const shared = Object.fromEntries(alike.map((part) => [part, first?.[part]])) as Parts;
   return { shared, versions: versions.map(without) };
 }
 
@@ -47,7 +48,7 @@ export interface PlacedSchema {
 export function schemasOf(given: readonly (Version | CustomResourceDefinitionVersion)[]): readonly PlacedSchema[] {
   const { shared, versions } = separateParts(given as readonly Version[]); // the cast is safe: the argument is not mutated
   const placed = (path: string, { schema }: Parts, version: string | undefined): PlacedSchema[] => {
-    // the type used for all CRD schemas
+    // Cast to `StructuralSchema`, the type through which all CRD schemas are read.
     const found = schema?.openAPIV3Schema as StructuralSchema | undefined;
     return found === undefined ? [] : [{ path: `${path}.openAPIV3Schema`, schema: found, version: version ?? '' }];
   };

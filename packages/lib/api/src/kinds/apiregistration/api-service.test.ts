@@ -37,7 +37,7 @@ const cases: readonly [string, string, object, string][] = [
   ],
 ];
 for (const [what, named, body, wanted] of cases) {
-  test(`validates an APIService ${what}`, () =>
+  test(`${wanted === '' ? 'accepts' : 'rejects'} an APIService ${what}`, () =>
     assert.equal(validationMessage(kinds.apiServices, { metadata: { name: named }, spec: body }), wanted));
 }
 

@@ -138,7 +138,8 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [name, definition, body, wanted] of cases) {
-  test(`validates a ${definition.kind} with ${name}`, () => assert.equal(validationMessage(definition, body), wanted));
+  test(`${wanted === '' ? 'accepts' : 'rejects'} a ${definition.kind} with ${name}`, () =>
+    assert.equal(validationMessage(definition, body), wanted));
 }
 
 const statuses: readonly [Definition, object, string][] = [
@@ -162,6 +163,6 @@ const statuses: readonly [Definition, object, string][] = [
 ];
 
 for (const [definition, status, wanted] of statuses) {
-  test(`validates the status ${JSON.stringify(status)} of a ${definition.kind}`, () =>
+  test(`${wanted === '' ? 'accepts' : 'rejects'} the status ${JSON.stringify(status)} of a ${definition.kind}`, () =>
     assert.equal(validationMessage(definition, workload({}), { status }, 'status'), wanted));
 }

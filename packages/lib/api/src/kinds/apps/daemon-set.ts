@@ -96,7 +96,7 @@ export const daemonSets = define<DaemonSet>({
   validateStatusUpdate: ({ status }, old) => [...validateCounts(status, counts), ...validateCollisions(status, old.status)],
 });
 
-/** Counts template changes. It replaces the former `spec.templateGeneration` for older clients. */
+/** This annotation counts a DaemonSet's pod template changes, for older clients that used `spec.templateGeneration`. */
 const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
 
 function templateGeneration({ metadata }: Draft<DaemonSet> | DaemonSet): bigint {

@@ -51,7 +51,7 @@ export const deployments = define<Deployment>({
     defaultPodTemplate(spec.template);
   },
 
-  /** An annotation change bumps the generation: the controller copies them to ReplicaSets. */
+  /** Bumps the generation when annotations change, because the controller must copy them to the ReplicaSets. */
   prepareForUpdate(draft, { metadata: { annotations = {}, generation = 0 } }) {
     draft.metadata ??= {};
     if (!equalJson(draft.metadata.annotations ?? {}, annotations)) draft.metadata.generation = increment(generation);

@@ -38,7 +38,8 @@ test('an update treats an empty list as equal to an absent one', () => {
 test('a DaemonSet counts template changes in its template generation annotation', () => {
   const annotation = 'deprecated.daemonset.template.generation';
   const told = (object: KubernetesObject) => object.metadata.annotations?.[annotation];
-  const daemons: Definition = kinds.daemonSets as unknown as Definition; // erases the object type
+  // The cast widens the definition to one for any object type.
+  const daemons: Definition = kinds.daemonSets as unknown as Definition;
   const old = created(daemons, workload());
   assert.equal(told(old), '1');
   assert.deepEqual(statusOf(old), {
@@ -74,7 +75,7 @@ test('drops maxUnavailable from a StatefulSet, because its feature gate is disab
   assert.deepEqual(specOf(updated(kinds.statefulSets, set, change)).updateStrategy.rollingUpdate, { partition: 0 });
 });
 
-test('keeps terminatingReplicas, even if it is zero, and rejects a negative count', () => {
+test('a Deployment or ReplicaSet status update keeps terminatingReplicas 0 and rejects a negative count', () => {
   for (const definition of [kinds.deployments, kinds.replicaSets] as readonly unknown[] as readonly Definition[]) {
     const status = { status: { replicas: 1, terminatingReplicas: 0 } };
     const written = updated(definition, created(definition, workload()), status, 'status');
@@ -92,6 +93,6 @@ const revisions: readonly [unknown, string][] = [
   [[], 'data: Required value: data must be a valid JSON object'],
 ];
 for (const [data, wanted] of revisions) {
-  test(`validates a ControllerRevision whose data is ${JSON.stringify(data)}`, () =>
+  test(`${wanted === '' ? 'accepts' : 'rejects'} a ControllerRevision whose data is ${JSON.stringify(data)}`, () =>
     assert.equal(validationMessage(kinds.controllerRevisions, { data, revision: 1 }), wanted));
 }

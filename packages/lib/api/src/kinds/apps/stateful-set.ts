@@ -88,7 +88,7 @@ export const statefulSets = define<StatefulSet>({
   ],
 });
 
-/** Adds `rollingUpdate` only when the strategy type is unset too. */
+/** Defaults the update strategy. A missing `rollingUpdate` is added only if `type` is also unset. */
 function defaultStrategy(strategy: Draft<StatefulSetUpdateStrategy>): void {
   if ((strategy.type ?? '') === '') {
     strategy.type = 'RollingUpdate';
@@ -97,7 +97,7 @@ function defaultStrategy(strategy: Draft<StatefulSetUpdateStrategy>): void {
   if (strategy.type === 'RollingUpdate' && strategy.rollingUpdate !== undefined) strategy.rollingUpdate.partition ??= 0;
 }
 
-/** The MaxUnavailableStatefulSet feature gate is disabled by default in Kubernetes. */
+/** Drops `maxUnavailable`, because Kubernetes disables the MaxUnavailableStatefulSet feature gate by default. */
 function dropMaxUnavailable({ spec }: Draft<StatefulSet>): void {
   delete spec?.updateStrategy?.rollingUpdate?.maxUnavailable;
 }

@@ -69,7 +69,7 @@ test('converting to v1 puts CPU utilization in fields and everything else in ann
   });
 });
 
-test('a round trip from v2 through v1 loses nothing, and puts CPU utilization last', () => {
+test('converting an HPA from v2 to v1 and back loses nothing, but moves the CPU utilization metric to the end', () => {
   const [cpu, ...others] = autoscaler.spec.metrics;
   const spec = { ...autoscaler.spec, metrics: [...others, cpu] };
   assert.deepEqual(conversion.toStorage(conversion.fromStorage(autoscaler)), { ...autoscaler, spec });

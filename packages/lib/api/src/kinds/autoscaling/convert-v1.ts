@@ -121,7 +121,7 @@ function parse(annotations: Annotations, name: AnnotationName): unknown {
   }
 }
 
-/** Annotations hold arbitrary JSON, so their content is decoded like a request body. */
+/** Decodes fields restored from conversion annotations like a request body, because an annotation can hold arbitrary JSON. */
 function checked(model: string, members: object): object {
   try {
     return decodeModel(model, members).value;

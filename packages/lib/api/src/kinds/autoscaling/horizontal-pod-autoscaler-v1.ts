@@ -35,8 +35,8 @@ function overConverted(column: Column<V2HorizontalPodAutoscaler>): Column<Horizo
 }
 
 /**
- * The conversion puts CPU utilization last, but a table pairs targets and current values by index.
- * Moves it to the index that it has in the status.
+ * Converts an HPA to v2 and moves its CPU utilization metric from the end to the index that it has in the
+ * status, because the Targets column pairs targets and current values by index.
  */
 function inStatusOrder(object: HorizontalPodAutoscaler): V2HorizontalPodAutoscaler {
   const autoscaler = newerOf(object);
@@ -51,5 +51,6 @@ function inStatusOrder(object: HorizontalPodAutoscaler): V2HorizontalPodAutoscal
 }
 
 function newerOf(object: HorizontalPodAutoscaler): V2HorizontalPodAutoscaler {
-  return fromV1(object as Draft<HorizontalPodAutoscaler>) as V2HorizontalPodAutoscaler; // validated when it was stored
+  // The casts are safe, because the HPA was validated when it was stored.
+  return fromV1(object as Draft<HorizontalPodAutoscaler>) as V2HorizontalPodAutoscaler;
 }

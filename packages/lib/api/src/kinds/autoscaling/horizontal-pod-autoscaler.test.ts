@@ -104,7 +104,8 @@ const table: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, object, wanted] of table) {
-  test(`validates an HPA with ${name}`, () => assert.equal(validationMessage(autoscalers, object), wanted));
+  test(`${wanted === '' ? 'accepts' : 'rejects'} an HPA with ${name}`, () =>
+    assert.equal(validationMessage(autoscalers, object), wanted));
 }
 
 test('an update may keep a scaleTargetRef that has no API group, in v1 and v2', () => {
@@ -117,7 +118,7 @@ test('an update may keep a scaleTargetRef that has no API group, in v1 and v2', 
   }
 });
 
-test('keeps a tolerance, and rejects a negative one', () => {
+test('stores the tolerance of an HPA scaling rule, and rejects a negative tolerance', () => {
   const old = created(autoscalers, body({ behavior: { scaleUp: { tolerance: '0.05' } } }));
   assert.equal(Reflect.get(old, 'spec').behavior.scaleUp.tolerance, '50m');
   assert.throws(
@@ -181,7 +182,7 @@ for (const [name, source, current, wanted] of targets) {
   });
 }
 
-test('create resets the status to desiredReplicas 0', () => {
+test('creating an HPA resets its status to desiredReplicas 0', () => {
   assert.deepEqual(Reflect.get(created(autoscalers, { ...body(), status: { desiredReplicas: 5 } }), 'status'), {
     desiredReplicas: 0,
   });

@@ -164,7 +164,10 @@ export function metricStatusFromV1({ type, object, pods, resource, containerReso
   });
 }
 
-/** Matches Go's encoding of a struct without JSON tags: capitalized names, null when unset. */
+/**
+ * Converts `spec.behavior` for its v1 annotation, which has Go's encoding of a struct without JSON tags:
+ * capitalized names, and null for unset fields.
+ */
 export function behaviorToV1({ scaleUp, scaleDown }: Draft<V2HorizontalPodAutoscalerBehavior>): Json {
   const rules = (from: Draft<V2HPAScalingRules> | undefined) =>
     from === undefined

@@ -35,15 +35,15 @@ const texts: readonly (readonly [object, object | undefined, string])[] = [
 ];
 
 const textOf = (metrics: readonly object[], currentMetrics: readonly (object | undefined)[]) =>
-  // targetsText reads no other fields
+  // The cast is safe, because targetsText reads no other fields.
   targetsText({ spec: { metrics }, status: { currentMetrics } } as unknown as V2HorizontalPodAutoscaler);
 
 for (const [spec, status, wanted] of texts) {
-  test(`prints ${JSON.stringify(spec)} with the status ${JSON.stringify(status)} as ${wanted}`, () =>
+  test(`the Targets column prints the metric ${JSON.stringify(spec)} with the status ${JSON.stringify(status)} as ${wanted}`, () =>
     assert.equal(textOf([spec], [status]), wanted));
 }
 
-test('prints the first two metrics and counts the rest', () => {
+test('the Targets column prints the first two metrics and the number of remaining ones', () => {
   assert.equal(textOf([], []), '<none>');
   assert.equal(textOf([pods, pods], []), '<unknown>/4, <unknown>/4');
   assert.equal(textOf([pods, pods, pods, pods], []), '<unknown>/4, <unknown>/4 + 2 more...');

@@ -57,7 +57,7 @@ function averageOf(status: Measured): string {
   return status === undefined ? unknown : amountText(status.current?.averageValue);
 }
 
-/** Kubernetes prints `<nil>` for a missing quantity wherever it has no nil check. */
+/** Formats a quantity. A missing one is `<nil>`, which Kubernetes prints wherever it has no nil check. */
 function amountText(amount: string | undefined): string {
   return amount ?? '<nil>';
 }

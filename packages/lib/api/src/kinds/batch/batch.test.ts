@@ -30,23 +30,28 @@ const jobs: readonly [string, object, string, object?][] = [
     { ...indexed, maxFailedIndexes: 1 },
     'spec.backoffLimitPerIndex: Required value: when maxFailedIndexes is specified',
   ],
-  ['completions is immutable', job, 'spec.completions: Invalid value: 3: field is immutable', { ...job, completions: 3 }],
-  ['an Indexed Job changes completions and parallelism to 3', indexed, '', { ...indexed, completions: 3, parallelism: 3 }],
-  ['an Indexed Job changes completions and parallelism to 5', indexed, '', { ...indexed, completions: 5, parallelism: 5 }],
   [
-    'an Indexed Job with parallelism 1 changes it together with completions',
+    'a change of completions in a non-Indexed Job',
+    job,
+    'spec.completions: Invalid value: 3: field is immutable',
+    { ...job, completions: 3 },
+  ],
+  ['changing completions and parallelism of an Indexed Job to 3', indexed, '', { ...indexed, completions: 3, parallelism: 3 }],
+  ['changing completions and parallelism of an Indexed Job to 5', indexed, '', { ...indexed, completions: 5, parallelism: 5 }],
+  [
+    'changing both completions and parallelism of an Indexed Job with parallelism 1',
     { ...indexed, parallelism: 1 },
     '',
     { ...indexed, completions: 3, parallelism: 3 },
   ],
   [
-    'an Indexed Job changes completions without parallelism',
+    'changing completions of an Indexed Job without changing parallelism',
     indexed,
     'spec.completions: Invalid value: 3: can only be modified in tandem with spec.parallelism',
     { ...indexed, completions: 3 },
   ],
   [
-    'a suspended Job changes its nodeSelector and tolerations',
+    'changing the nodeSelector and tolerations of a suspended Job',
     { ...job, suspend: true },
     '',
     { ...withPod({ nodeSelector: { a: 'b' }, tolerations: [{ operator: 'Exists' }] }), suspend: true },
@@ -54,7 +59,7 @@ const jobs: readonly [string, object, string, object?][] = [
 ];
 
 for (const [name, spec, expected, change] of jobs) {
-  test(`Job validation: ${name}`, () => {
+  test(`Job validation ${expected === '' ? 'accepts' : 'rejects'} ${name}`, () => {
     assert.equal(validationMessage(kinds.jobs, { spec }, change === undefined ? undefined : { spec: change }), expected);
   });
 }

@@ -69,7 +69,10 @@ export const cronJobs = define<CronJob>({
     name.length > nameMax ? [invalid('metadata.name', name, `must be no more than ${nameMax} characters`)] : [],
 });
 
-/** Used on updates only. The odd path `spec.spec.schedule` matches Kubernetes' warning. */
+/**
+ * Warns about TZ or CRON_TZ in the schedule, on updates only. The odd path `spec.spec.schedule` matches
+ * Kubernetes' warning.
+ */
 function warnOfZone(schedule: string): string[] {
   const documented = 'see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details';
   return schedule.includes('TZ') ? [`cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, ${documented}`] : [];
@@ -97,7 +100,7 @@ function jobColumns(): Column<CronJob>[] {
           .join(','),
       ),
     ),
-    // validation forbids a selector
+    // Always `<none>`, because validation forbids a selector in a CronJob's `jobTemplate`.
     wide(textColumn('Selector', 'The pod selector or labels.', () => '<none>')),
   ];
 }
@@ -135,7 +138,7 @@ function isTimeZone(zone: string): boolean {
     new Intl.DateTimeFormat('en', { timeZone: zone });
     return true;
   } catch {
-    // An unknown time zone.
+    // `Intl.DateTimeFormat` throws for an unknown time zone.
     return false;
   }
 }

@@ -35,13 +35,16 @@ export interface CronFields {
   readonly months: ReadonlySet<number>;
   /** 0 is Sunday. */
   readonly weekdays: ReadonlySet<number>;
-  /** Whether both day and weekday must match. When neither is `*`, either is enough. */
+  /**
+   * True if a date must match both the day-of-month and the day-of-week field. False if neither field is `*`,
+   * in which case matching one is enough.
+   */
   readonly bothDays: boolean;
 }
 
 export type CronSchedule = CronFields | { readonly everyMs: number };
 
-/** @param schedule must have passed `scheduleProblem` */
+/** Parses a cron schedule, which `scheduleProblem` must already have accepted. */
 export function parseCronSchedule(schedule: string): CronSchedule {
   if (schedule.startsWith(every)) {
     return { everyMs: Math.max(1_000, Math.floor(parseGoDuration(schedule.slice(every.length)) / 1_000) * 1_000) };

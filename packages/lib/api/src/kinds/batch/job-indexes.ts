@@ -37,7 +37,7 @@ export function firstCommonIndex(a: string, b: string, completions: number): num
   const others = intervalsOf(b, completions);
   let next = 0;
   for (const [from, to] of intervalsOf(a, completions)) {
-    while ((others[next]?.[1] ?? from) < from) next += 1; // both are sorted
+    while ((others[next]?.[1] ?? from) < from) next += 1; // Both interval lists are sorted, so `next` never has to move back.
     const [other = Infinity] = others[next] ?? [];
     if (other <= to) return Math.max(from, other);
   }

@@ -89,7 +89,8 @@ const table: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, object, wanted] of table)
-  test(`validates a Job with ${name}`, () => assert.equal(validationMessage(kinds.jobs, object), wanted));
+  test(`${wanted === '' ? 'accepts' : 'rejects'} a Job with ${name}`, () =>
+    assert.equal(validationMessage(kinds.jobs, object), wanted));
 
 const indexes: readonly [string, number | string][] = [
   ['', 0],
@@ -99,7 +100,9 @@ const indexes: readonly [string, number | string][] = [
   ['9', 'too large index: "9"'],
   ['1-2-3', 'the fragment "1-2-3" violates the requirement that an index interval can have at most two parts separated by \'-\''],
 ];
-for (const [text, wanted] of indexes) test(`countIndexes parses "${text}"`, () => assert.equal(countIndexes(text, 5), wanted));
+for (const [text, wanted] of indexes)
+  test(`countIndexes ${typeof wanted === 'number' ? 'counts' : 'rejects'} the indexes "${text}" of a Job with 5 completions`, () =>
+    assert.equal(countIndexes(text, 5), wanted));
 
 const schedules: readonly [string, string | undefined][] = [
   ['*/5 0-23/2 1,15 jan-DEC mon-5', undefined],
@@ -119,5 +122,6 @@ const schedules: readonly [string, string | undefined][] = [
   ['x * * * *', 'failed to parse int from x: strconv.Atoi: parsing "x": invalid syntax'],
 ];
 for (const [schedule, wanted] of schedules) {
-  test(`validates the cron schedule "${schedule}"`, () => assert.equal(scheduleProblem(schedule), wanted));
+  test(`${wanted === undefined ? 'accepts' : 'rejects'} the cron schedule "${schedule}"`, () =>
+    assert.equal(scheduleProblem(schedule), wanted));
 }

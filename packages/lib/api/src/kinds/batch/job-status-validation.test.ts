@@ -5,7 +5,7 @@ import { StatusError } from '../../errors/status-error.js';
 import { created, updated } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
-const jobs = kinds.jobs as unknown as Definition; // erases the object type
+const jobs = kinds.jobs as unknown as Definition; // The cast widens the definition to one for any object type.
 const template = { spec: { containers: [{ name: 'c', image: 'i' }], restartPolicy: 'Never' } };
 const startTime = '2026-01-01T00:00:00Z';
 const completionTime = '2026-01-01T00:01:00Z';
@@ -159,5 +159,6 @@ function negativeCounterErrors(member: string): string {
 }
 
 for (const [what, spec, before, after, wanted] of cases) {
-  test(`validates the status update of a Job that ${what}`, () => assert.equal(statusError(spec, before, after), wanted));
+  test(`${wanted === '' ? 'accepts' : 'rejects'} the status update of a Job that ${what}`, () =>
+    assert.equal(statusError(spec, before, after), wanted));
 }

@@ -172,7 +172,7 @@ function validateNoRegression({ job, status, before, holds, held }: Change): Fie
   }
   const { failed = 0, succeeded = 0, completionTime, startTime } = status;
   if (failed < (before.failed ?? 0)) errors.push(invalid(at('failed'), failed, 'cannot decrease the failed counter'));
-  // An elastic Indexed Job (completions equal to parallelism) can be scaled down.
+  // `succeeded` may decrease in an elastic Indexed Job (completions equal to parallelism), because it can be scaled down.
   const scales = completionMode === 'Indexed' && completions === parallelism;
   if (!scales && succeeded < (before.succeeded ?? 0)) {
     errors.push(invalid(at('succeeded'), succeeded, 'cannot decrease the succeeded counter'));
@@ -180,7 +180,7 @@ function validateNoRegression({ job, status, before, holds, held }: Change): Fie
   if (completionTime !== undefined && before.completionTime !== undefined && completionTime !== before.completionTime) {
     errors.push(invalid(at('completionTime'), completionTime, 'completionTime cannot be mutated'));
   }
-  const resumes = held('Suspended') && !holds('Suspended'); // resuming resets startTime
+  const resumes = held('Suspended') && !holds('Suspended'); // Resuming a suspended Job may change its `startTime`.
   if (before.startTime !== undefined && startTime !== before.startTime && !suspend && !resumes) {
     errors.push(invalid(at('startTime'), startTime ?? null, 'field is immutable for unsuspended job once set'));
   }

@@ -10,7 +10,7 @@ import { immutable } from '../../validation/object-meta.js';
  * metadata, scheduling directives and container resources may change then.
  */
 export function validateTemplateUpdate(template: Draft<PodTemplateSpec> | undefined, old: Job): FieldError[] {
-  // May be missing: stored objects are not revalidated.
+  // The old template may be missing despite its type, because stored objects are not revalidated.
   const before: PodTemplateSpec | undefined = old.spec.template;
   if (equalSpecs(template, before)) return [];
   if (!isIdle(old) || before?.spec === undefined || template?.spec === undefined) {

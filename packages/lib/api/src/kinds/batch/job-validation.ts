@@ -25,16 +25,19 @@ const prefixedLabels = ['batch.kubernetes.io/controller-uid', 'batch.kubernetes.
 const perIndex = ['backoffLimitPerIndex', 'maxFailedIndexes'] as const;
 const replacementPolicies = ['Failed', 'TerminatingOrFailed'];
 
-/** Limited because the status lists the completed and failed indexes in strings. */
+/** An Indexed Job's parallelism is limited, because its status lists the completed and failed indexes in strings. */
 const parallelismMax = 100_000;
 const failedIndexesMax = 100_000;
-/** Above this many completions, a Job with `backoffLimitPerIndex` has the lower limits below. */
+/**
+ * Above this many completions, a Job with `backoffLimitPerIndex` has lower limits on `parallelism` and
+ * `maxFailedIndexes`.
+ */
 const completionsMany = 100_000;
 const parallelismOfManyMax = 10_000;
 const failedIndexesOfManyMax = 10_000;
 const managedByMax = 63;
 
-/** The Go structs that error messages print for the policies. */
+/** The Go structs that error messages print for `successPolicy` and `podFailurePolicy`. */
 const policyShapes: Readonly<Record<string, GoShape>> & { readonly successPolicy: GoShape } = {
   successPolicy: { Rules: { SucceededIndexes: null, SucceededCount: null } },
   podFailurePolicy: {
@@ -65,7 +68,7 @@ function validateOwnLabels(metadata: Draft<Job>['metadata'], spec: Draft<JobSpec
   const { template, selector } = spec;
   if (uid === '' || selector === undefined) return [];
   const labels = template?.metadata?.labels ?? {};
-  // may be missing: stored objects are not revalidated
+  // The old template may be missing despite its type, because stored objects are not revalidated.
   const before: PodTemplateSpec | undefined = old?.spec.template;
   const prefixed = old === undefined || prefixedLabels.every((label) => before?.metadata?.labels?.[label] !== undefined);
   const wanted = Object.fromEntries(Object.entries(jobLabels(uid, name)).filter(([label]) => prefixed || !label.includes('/')));
@@ -148,7 +151,7 @@ function validateManager(name: string, at: string): FieldError[] {
   return [...validateDomainPrefixedPath(at, name), ...long];
 }
 
-/** `Always` is the pod default, so it is reported as a missing value. */
+/** Requires `restartPolicy` OnFailure or Never. `Always` is reported as a missing value, because it is the pod default. */
 function validateRestartPolicy({ template, podFailurePolicy }: Draft<JobSpec>, at: string): FieldError[] {
   const { restartPolicy = '' } = template?.spec ?? {};
   if (restartPolicy === '' || restartPolicy === 'Always') return [required(at, 'valid values: "OnFailure", "Never"')];
