@@ -37,8 +37,8 @@ export function define<T extends KubernetesObject>(given: Given<T>): Definition<
     ...given,
     selectableFields: {
       'metadata.name': (object: T) => object.metadata.name ?? '',
-      // A cluster-scoped kind accepts this selector too, with an empty value, unless it declares
-      // its own selectable fields.
+      // A cluster-scoped kind also accepts the `metadata.namespace` field selector, with an empty value,
+      // unless it declares its own selectable fields.
       ...(given.namespaced || given.selectableFields === undefined
         ? { 'metadata.namespace': (object: T) => object.metadata.namespace ?? '' }
         : {}),

@@ -46,7 +46,10 @@ export const certificateSigningRequests = define<CertificateSigningRequest>({
     draft.spec = cloneJson(old.spec);
   },
 
-  /** Restores the stored Approved and Denied conditions, unless some were added or removed. */
+  /**
+   * Discards edits that a `/status` update makes to Approved and Denied conditions. Added or removed ones are
+   * left for validation to reject.
+   */
   prepareForStatusUpdate(draft, old, now) {
     for (const type of ['Approved', 'Denied']) {
       const before = (old.status?.conditions ?? []).filter((condition) => condition.type === type);

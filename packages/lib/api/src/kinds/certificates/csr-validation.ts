@@ -112,7 +112,7 @@ export function validateProgress(
 ): FieldError[] {
   const field = 'status.conditions';
   const of = (request: Request, type: string) => (request.status?.conditions ?? []).filter((one) => one.type === type);
-  const before = old as Request; // a stored object is a valid draft
+  const before = old as Request; // The cast is safe, because a stored object is a valid draft.
   const errors = onlyTrue.flatMap((type) =>
     of(draft, type).length < of(before, type).length
       ? [forbidden(field, `updates may not remove a condition of type ${JSON.stringify(type)}`)]

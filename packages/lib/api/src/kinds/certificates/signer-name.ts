@@ -2,7 +2,7 @@ import { type FieldError, invalid, required, tooLong } from '../../errors/field-
 import { dns1123LabelProblems, dns1123SubdomainProblems } from '../../validation/names.js';
 
 const domainMax = 253;
-/** Allows a path of the form `<namespace>.<object name>`. */
+/** The maximum length of the path in a signer name, which leaves room for `<namespace>.<object name>`. */
 const pathMax = 63 + 1 + 253;
 
 /** Validates a signer name such as `example.com/client`. */

@@ -40,13 +40,16 @@ export function validateClaimUpdate(draft: Draft<PersistentVolumeClaim>, old: Pe
   ];
 }
 
-/** Whether the update first sets `storageClassName`, matching the beta annotation if any. */
+/**
+ * Whether the update sets `storageClassName` for the first time, to the value of the beta storage class
+ * annotation if the PVC has one.
+ */
 function setsInitialStorageClass({ spec }: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): boolean {
   const name = spec?.storageClassName;
   return old.spec.storageClassName === undefined && name !== undefined && name === (annotatedClass(old) ?? name);
 }
 
-/** The beta annotation is immutable, but may be removed when `storageClassName` replaces it. */
+/** The beta storage class annotation is immutable, but may be removed when `storageClassName` replaces it. */
 function validateClassAnnotation(draft: Draft<PersistentVolumeClaim>, old: PersistentVolumeClaim): FieldError[] {
   const now = annotatedClass(draft);
   const before = annotatedClass(old);
@@ -58,7 +61,7 @@ function annotatedClass({ metadata }: Draft<PersistentVolumeClaim> | PersistentV
   return metadata?.annotations?.[classAnnotation];
 }
 
-/** The request may shrink after a failed expansion, but must stay above `status.capacity`. */
+/** A PVC's storage request may shrink, to recover from a failed expansion, but must stay above `status.capacity`. */
 function validateShrinking(spec: Draft<PersistentVolumeClaimSpec>, old: PersistentVolumeClaim): FieldError[] {
   const size = spec.resources?.requests?.['storage'] ?? '0';
   const before = old.spec.resources?.requests?.['storage'] ?? '0';

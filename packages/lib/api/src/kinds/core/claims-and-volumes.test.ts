@@ -51,39 +51,51 @@ const cases: readonly [string, Definition, object, string, object?][] = [
     volume({ glusterfs: { endpoints: 'e', path: 'p', endpointsNamespace: '' } }),
     'spec.glusterfs.endpointsNamespace: Invalid value: "": if the endpointnamespace is set, it must be a valid namespace name',
   ],
-  ['nodeAffinity changes from a beta label to its GA name', volumes, local(before), '', local('topology.kubernetes.io/zone')],
   [
-    'nodeAffinity changes to an unrelated label',
+    'changing a nodeAffinity key from a beta label to its GA name',
+    volumes,
+    local(before),
+    '',
+    local('topology.kubernetes.io/zone'),
+  ],
+  [
+    'changing a nodeAffinity key to an unrelated label',
     volumes,
     local('a'),
     `nodeAffinity: Invalid value: ${JSON.stringify(zone('b'))}: field is immutable, except for updating from beta label to GA`,
     local('b'),
   ],
-  ['storageClassName replaces an equal beta annotation', claims, claim({}, classOf('a')), '', claim({ storageClassName: 'a' })],
   [
-    'an empty selector gains empty matchExpressions',
+    'replacing the beta storage class annotation with an equal storageClassName',
+    claims,
+    claim({}, classOf('a')),
+    '',
+    claim({ storageClassName: 'a' }),
+  ],
+  [
+    'adding empty matchExpressions to an empty selector',
     claims,
     claim({ selector: {} }),
     '',
     claim({ selector: { matchExpressions: [] } }),
   ],
-  ['storageClassName is set for the first time', claims, claim(), '', claim({ storageClassName: 'a' })],
+  ['setting storageClassName for the first time', claims, claim(), '', claim({ storageClassName: 'a' })],
   [
-    'storageClassName contradicts the beta annotation',
+    'setting a storageClassName that contradicts the beta storage class annotation',
     claims,
     claim({}, classOf('a')),
     `${fixed}@@ -7,5 +7,6 @@\n    "storage": "1Gi"\n   }\n  },\n+ "storageClassName": "b",\n  "volumeMode": "Filesystem"\n }\n`,
     claim({ storageClassName: 'b' }, classOf('a')),
   ],
   [
-    'the beta storage class annotation changes',
+    'changing the beta storage class annotation',
     claims,
     claim({}, classOf('a')),
     'metadata.annotations.volume.beta.kubernetes.io/storage-class: Invalid value: "b": field is immutable',
     claim({}, classOf('b')),
   ],
   [
-    'dataSource and dataSourceRef differ',
+    'a dataSource that differs from dataSourceRef',
     claims,
     claim({
       dataSource: { kind: 'PersistentVolumeClaim', name: 'a' },
@@ -93,7 +105,8 @@ const cases: readonly [string, Definition, object, string, object?][] = [
   ],
 ];
 for (const [name, definition, body, wanted, change] of cases) {
-  test(`validates ${definition.plural}: ${name}`, () => assert.equal(validationMessage(definition, body, change), wanted));
+  test(`${definition.kind} validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(validationMessage(definition, body, change), wanted));
 }
 
 const ofClaim = { kind: 'PersistentVolumeClaim', name: 'a' };
@@ -136,7 +149,7 @@ const statuses: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, status, wanted] of statuses) {
-  test(`validates the status of a PVC with ${name}`, () =>
+  test(`${wanted === '' ? 'accepts' : 'rejects'} the status of a PVC with ${name}`, () =>
     assert.equal(validationMessage(claims, claim(), { status }, 'status'), wanted));
 }
 

@@ -13,7 +13,7 @@ test('declared features must be sorted, unique and in upper camel case', () => {
   assert.match(problem('a'), /must start with an UpperCamelCase segment/);
 });
 
-test('resizing a pod as a whole or an init container needs a feature, and resizing a sidecar does not', () => {
+test('resizing pod-level resources or an init container needs a declared node feature, but resizing a sidecar does not', () => {
   const resources = { limits: { cpu: '1' } };
   const init = { name: 'init' };
   const sidecar = { name: 'sidecar', restartPolicy: 'Always' };

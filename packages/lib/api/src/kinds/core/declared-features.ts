@@ -9,16 +9,16 @@ const podLevelResize = 'InPlacePodLevelResourcesVerticalScaling';
 const initContainerResize = 'InPlacePodVerticalScalingInitContainers';
 const restartAllContainers = 'RestartAllContainersOnContainerExits';
 
-/** The features that pods can depend on, sorted. Each is named after its feature gate. */
+/** The values of a Node's `status.declaredFeatures` that pods can depend on, sorted. Each is named after its feature gate. */
 export const declarableFeatures: readonly string[] = [podLevelResize, initContainerResize, restartAllContainers];
 
-/** The features that a node needs to run the pod. */
+/** Returns the features that a node must list in `status.declaredFeatures` to run the pod. */
 export function featuresToRun({ containers = [], initContainers = [] }: PodSpec): readonly string[] {
   const rules = [...initContainers, ...containers].flatMap(({ restartPolicyRules = [] }) => restartPolicyRules);
   return rules.some(({ action }) => action === 'RestartAllContainers') ? [restartAllContainers] : [];
 }
 
-/** The features that a pod's node needs to apply an update. */
+/** Returns the features that a pod's node must list in `status.declaredFeatures` to apply an update of the pod. */
 export function featuresToUpdate(spec: PodSpec, old: PodSpec): readonly string[] {
   const resizesInit = (old.initContainers ?? []).some(
     ({ restartPolicy, resources = {} }, index) =>

@@ -92,6 +92,6 @@ function validateSeries({ series }: Draft<Event>): FieldError[] {
 }
 
 function atMost(field: string, text: string | undefined, charactersMax: number): FieldError[] {
-  const long = utf8Length(text ?? '') > charactersMax; // Kubernetes counts bytes
+  const long = utf8Length(text ?? '') > charactersMax; // Kubernetes counts bytes, although its error message says characters.
   return long ? [invalid(field, '', `can have at most ${charactersMax} characters`)] : [];
 }

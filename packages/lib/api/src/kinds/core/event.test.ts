@@ -4,8 +4,8 @@ import type { Definition } from '../../definition.js';
 import { validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
-const core = kinds.events as unknown as Definition; // erases the object type
-const newer = kinds.eventsV1 as unknown as Definition; // erases the object type
+const core = kinds.events as unknown as Definition; // The cast widens the definition to one for any object type.
+const newer = kinds.eventsV1 as unknown as Definition; // The cast widens the definition to one for any object type.
 
 const time = '2026-01-01T00:00:00.000000Z';
 const reported = { eventTime: time, reportingInstance: 'i', action: 'a', reason: 'r', type: 'Normal' };
@@ -72,7 +72,7 @@ const cases: readonly [string, Definition, object, string][] = [
 ];
 
 for (const [what, definition, body, wanted] of cases) {
-  test(`validates an Event of ${definition.group || 'the core group'} with ${what}`, () =>
+  test(`${wanted === '' ? 'accepts' : 'rejects'} an Event of ${definition.group || 'the core group'} with ${what}`, () =>
     assert.equal(validationMessage(definition, body), wanted));
 }
 
@@ -86,7 +86,7 @@ const changes: readonly [string, Definition, object, string][] = [
 
 for (const [what, definition, change, wanted] of changes) {
   const body = definition === core ? ofCore() : ofEvents();
-  test(`validates an Event update of ${what} through ${definition.group || 'the core group'}`, () => {
+  test(`${wanted === '' ? 'accepts' : 'rejects'} an Event update that changes ${what} through ${definition.group || 'the core group'}`, () => {
     assert.equal(validationMessage(definition, body, change), wanted);
   });
 }

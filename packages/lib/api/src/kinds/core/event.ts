@@ -60,7 +60,7 @@ function lastSeenText(event: Event, nowMs: number): string {
   return sinceText(series === undefined ? (lastTimestamp ?? firstSeen(event)) : series.lastObservedTime, nowMs);
 }
 
-/** An Event that occurred once may have no count. */
+/** Returns how often an Event occurred. An Event with neither a series nor a count occurred once. */
 function countOf({ series, count = 0 }: Event): number {
   if (series !== undefined) return series.count ?? 0;
   return count === 0 ? 1 : count;

@@ -58,8 +58,8 @@ export const namespaces = define<Namespace>({
 });
 
 /**
- * Sets the name label, so that selectors can match a namespace by name. A generated name is not
- * known until just before the create.
+ * Sets the `kubernetes.io/metadata.name` label, so that selectors can match a namespace by name. Does nothing
+ * while the name is empty: `generateName` is resolved only just before the create.
  */
 function labelWithName({ metadata }: Draft<Namespace>): void {
   const { name = '' } = metadata ?? {};

@@ -14,7 +14,7 @@ import { validateDeclaredFeatures } from './declared-features.js';
 
 const avoidance = 'scheduler.alpha.kubernetes.io/preferAvoidPods';
 
-/** The error paths of taints and swap start with `metadata`, as in Kubernetes. */
+/** Validates a Node. As in Kubernetes, errors in taints and swap capacity have field paths that start with `metadata`. */
 export function validateNode({ metadata, spec = {}, status = {} }: Draft<Node>): FieldError[] {
   const swap = status.nodeInfo?.swap?.capacity;
   return [
@@ -119,7 +119,8 @@ export function validateNodeStatus({ metadata, status = {} }: Draft<Node>): Fiel
 function validateAddresses({ addresses = [] }: Draft<NodeStatus>): FieldError[] {
   const repeats = repeated(addresses.map(({ type, address }) => JSON.stringify([type, address])));
   return addresses.flatMap((address, index) => {
-    const shown = { Type: address.type, Address: address.address }; // Kubernetes prints its Go struct
+    // The error prints the address as a Go struct, as in Kubernetes.
+    const shown = { Type: address.type, Address: address.address };
     return repeats.has(index) ? [duplicate(`status.addresses[${index}]`, shown)] : [];
   });
 }

@@ -5,7 +5,7 @@ import { decodeModel } from '../../schema/decode.js';
 import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { kinds } from '../kinds.js';
 
-const nodes = kinds.nodes as unknown as Definition; // erases the object type
+const nodes = kinds.nodes as unknown as Definition; // The cast widens the definition to one for any object type.
 const badCidr = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 const changed = 'node updates may not change podCIDR except from "" to valid';
 const address = { type: 'InternalIP', address: '10.0.0.1' };
@@ -76,7 +76,8 @@ const cases: readonly [string, object, string][] = [
 ];
 
 for (const [what, body, wanted] of cases)
-  test(`validates a Node with ${what}`, () => assert.equal(validationMessage(nodes, body), wanted));
+  test(`${wanted === '' ? 'accepts' : 'rejects'} a Node with ${what}`, () =>
+    assert.equal(validationMessage(nodes, body), wanted));
 
 const changes: readonly [string, 'main' | 'status', object, object, string][] = [
   [
@@ -106,7 +107,8 @@ const changes: readonly [string, 'main' | 'status', object, object, string][] = 
 ];
 
 for (const [what, path, spec, change, wanted] of changes) {
-  test(`validates a Node update with ${what}`, () => assert.equal(validationMessage(nodes, { spec }, change, path), wanted));
+  test(`${wanted === '' ? 'accepts' : 'rejects'} a Node update with ${what}`, () =>
+    assert.equal(validationMessage(nodes, { spec }, change, path), wanted));
 }
 
 /** The zero-valued status of a Node before its kubelet reports one. */

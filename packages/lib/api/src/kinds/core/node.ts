@@ -45,7 +45,7 @@ export const nodes = define<Node>({
     delete draft.status?.config;
   },
 
-  /** Dynamic kubelet configuration was removed, so only Nodes that already have it keep it. */
+  /** Drops `spec.configSource` unless the Node already has it, because Kubernetes removed dynamic kubelet configuration. */
   prepareForUpdate(draft, old) {
     if (old.spec.configSource === undefined) delete draft.spec?.configSource;
   },

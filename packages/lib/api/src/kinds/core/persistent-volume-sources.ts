@@ -26,7 +26,7 @@ export function validateIscsiVolume(source: Draft<ISCSIPersistentVolumeSource>, 
   const isLong = initiatorName !== undefined && `${name}:${targetPortal}`.length > portalCharactersMax;
   return [
     ...(isLong ? [invalid(`${at}.targetportal`, targetPortal, portalTooLong)] : []),
-    // Kubernetes' error for a malformed name is shorter for a PV than for a pod volume.
+    // Shorten the error for a malformed iSCSI name, because Kubernetes omits the list of prefixes for a PV.
     ...validateIscsi(source, at).map(({ message, ...error }) => ({
       ...error,
       message: message.replace(/ starting with iqn, eui, or naa$/, ''),

@@ -42,7 +42,10 @@ type SourceName = Exclude<keyof PersistentVolumeSpec, (typeof others)[number]>;
 type Source<K extends SourceName> = Draft<NonNullable<PersistentVolumeSpec[K]>>;
 type Validate<K extends SourceName> = (source: Source<K>, at: string, name: string) => FieldError[];
 
-/** In Kubernetes' order: the first source that is set is validated, and others are forbidden. */
+/**
+ * The validator of each volume source, in Kubernetes' order. The order matters: the first source that a PV
+ * sets is validated, and later ones are forbidden.
+ */
 const validators: { readonly [K in SourceName]: Validate<K> } = {
   hostPath: validateHostPath,
   gcePersistentDisk: (source, at) => validatePartition(source, at.replace(/gcePersistentDisk$/, 'persistentDisk'), 'pdName'),
@@ -81,7 +84,7 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
   ],
 };
 
-const sourceNames = Object.keys(validators) as SourceName[]; // the table has no other keys
+const sourceNames = Object.keys(validators) as SourceName[]; // The cast is safe, because `validators` has no other keys.
 const secretNames = [
   'controllerPublishSecretRef',
   'controllerExpandSecretRef',
@@ -162,7 +165,7 @@ function validateSource(spec: Draft<PersistentVolumeSpec>, volume: string): Fiel
 }
 
 function validateOne<K extends SourceName>(name: K, spec: Draft<PersistentVolumeSpec>, volume: string): FieldError[] {
-  const source = spec[name] as Source<K>; // this source is known to be set
+  const source = spec[name] as Source<K>; // The cast is safe, because callers name only sources that are set.
   return validators[name](source, `spec.${name}`, volume);
 }
 

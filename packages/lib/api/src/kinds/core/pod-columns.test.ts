@@ -164,7 +164,7 @@ const ends: readonly [string, string[]][] = [
 ];
 
 for (const [phase, wanted] of ends) {
-  test(`sets the table row conditions of a pod in phase ${phase}`, () => {
+  test(`the table row of a pod in phase ${phase} has ${wanted.length === 0 ? 'no' : 'a'} Completed condition`, () => {
     const object = { apiVersion: 'v1', kind: 'Pod', ...podOf({ phase }) };
     const conditions = tableOf(pods, [object], nowMs).rows[0]?.conditions ?? [];
     const text = conditions.map(({ type, status, reason, message }) => `${type} ${status} ${reason}: ${message}`);

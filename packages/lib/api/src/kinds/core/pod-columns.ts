@@ -33,7 +33,7 @@ interface Summary {
   readonly ready: number;
   readonly total: number;
   readonly restarts: number;
-  /** RFC 3339, or empty when nothing was restarted. */
+  /** The time of the latest container restart in RFC 3339 format, or empty if there was none. */
   readonly lastRestart: string;
 }
 
@@ -82,7 +82,7 @@ function hasSucceeded({ state }: ContainerStatus): boolean {
   return state?.terminated !== undefined && exitCodeOf(state.terminated) === 0;
 }
 
-/** `exitCode` is not validated. As in Kubernetes, a missing one is 0. */
+/** Returns the exit code. Validation does not require `exitCode`, so a missing one counts as 0, as in Kubernetes. */
 function exitCodeOf({ exitCode = 0 }: ContainerStateTerminated): number {
   return exitCode;
 }
@@ -91,7 +91,10 @@ function hasStarted({ name, started }: ContainerStatus, sidecars: ReadonlySet<st
   return sidecars.has(name) && started === true;
 }
 
-/** @param index the position of the first unfinished init container */
+/**
+ * Returns the Status cell of an initializing pod, such as `Init:1/2`.
+ * @param index the position of the first unfinished init container
+ */
 function initReason(status: ContainerStatus | undefined, index: number, total: number): string {
   const { terminated, waiting } = status?.state ?? {};
   if (terminated !== undefined) return `Init:${exitText(terminated)}`;
@@ -107,7 +110,10 @@ function isUp({ ready, state }: ContainerStatus): boolean {
   return ready && state?.running !== undefined;
 }
 
-/** @param init the init containers' reason, used unless a regular container has one */
+/**
+ * Returns the Status cell of an initialized pod.
+ * @param init the init containers' reason, used unless a regular container has one
+ */
 function runningReason(pod: Pod, statuses: readonly ContainerStatus[], init: string | undefined): string {
   const scheduled = pod.status?.conditions?.find((condition) => condition.type === 'PodScheduled');
   let reason = pod.status?.reason || (pod.status?.phase ?? '');

@@ -65,7 +65,7 @@ function conflicts(scopes: readonly string[], shown: readonly string[] | null, f
 function validateScopes({ scopes = [], hard }: Draft<ResourceQuotaSpec>): FieldError[] {
   const field = 'spec.scopes';
   return [
-    // Each error is reported once, because it prints the whole list of scopes.
+    // Report each kind of error once rather than per scope, because its message prints the whole list of scopes.
     ...(scopes.every((scope) => resourcesOfScope.has(scope)) ? [] : [invalid(field, scopes, 'unsupported scope')]),
     ...(misapplied(scopes, hard) ? [invalid(field, scopes, 'unsupported scope applied to resource')] : []),
     ...conflicts(scopes, scopes, field),

@@ -9,7 +9,7 @@ type Spec = Draft<ServiceSpec>;
 
 const families = ['IPv4', 'IPv6'];
 const familyPolicies = ['SingleStack', 'PreferDualStack', 'RequireDualStack'];
-/** One cluster IP per IP family. */
+/** A Service has at most one cluster IP per IP family. */
 const addressesMax = 2;
 
 export function isHeadless({ clusterIPs = [] }: Spec): boolean {

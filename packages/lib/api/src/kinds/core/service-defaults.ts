@@ -4,7 +4,10 @@ import type { Draft } from '../../objects.js';
 /** The default timeout of ClientIP session affinity: three hours. */
 const affinitySeconds = 10_800;
 
-/** Cluster IPs and IP families are left to the API server, which knows the Service CIDRs. */
+/**
+ * Applies a Service's defaults, except for cluster IPs and IP families. The API server sets those, because it
+ * knows the Service CIDRs.
+ */
 export function defaultService(draft: Draft<Service>): void {
   draft.spec ??= {};
   const { spec } = draft;
@@ -21,7 +24,7 @@ export function defaultService(draft: Draft<Service>): void {
   if (reachedOnNodes || (spec.type === 'ClusterIP' && (spec.externalIPs ?? []).length > 0))
     spec.externalTrafficPolicy ||= 'Cluster';
   if (reachedOnNodes || spec.type === 'ClusterIP') spec.internalTrafficPolicy ??= 'Cluster';
-  // An unsupported value stays, so that validation reports it.
+  // An ExternalName Service drops `internalTrafficPolicy`, but keeps an unsupported value so that validation reports it.
   const isSupported = spec.internalTrafficPolicy === 'Cluster' || spec.internalTrafficPolicy === 'Local';
   if (spec.type === 'ExternalName' && isSupported) delete spec.internalTrafficPolicy;
   if (spec.type !== 'LoadBalancer') return;

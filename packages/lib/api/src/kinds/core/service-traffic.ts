@@ -5,7 +5,7 @@ import { isEmpty, oneOf, portNumber, problemsOf } from '../../validation/check.j
 import { validateCidr } from '../../validation/ip.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
 
-/** Fits the spec of both a draft and a stored Service. */
+/** The Service spec fields for external traffic, typed to accept both an incoming and a stored Service. */
 type Spec = Pick<Draft<ServiceSpec>, 'type' | 'externalTrafficPolicy' | 'allocateLoadBalancerNodePorts'> & {
   readonly externalIPs?: readonly string[] | undefined;
 };
@@ -37,7 +37,7 @@ export function validateLoadBalancer({ metadata, spec = {} }: Draft<Service>, ol
   const annotation = metadata?.annotations?.[rangesAnnotation];
   const errors: FieldError[] = [];
   if (ranges.length > 0) {
-    const at = 'spec.LoadBalancerSourceRanges'; // capitalized as in Kubernetes
+    const at = 'spec.LoadBalancerSourceRanges'; // The capital L matches the field path in Kubernetes' errors.
     if (!balancer) errors.push(forbidden(at, onlyOfBalancers));
     errors.push(...ranges.flatMap((range, index) => validateCidr(`${at}[${index}]`, range.trim())));
   } else if (annotation !== undefined) {

@@ -33,7 +33,10 @@ function keepFamilies(spec: Draft<ServiceSpec>, { ipFamilies, ipFamilyPolicy }: 
   if (ipFamilyPolicy !== undefined) spec.ipFamilyPolicy ??= ipFamilyPolicy;
 }
 
-/** Clients that predate dual-stack change `clusterIP` but send `clusterIPs` back unchanged. */
+/**
+ * Updates `clusterIPs` when only `clusterIP` changed, because clients that predate dual-stack send
+ * `clusterIPs` back unchanged.
+ */
 function followClusterIp(spec: Draft<ServiceSpec>, old: ServiceSpec): void {
   const { clusterIP = '', clusterIPs } = spec;
   if (clusterIPs === undefined || clusterIP === old.clusterIP || !equalJson(clusterIPs, old.clusterIPs ?? null)) return;

@@ -62,7 +62,7 @@ function validateExternalName({ clusterIPs = [], ipFamilies = [], ipFamilyPolicy
     ...(ipFamilyPolicy === undefined ? [] : ['spec.ipFamilyPolicy']),
   ];
   const errors = given.map((at) => forbidden(at, 'may not be set for ExternalName services'));
-  const name = externalName.replace(/\.$/, ''); // a trailing dot marks an FQDN
+  const name = externalName.replace(/\.$/, ''); // Allow a trailing dot, which marks a fully qualified name.
   if (name === '') return [...errors, required('spec.externalName')];
   return [...errors, ...problemsOf('spec.externalName', name, dns1123SubdomainProblems(name))];
 }
@@ -72,7 +72,7 @@ function validateAffinity({ sessionAffinity, sessionAffinityConfig: config }: Sp
   if (sessionAffinity === 'None') {
     return config === undefined ? [] : [forbidden(at, 'must not be set when session affinity is None')];
   }
-  const seconds = config?.clientIP?.timeoutSeconds; // set by defaulting
+  const seconds = config?.clientIP?.timeoutSeconds; // Defaulting always sets the timeout for ClientIP affinity.
   if (sessionAffinity !== 'ClientIP' || seconds === undefined || (seconds > 0 && seconds <= affinitySecondsMax)) return [];
   return [invalid(`${at}.clientIP.timeoutSeconds`, seconds, `must be greater than 0 and less than ${affinitySecondsMax}`)];
 }

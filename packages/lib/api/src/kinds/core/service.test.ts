@@ -120,7 +120,8 @@ const specs: readonly [string, object, string][] = [
   ],
 ];
 for (const [name, object, wanted] of specs) {
-  test(`validates a Service with ${name}`, () => assert.equal(validationMessage(services, object), wanted));
+  test(`${wanted === '' ? 'accepts' : 'rejects'} a Service with ${name}`, () =>
+    assert.equal(validationMessage(services, object), wanted));
 }
 
 const allotted = body({ clusterIP: '10.0.0.1', ipFamilies: ['IPv4'], ipFamilyPolicy: 'SingleStack' });
@@ -161,7 +162,7 @@ const updates: readonly [string, object, object, string][] = [
   ],
 ];
 for (const [name, object, change, wanted] of updates) {
-  test(`validates a Service update that changes ${name}`, () =>
+  test(`${wanted === '' ? 'accepts' : 'rejects'} a Service update that changes ${name}`, () =>
     assert.equal(validationMessage(services, object, change), wanted));
 }
 
@@ -220,7 +221,7 @@ const points: readonly [string, string, object, string][] = [
   ],
 ];
 for (const [name, type, point, wanted] of points) {
-  test(`validates status.loadBalancer.ingress: ${name}`, () =>
+  test(`validation of status.loadBalancer.ingress ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
     assert.equal(
       validationMessage(services, body({ type }), { status: { loadBalancer: { ingress: [point] } } }, 'status'),
       wanted,

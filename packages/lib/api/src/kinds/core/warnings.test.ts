@@ -30,7 +30,7 @@ const cases: readonly [string, Definition, object, readonly string[]][] = [
     ['ResourceQuota cpu (2) should be less than limits.cpu (1)'],
   ],
   [
-    'CSI tokens in volume attributes',
+    'tokenRequests but no serviceAccountTokenInSecrets',
     kinds.csiDrivers,
     { spec: { tokenRequests: [{ audience: 'a' }] } },
     [
@@ -142,7 +142,7 @@ const cases: readonly [string, Definition, object, readonly string[]][] = [
   ],
 ];
 for (const [name, definition, body, wanted] of cases) {
-  test(`returns the warnings for ${definition.plural} with ${name}`, () =>
+  test(`${wanted.length === 0 ? 'does not warn' : 'warns'} about ${definition.plural} with ${name}`, () =>
     assert.deepEqual(definition.warnings?.(created(definition, body) as never), wanted));
 }
 

@@ -52,7 +52,7 @@ export const endpointSlices = define<EndpointSlice>({
   ],
 });
 
-/** Skips slices managed by the built-in controllers, which write canonical addresses. */
+/** Warns about non-canonical IP addresses. Skips slices managed by the built-in controllers, which write canonical ones. */
 function warnOfAddresses({ metadata, endpoints = [] }: Draft<EndpointSlice>): string[] {
   if (controllers.includes(metadata?.labels?.[managedBy] ?? '')) return [];
   return endpoints.flatMap(({ addresses = [] }, index) =>
@@ -60,7 +60,7 @@ function warnOfAddresses({ metadata, endpoints = [] }: Draft<EndpointSlice>): st
   );
 }
 
-/** `deprecatedTopology` is read-only in v1, where `nodeName` and `zone` replace it. */
+/** Drops `deprecatedTopology`, which is read-only in v1, where `nodeName` and `zone` replace it. */
 function dropTopology({ endpoints = [] }: Draft<EndpointSlice>): void {
   for (const endpoint of endpoints) delete endpoint.deprecatedTopology;
 }

@@ -45,7 +45,8 @@ const renamed = [
 
 /** Converts to a core Event for validation, whose errors use the core field names. */
 function draftOf(event: Draft<EventsV1Event>): Draft<Event> {
-  return toCore(event as KubernetesObject) as Draft<Event>; // only field names differ
+  // The casts are safe, because the two Event types differ only in field names.
+  return toCore(event as KubernetesObject) as Draft<Event>;
 }
 
 function toCore(object: KubernetesObject): Event {

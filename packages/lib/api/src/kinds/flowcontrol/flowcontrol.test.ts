@@ -126,7 +126,7 @@ for (const [name, definition, body, wanted] of cases) {
     assert.equal(validationMessage(definition, body), wanted));
 }
 
-test('accepts the mandatory objects, and rejects a mandatory FlowSchema with another spec', () => {
+test('accepts the mandatory exempt and catch-all objects, and rejects a FlowSchema of either name with a different spec', () => {
   for (const [name, fixed] of mandatoryFlowSchemas) {
     assert.deepEqual(Reflect.get(created(kinds.flowSchemas, { metadata: { name }, spec: fixed }), 'spec'), fixed);
     const other = { ...fixed, rules: [] };
