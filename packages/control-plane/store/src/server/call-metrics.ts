@@ -23,7 +23,7 @@ export class CallCounts {
   /** Completed calls, indexed by gRPC status code. */
   readonly handled: number[] = codeNames.map(() => 0);
 
-  /** @param name `package.Service/Method` */
+  /** @param name the full gRPC method name, in the form `package.Service/Method` */
   constructor(name: string, type: CallType) {
     const [service = '', method = ''] = name.split('/');
     this.service = service;
@@ -89,7 +89,7 @@ export class CallMetrics {
     return counts === undefined ? 0 : counts.started - counts.handled.reduce((sum, handled) => sum + handled, 0);
   }
 
-  /** Returns a method's counters, which all front ends share. */
+  /** Returns the counters of an RPC method, creating them on first use. The gRPC server and the JSON gateway share them. */
   of(name: string, type: CallType): CallCounts {
     let counts = this.#calls.get(name);
     if (counts === undefined) {

@@ -3,7 +3,7 @@
  * them.
  */
 export interface Caller {
-  /** gRPC metadata `token`, HTTP header `Authorization`. */
+  /** The caller's auth token, from the gRPC metadata key `token` or the HTTP `Authorization` header. */
   readonly token?: string;
   /** Common name of the client certificate, if the listener requires one. */
   readonly commonName?: string;

@@ -50,7 +50,7 @@ export interface ClientServiceOptions {
   readonly quotaBytes: number;
   readonly alarms: Alarms;
   readonly metrics: ServerMetrics;
-  /** Absent: calls are not traced. */
+  /** Records a span for client calls. If undefined, calls are not traced. */
   readonly tracer?: Tracer | undefined;
 }
 
@@ -96,14 +96,15 @@ export class ClientService {
   }
 
   /**
-   * Proposes a command on behalf of the caller and waits for its result.
-   * @param encoded the command's bytes, if already available; the log retains them
+   * Proposes a command to Raft on behalf of the caller and waits for its result.
+   * @param encoded the encoded command, if already available; the Raft log keeps a reference to it
    * @throws StoreError
    */
   async command(command: PlainCommand, caller: Caller, signal?: AbortSignalLike, encoded?: Uint8Array): Promise<CommandResponse> {
     validateCommand(command);
     if ('txn' in command && isReadOnly(command.txn)) return { txn: await this.#readTxn(command.txn, caller, signal) };
-    if (this.auth.enabled) await this.auth.requireUser(caller); // authenticate before the quota can raise an alarm
+    // Authenticate first, so that an anonymous caller cannot trigger the quota's NOSPACE alarm.
+    if (this.auth.enabled) await this.auth.requireUser(caller);
     await this.#admit(command, signal);
     const bytes = encoded ?? encodeCommand(command);
     if (bytes.length > this.requestBytesMax) throw storeErrors.tooLarge();
@@ -178,7 +179,9 @@ export class ClientService {
    */
   async #admit(command: PlainCommand, signal: AbortSignalLike | undefined): Promise<void> {
     if (this.store.refusal(command) !== undefined) {
-      await this.member.linearizable(signal); // the disarm may be committed but not yet applied here
+      // Catch up and check again, because a command that disarms the alarm may be committed but not yet
+      // applied on this member.
+      await this.member.linearizable(signal);
       const refusal = this.store.refusal(command);
       if (refusal !== undefined) throw refusal;
     }

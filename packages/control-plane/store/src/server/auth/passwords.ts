@@ -19,7 +19,7 @@ export class Passwords {
   #last: Promise<unknown> = Promise.resolve();
   #pending = 0;
 
-  /** @param cost each step doubles the work, as in bcrypt; 10 takes some 50 ms */
+  /** @param cost the hashing cost. As in bcrypt, each increment doubles the work; one hash at cost 10 takes about 50 ms. */
   constructor(cost: number) {
     this.#cost = cost;
   }
@@ -45,7 +45,7 @@ export class Passwords {
     if (this.#pending >= passwordChecksMax) return Promise.reject(storeErrors.tooManyRequests());
     this.#pending++;
     const derived = this.#last.then(() => derive(password, salt, log2n, rounds));
-    // The caller gets the error from `derived`.
+    // Ignore a failure here so that the next queued hash still runs. The caller gets the error from `derived`.
     this.#last = derived.catch(() => {}).finally(() => this.#pending--);
     return derived;
   }

@@ -11,14 +11,14 @@ const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 const prefixLength = 16;
 
 /**
- * Returns the random part of a new token. The log index of the assigning command is appended to
- * make it unique: `aBc….123`.
+ * Returns the random prefix of a new auth token. The full token is `<prefix>.<index>`, where the Raft log
+ * index of the command that issued it makes it unique.
  */
 export function randomTokenPrefix(): string {
   return Array.from({ length: prefixLength }, () => letters[randomInt(letters.length)]).join('');
 }
 
-/** @returns the log index in a token; undefined if the token is malformed */
+/** Returns the Raft log index that ends a `<prefix>.<index>` auth token, or undefined if the token is malformed. */
 export function tokenIndex(token: string): number | undefined {
   const index = Number(/^[^.]+\.(\d+)$/.exec(token)?.[1] ?? Number.NaN);
   return Number.isSafeInteger(index) ? index : undefined;

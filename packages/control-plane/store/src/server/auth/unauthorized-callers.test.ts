@@ -76,7 +76,9 @@ async function callAll(t: TestContext, except: readonly string[], headers: Recor
 
 const authenticate = 'etcdserverpb.Auth/Authenticate';
 
-test('every RPC except Authenticate rejects anonymous callers before reaching the log', { timeout: 30_000 }, async (t) => {
+test('every RPC except Authenticate rejects anonymous callers without writing to the Raft log', {
+  timeout: 30_000,
+}, async (t) => {
   const member = await callAll(t, [authenticate], {}, /etcdserver: user name is empty/);
   assert.equal(member.store.appliedIndex, requests.length);
 });

@@ -14,7 +14,7 @@ export interface Call {
 }
 
 /**
- * One of etcd's unary calls, on messages in wire form.
+ * The handler of a unary etcd RPC. It takes and returns messages as objects with etcd's field names.
  * @throws StoreError
  */
 export type Operation = (call: Call, request: Wire) => Promise<Wire> | Wire;
@@ -24,8 +24,8 @@ export interface StreamSink {
   /** @returns false if the caller must stop sending until `drained` is called */
   send(message: Wire): boolean;
   /**
-   * Sends one message per item of `own`, each with the `shared` fields added. Returns as `send`
-   * does.
+   * Sends one message per item of `own`, each with the `shared` fields added.
+   * @returns false if the caller must stop sending until `drained` is called
    */
   sendEach(own: readonly Wire[], shared: Wire): boolean;
   end(): void;
@@ -44,13 +44,13 @@ export function oneByOne(send: StreamSink['send']): StreamSink['sendEach'] {
 export interface StreamSession {
   /** Handles a client message. Throwing a `StoreError` ends the stream with that error. */
   request(message: Wire): void;
-  /** The sink has room again. */
+  /** Called when sending may resume after `StreamSink.send` returned false. */
   drained(): void;
   /** The client has half-closed the stream; responses may continue. */
   requestsEnded(): void;
-  /** The stream was closed by either side. */
+  /** Called when the client or the server has closed the stream. */
   close(): void;
 }
 
-/** One of etcd's streaming calls. */
+/** The handler of a streaming etcd RPC. It returns the session that processes the new stream's events. */
 export type StreamOperation = (call: Call, sink: StreamSink, clock: Clock) => StreamSession;

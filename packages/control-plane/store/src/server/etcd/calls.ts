@@ -20,7 +20,7 @@ import { watch } from './watch-session.js';
  * other RPCs check permissions themselves, and health checks are open to all, as in etcd.
  */
 export interface UnaryCall {
-  /** `package.Service/Method`. */
+  /** The full gRPC method name, in the form `package.Service/Method`. */
   readonly name: string;
   readonly paths: readonly string[];
   readonly operation: Operation;

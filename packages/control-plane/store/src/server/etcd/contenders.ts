@@ -23,17 +23,17 @@ export interface Contender {
   readonly key: Uint8Array;
   readonly lease: bigint;
   readonly createRevision: number;
-  /** Store revision of the transaction that enqueued the contender. */
+  /** The store revision of the transaction that added this participant to the lock's or election's wait queue. */
   readonly revision: number;
-  /** The key's previous state, if it already existed. */
+  /** The previous state of this participant's key, if its lease was already queued for the lock or election. */
   readonly before: KeyValue | undefined;
-  /** True if no earlier contender exists, so there is no need to wait. */
+  /** True if this participant is first in the queue, so it holds the lock or leadership without waiting. */
   readonly holds: boolean;
 }
 
 /**
- * Joins the wait queue for `name`, or finds the lease's existing key in it.
- * @param lease 0n grants a new lease of 60 s
+ * Joins the wait queue of the lock or election `name`, or finds the lease's existing key in it.
+ * @param lease the lease ID; for 0n, a new 60-second lease is granted
  * @throws StoreError `lease-not-found`
  */
 export async function enter(call: Call, name: Uint8Array, lease: bigint, value: Uint8Array): Promise<Contender> {
@@ -63,7 +63,7 @@ export function prefixOf(name: Uint8Array): Uint8Array {
   return Buffer.concat([name, Buffer.from('/')]);
 }
 
-/** Returns the current holder: the key under the prefix with the lowest create revision. */
+/** Returns the current lock holder or election leader: the key under the prefix with the lowest create revision. */
 export async function holder(
   call: Call,
   prefix: Uint8Array,
@@ -96,7 +96,8 @@ export async function awaitTurn(call: Call, contender: Contender, lost: string):
     if (kvs[0]?.createRevision !== createRevision) throw new StoreError('unclassified', lost);
     return revision;
   } catch (error) {
-    await leave(call, contender).catch(() => {}); // on failure, lease expiry deletes the key
+    // Ignore a failure to delete the contender's key, because the key is also deleted when its lease expires.
+    await leave(call, contender).catch(() => {});
     throw error;
   }
 }
@@ -126,7 +127,7 @@ export async function transact(
   return answer.txn;
 }
 
-/** Resolves when the key is deleted, at `from` or later. */
+/** Resolves when `key` is deleted at revision `from` or later. */
 function deletion({ service }: Call, key: Uint8Array, from: number, signal: AbortSignalLike | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
     const end = () => {

@@ -58,8 +58,8 @@ async function put(call: Call, leaderKey: LeaderKey, value: Uint8Array): Promise
 }
 
 /**
- * Streams the leader's proclamations, starting with the current leader. May skip short-lived
- * leaders.
+ * Serves Election.Observe: streams the current leader's value, then each new value or leader. May skip
+ * short-lived leaders.
  */
 class ObserveSession implements StreamSession {
   readonly #call: Call;
@@ -110,7 +110,11 @@ class ObserveSession implements StreamSession {
     this.#watch(request, (kv) => this.#follow(prefix, kv, kv.modRevision));
   }
 
-  /** @param revision the revision at which `kv` was the leader's key */
+  /**
+   * Sends the election leader's key `kv` and each update of it, and looks up the next leader once it is
+   * deleted.
+   * @param revision the revision at which `kv` was the leader's key
+   */
   #follow(prefix: Uint8Array, kv: KeyValue, revision: number): void {
     this.#sendLeader(kv, revision);
     this.#watch({ key: kv.key, startRevision: revision + 1 }, (change) => {
@@ -123,7 +127,10 @@ class ObserveSession implements StreamSession {
     this.#room = this.#sink.send({ header: header(this.#call.service, revision), kv: keyValue(kv) });
   }
 
-  /** @param onChange may replace this watch with another watch or a leader lookup */
+  /**
+   * Replaces the session's store watch with one for `request`.
+   * @param onChange called for each event; it may itself start another watch or a leader lookup
+   */
   #watch(request: WatchRequest, onChange: (kv: KeyValue) => void): void {
     this.#watcher?.cancel();
     const watcher = this.#call.service.store.watch(request, {

@@ -13,7 +13,7 @@ export function afterTokenApplied(open: StreamOperation): StreamOperation {
     if (auth.mayKnow(call.caller)) return open(call, sink, clock);
     const waiting = new WaitingSession(sink);
     const begin = () => waiting.begin(open(call, sink, clock));
-    // The session rejects an invalid token itself, in its own format.
+    // Open the stream even if the token is invalid, because the stream's handler reports that error in its own response format.
     auth.user(call.caller).then(begin, (error: unknown) => (isStoreError(error, 'unauthenticated') ? begin() : sink.fail(error)));
     return waiting;
   };
@@ -33,7 +33,7 @@ export function streamForRoot(open: StreamOperation): StreamOperation {
   };
 }
 
-/** Buffers client messages until the real session is opened. */
+/** A placeholder session that buffers client messages while the caller's credentials are being checked. */
 class WaitingSession implements StreamSession {
   readonly #sink: StreamSink;
   readonly #early: Wire[] = [];

@@ -8,7 +8,7 @@ export const leaseKeepAlive: StreamOperation = (call, sink) => {
   return {
     request(message) {
       const renewed = Promise.resolve(renewLease(call, message));
-      renewed.catch(() => {}); // reported below, in request order
+      renewed.catch(() => {}); // Prevent an unhandled rejection. The error is reported below, in request order.
       last = last.then(async () => {
         if (!failed) sink.send(await renewed);
       });

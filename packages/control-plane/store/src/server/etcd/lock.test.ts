@@ -77,20 +77,24 @@ test('a waiter on the JSON gateway leaves the queue when it disconnects', option
   await keysBecome(['job/aa']);
 });
 
-test('a lock without a lease gets one of 60 s; unknown or revoked leases and empty keys fail', options, async (t) => {
-  const { member, keysBecome, lock, unlock } = await serve(t);
-  const { key } = await lock('0').answer;
-  const [, hex] = /^job\/(\w+)$/.exec(text(key)) ?? assert.fail();
-  assert.equal(member.store.lease(BigInt(`0x${hex}`))?.ttlSeconds, 60);
-  await assert.rejects(lock(0xdd).answer, { code: 2, details: 'etcdserver: requested lease not found' });
-  await assert.rejects(unlock(''), { code: 2, details: 'etcdserver: key is not provided' });
-  const waiting = lock(0xbb).answer;
-  waiting.catch(() => {});
-  await keysBecome([`job/${hex}`, 'job/bb'].sort());
-  await member.propose(encodeCommand({ leaseRevoke: { id: 0xbbn } }));
-  await unlock(text(key));
-  await assert.rejects(waiting, { code: 2, details: 'mutex: session is expired' });
-});
+test(
+  'Lock without a lease grants a 60-second lease; Lock with an unknown or revoked lease and Unlock with an empty key fail',
+  options,
+  async (t) => {
+    const { member, keysBecome, lock, unlock } = await serve(t);
+    const { key } = await lock('0').answer;
+    const [, hex] = /^job\/(\w+)$/.exec(text(key)) ?? assert.fail();
+    assert.equal(member.store.lease(BigInt(`0x${hex}`))?.ttlSeconds, 60);
+    await assert.rejects(lock(0xdd).answer, { code: 2, details: 'etcdserver: requested lease not found' });
+    await assert.rejects(unlock(''), { code: 2, details: 'etcdserver: key is not provided' });
+    const waiting = lock(0xbb).answer;
+    waiting.catch(() => {});
+    await keysBecome([`job/${hex}`, 'job/bb'].sort());
+    await member.propose(encodeCommand({ leaseRevoke: { id: 0xbbn } }));
+    await unlock(text(key));
+    await assert.rejects(waiting, { code: 2, details: 'mutex: session is expired' });
+  },
+);
 
 test('the first candidate leads and can proclaim; the next one takes over when it resigns', options, async (t) => {
   const { client, keysBecome } = await serve(t);

@@ -62,8 +62,8 @@ test('rejects the requests that an active alarm blocks, without writing to the l
   assert.deepEqual(await post('/v3/kv/range', { key: 'YQ==' }), {}, 'reads go on');
 });
 
-test('accepts a put when the disarm is committed but not yet applied locally', async (t) => {
-  /** Applies the disarm only on a linearizable read. */
+test('accepts a put when the command that disarms NOSPACE is committed but not yet applied locally', async (t) => {
+  /** A lagging member, which applies the commands in `missed` only on a linearizable read. */
   class Behind extends LoneMember {
     readonly missed: Uint8Array[] = [];
     override async linearizable(): Promise<void> {
@@ -175,7 +175,8 @@ test('a snapshot stream reports the remaining bytes and stops when the client di
   const digest = new TrailingDigest();
   for (const { blob } of parts) digest.update(blob);
   digest.verify();
-  for (let i = 0; i < 200; i++) await put(String(i % 10).repeat(100_000)); // more than the socket buffers hold
+  // Make the snapshot larger than the socket buffers, so that it cannot be sent all at once.
+  for (let i = 0; i < 200; i++) await put(String(i % 10).repeat(100_000));
   let sent = 0;
   let ended = false;
   const { contents } = member.store;

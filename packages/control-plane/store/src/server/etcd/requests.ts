@@ -73,7 +73,8 @@ function requestOp(message: Wire): RequestOp {
   if (deleteRange !== undefined) return { deleteRange: deleteRangeRequest(deleteRange) };
   const txn = messageField(message, 'request_txn');
   if (txn !== undefined) return { txn: txnRequest(txn) };
-  throw new StoreError('invalid', 'etcdserver: key not found'); // etcd's error for an empty operation
+  // etcd returns this error for a transaction operation that has no request.
+  throw new StoreError('invalid', 'etcdserver: key not found');
 }
 
 function compare(message: Wire): Compare {

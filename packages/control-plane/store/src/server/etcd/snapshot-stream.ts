@@ -43,8 +43,9 @@ class SnapshotSession implements StreamSession {
     const { contentBytes, blobs } = await encodeSnapshot(service.member);
     let remaining = contentBytes;
     for await (const blob of blobs) {
-      if (this.#closed) return; // leaving the loop releases the iterator
-      remaining = Math.max(0, remaining - blob.length); // excludes the digest, as in etcd
+      if (this.#closed) return; // Returning from the loop also closes the `blobs` iterator.
+      // As in etcd, `remaining_bytes` does not count the snapshot's trailing digest.
+      remaining = Math.max(0, remaining - blob.length);
       const message = { remaining_bytes: String(remaining), blob: asBuffer(blob) };
       if (this.#sink.send(message)) continue;
       await new Promise<void>((resolve) => {

@@ -21,7 +21,7 @@ export class WatchOutbox {
   readonly #options: WatchOutboxOptions;
   readonly #gathered = new Map<bigint, WatchRun>();
   readonly #fragmented = new Set<bigint>();
-  /** The run shared by the watches whose first response of this turn is the same. */
+  /** The most recently started batch of watch responses. Watches whose batch starts with the same response reuse it. */
   #first: WatchRun | undefined;
   #bytes = 0;
   #full = false;
@@ -40,7 +40,10 @@ export class WatchOutbox {
     this.#gathered.delete(id);
   }
 
-  /** @returns whether there is room for more */
+  /**
+   * Buffers a response for the watch `id`.
+   * @returns false if the stream is full and the caller must stop sending
+   */
   add(id: bigint, response: WatchResponse): boolean {
     const before = this.#gathered.get(id);
     const run = before === undefined ? this.#begin(response) : before.followedBy(response);

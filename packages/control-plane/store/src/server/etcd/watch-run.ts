@@ -1,6 +1,6 @@
 import type { WatchEvent, WatchResponse } from '@flotilla/mvcc';
 
-/** The events of whole revisions, in order, up to `revision`. */
+/** The events of one watch message, in revision order, up to `revision`. */
 export interface WatchBatch {
   readonly revision: number;
   readonly events: readonly WatchEvent[];
@@ -25,8 +25,8 @@ export class WatchRun {
   }
 
   /**
-   * Returns this run extended by `response`. Watches that append the same response share the
-   * result.
+   * Returns this sequence of watch responses with `response` appended. Watches that append the same response
+   * share the result.
    */
   followedBy(response: WatchResponse): WatchRun {
     if (this.#after === undefined || !this.#after.endsWith(response)) this.#after = new WatchRun(response, this);
@@ -41,7 +41,7 @@ export class WatchRun {
     return { revision: this.#last.revision, events: this.#events(), fragment: false };
   }
 
-  /** Splits the run into fragments smaller than `bytesMax`, each with at least one event. */
+  /** Splits the events into watch message fragments smaller than `bytesMax`, each with at least one event. */
   parts(bytesMax: number): readonly WatchBatch[] {
     if (this.bytes < bytesMax) return [this.batch()];
     const parts: WatchEvent[][] = [];

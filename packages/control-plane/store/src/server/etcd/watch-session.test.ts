@@ -156,19 +156,23 @@ test('an idle watch with progress_notify gets a notification every interval', op
   }
 });
 
-test('a compacted watch is canceled before the progress response that waited for it', options, async (t) => {
-  const { create, member, stream } = await openWatch(t);
-  // A fake watcher that stays unsynced until the test cancels it.
-  const lagging = new Promise<WatchSink>((resolve) => {
-    member.store.watch = (_request, sink) => {
-      return { synced: false, resume: () => {}, cancel: () => {}, requestProgress: () => resolve(sink) };
-    };
-  });
-  await create({ key: bytes('a'), start_revision: 2 });
-  stream.send({ progress_request: {} });
-  (await lagging).cancelled(storeErrors.compacted(3));
-  const end = await stream.next();
-  const progress = await stream.next();
-  assert.deepEqual([end['watch_id'], end['canceled'], end['compact_revision']], ['0', true, '3']);
-  assert.deepEqual([progress['watch_id'], progress['canceled'], progress['events']], ['-1', false, []]);
-});
+test(
+  'when a lagging watch is compacted during a progress request, its cancellation is sent before the progress response',
+  options,
+  async (t) => {
+    const { create, member, stream } = await openWatch(t);
+    // A fake watcher that stays unsynced until the test cancels it.
+    const lagging = new Promise<WatchSink>((resolve) => {
+      member.store.watch = (_request, sink) => {
+        return { synced: false, resume: () => {}, cancel: () => {}, requestProgress: () => resolve(sink) };
+      };
+    });
+    await create({ key: bytes('a'), start_revision: 2 });
+    stream.send({ progress_request: {} });
+    (await lagging).cancelled(storeErrors.compacted(3));
+    const end = await stream.next();
+    const progress = await stream.next();
+    assert.deepEqual([end['watch_id'], end['canceled'], end['compact_revision']], ['0', true, '3']);
+    assert.deepEqual([progress['watch_id'], progress['canceled'], progress['events']], ['-1', false, []]);
+  },
+);

@@ -132,7 +132,7 @@ class WatchSession implements StreamSession {
     );
   }
 
-  /** Sends a control response, after any buffered events, which it must not overtake. */
+  /** Sends a created, canceled or progress response. Flushes the buffered events first, because it must not overtake them. */
   #control(message: Wire, revision?: number): boolean {
     this.#outbox.flush();
     return this.#sink.send({ header: header(this.#service, revision), ...message });

@@ -73,7 +73,7 @@ export function rawListField(message: Wire, name: string): readonly unknown[] {
 
 export function asMessage(value: unknown, name: string): Wire {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) throw malformed(name, 'an object');
-  return value as Wire; // safe: `Wire` allows any field values
+  return value as Wire; // The cast is safe, because `Wire` allows any field values.
 }
 
 function integer(value: unknown, name: string): bigint {

@@ -21,7 +21,7 @@ type Step = readonly [path: string, body: object];
 
 interface Waiting {
   readonly background: Step;
-  /** A range request that returns `count` keys once the background step is queued. */
+  /** A range request that returns `count` keys once the `background` request is waiting for its lock or election. */
   readonly entered: Step;
   readonly count: number;
 }

@@ -136,7 +136,8 @@ class Requests {
 
   #op(depth: number): object {
     const kind = this.#below(depth > 0 ? 5 : 4);
-    if (kind === 0) return { request_range: this.#range(0) }; // inside a txn only, etcd treats a negative revision as compacted
+    // Avoid negative revisions, which etcd treats as compacted inside a transaction, though not outside one.
+    if (kind === 0) return { request_range: this.#range(0) };
     if (kind < 3) return { request_put: this.#put() };
     if (kind === 4) return { request_txn: this.#txn(depth - 1) };
     return { request_delete_range: this.#delete() };

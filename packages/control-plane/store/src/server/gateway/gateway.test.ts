@@ -54,7 +54,7 @@ test('uses etcd’s JSON encoding: base64 bytes, integers as strings, defaults o
   assert.deepEqual((await post('/v3/kv/compaction', { revision: '4' })).body, { header: header(4) });
 });
 
-test('errors carry etcd’s text, gRPC’s code and HTTP’s status', async () => {
+test('an error response has etcd’s error message, the gRPC code and the matching HTTP status', async () => {
   const cases = [
     ['/v3/kv/range', {}, 400, 3, 'etcdserver: key is not provided'],
     ['/v3/kv/range', { key: b64('a'), revision: 99 }, 400, 11, 'etcdserver: mvcc: required revision is a future revision'],
@@ -97,7 +97,7 @@ test('grants, inspects, renews, lists and revokes a lease', async () => {
   assert.deepEqual((await post('/v3/lease/revoke', { ID: '5' })).body, { header: header(6) });
 });
 
-test('a watch streams one line per revision until the client leaves', async () => {
+test('a watch streams one JSON line per revision until the client disconnects', async () => {
   const abort = new AbortController();
   const body = JSON.stringify({ create_request: { key: b64('w'), prev_kv: true } });
   const response = await fetch(`${server.url}/v3/watch`, { method: 'POST', body, signal: abort.signal });
@@ -163,7 +163,7 @@ test('a metrics URL serves metrics and health, but none of the KV protocols', as
     'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n',
   ]) {
     const socket = connect(Number(new URL(secure.metricsUrl).port), '127.0.0.1');
-    socket.on('error', () => {}); // a reset also counts as closed
+    socket.on('error', () => {}); // Ignore socket errors, because the server may close the connection with a reset.
     let answer = '';
     socket.on('data', (chunk) => {
       answer += String(chunk);
@@ -191,7 +191,7 @@ test('a member without its quorum is not healthy', async () => {
   await minority.close();
 });
 
-test('under TLS, a client that speaks both HTTP versions gets the gateway', async () => {
+test('a TLS client that offers both h2 and http/1.1 in ALPN is served over HTTP/1.1', async () => {
   const secure = await serveForTest({ tls: true });
   const options = { ...clientTls(), ALPNProtocols: ['h2', 'http/1.1'], agent: false };
   const status = await new Promise((resolve, reject) => {

@@ -14,7 +14,10 @@ import { fromJson, parseExactly, toJson } from './json.js';
 
 const posts = new Set([...unaryCalls, ...streamCalls].flatMap(({ paths }) => paths));
 
-/** No route has a schema: without this, fastify loads two compilers for them, which takes a tenth of a member's start. */
+/**
+ * Stub schema compilers, since no route has a schema. Otherwise Fastify loads its own two, which takes a
+ * tenth of a member's startup time.
+ */
 const schemaController = { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } };
 
 function noSchemas(): never {
@@ -28,7 +31,7 @@ export interface Gateway {
 /** etcd's JSON gateway. */
 export async function createGateway(service: ClientService, clock: Clock, log: Logger): Promise<Gateway> {
   const app = fastify({ bodyLimit: service.requestBytesMax * bodySlackFactor, logger: false, schemaController });
-  // etcd parses JSON regardless of the content type, and `curl -d` sends a form type.
+  // Accept any content type, as etcd does, because `curl -d` sends JSON with a form content type.
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body));
   app.setErrorHandler((error, _request, reply) => sendError(reply, error, log));
@@ -144,7 +147,7 @@ function sendError(reply: FastifyReply, error: unknown, log: Logger): FastifyRep
     .send({ error: message, message, code: status >= 500 ? grpcCodes.internal : grpcCodes.invalidArgument });
 }
 
-/** fastify's own errors carry a status. */
+/** Returns the HTTP status code of a Fastify error, or 500 for any other error. */
 function statusOf(error: unknown): number {
   const status = error instanceof Error && 'statusCode' in error ? error.statusCode : undefined;
   return typeof status === 'number' ? status : 500;

@@ -1,6 +1,6 @@
 import type { Wire } from '../etcd/wire.js';
 
-/** Fields of etcd's messages whose JSON name differs from their own; JSON may use either. */
+/** The protobuf field names in etcd's messages whose camelCase JSON name is different. Requests may use either name. */
 const fieldNames = [
   'range_end sort_order sort_target keys_only count_only min_mod_revision max_mod_revision min_create_revision',
   'max_create_revision prev_kv ignore_value ignore_lease request_range request_put request_delete_range request_txn',
@@ -10,7 +10,7 @@ const fieldNames = [
 
 const byJsonName = new Map(fieldNames.map((name) => [name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase()), name]));
 
-/** Like JSON.parse, but integers that a number might round, such as lease IDs, become strings. */
+/** Like JSON.parse, but returns integers of 16 or more digits, such as lease IDs, as strings to avoid rounding. */
 export function parseExactly(json: string): unknown {
   if (!/[\s:,[]-?\d{16}/.test(json)) return JSON.parse(json);
   const exact = json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d{16,}(?![\d.eE])/gs, (token) =>
@@ -47,7 +47,8 @@ function pruneMessage(message: Wire): Record<string, unknown> {
 function pruneValue(value: unknown, text: boolean): unknown {
   if (Buffer.isBuffer(value)) return value.length === 0 ? undefined : value.toString('base64');
   if (Array.isArray(value)) return value.length === 0 ? undefined : value.map((item) => pruneItem(item));
-  if (typeof value === 'object' && value !== null) return pruneMessage(value as Wire); // any other object is a message
+  // The cast is safe, because an object that is neither a Buffer nor an array is a nested message.
+  if (typeof value === 'object' && value !== null) return pruneMessage(value as Wire);
   if (value === false || value === 0 || value === '') return undefined;
   if (!text && typeof value === 'string' && (value === '0' || defaultEnums.has(value))) return undefined;
   return value;

@@ -10,7 +10,7 @@ import { startEtcd } from '../../testing/start-etcd.js';
  * etcd and against the store.
  */
 
-/** The commands in order, some with their standard input. */
+/** The etcdctl commands to run, in order. A pair holds a command and its standard input. */
 const commands: readonly (string | readonly [command: string, input: string])[] = [
   ...['put a 1', 'put a 2 --prev-kv', 'put b', 'put b x y', 'put', 'put a 3 --lease=123'],
   ...['put a --ignore-value', 'put zz --ignore-value', 'put a 9 --ignore-lease', 'put a 9 --ignore-value'],
@@ -50,7 +50,7 @@ function etcdctl(url: string, command: string | readonly [command: string, input
     const child = execFile('etcdctl', line.split(' '), { env }, (error, stdout, stderr) => {
       resolve({ code: error?.code ?? 0, stdout: comparable(stdout), stderr: comparable(stderr) });
     });
-    child.stdin?.on('error', () => {}); // etcdctl may exit without reading stdin
+    child.stdin?.on('error', () => {}); // Ignore write errors, because etcdctl may exit without reading stdin.
     child.stdin?.end(input);
   });
 }

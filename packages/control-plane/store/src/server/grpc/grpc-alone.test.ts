@@ -10,7 +10,7 @@ import { clientTls, serveForTest, testTls } from '../../testing/serve-for-test.j
 
 const key = new Uint8Array(Buffer.from('a'));
 
-test('a gRPC-only endpoint, like etcd with --listen-client-http-urls, is detected as etcd', {
+test('a client with protocol detection can use a gRPC-only endpoint, such as etcd with --listen-client-http-urls', {
   timeout: 30_000,
 }, async (t) => {
   const { port, close } = await serveForTest();

@@ -51,7 +51,7 @@ function reader(encoding: 'identity' | 'gzip' = 'identity', bytesMax = 100) {
   return { messages, reader: new MessageReader(bytesMax, encoding, (message) => void messages.push(String(message))) };
 }
 
-test('reassembles messages from any chunking and reports the missing bytes', () => {
+test('MessageReader reassembles gRPC messages from chunks of any size, and returns how many bytes an incomplete message still needs', () => {
   const bytes = Buffer.concat([framed(Buffer.from('one')), framed(Buffer.alloc(0)), framed(Buffer.from('three'))]);
   for (let size = 1; size <= bytes.length; size++) {
     const { messages, reader: read } = reader();

@@ -50,7 +50,7 @@ function call(service: string, method: string, request: Message): Promise<Messag
 function watchStream() {
   const made = client('Watch') as unknown as { Watch(): ClientDuplexStream<Message, Message> };
   const stream = made.Watch();
-  stream.on('error', () => {}); // the test cancels the stream at its end
+  stream.on('error', () => {}); // Ignore the error that is emitted when the test cancels the stream.
   const iterator = stream[Symbol.asyncIterator]() as AsyncIterator<Message>;
   const next = async () => (await iterator.next()).value as Message;
   return { stream, next, send: (message: Message) => stream.write(message) };
@@ -59,7 +59,7 @@ function watchStream() {
 const put = (key: string, value: string) =>
   server.member.propose(encodeCommand({ put: { key: new Uint8Array(bytes(key)), value: new Uint8Array(bytes(value)) } }));
 
-test('errors carry gRPC’s code and etcd’s text', { timeout: 20_000 }, async () => {
+test('a failed call returns etcd’s gRPC status code and error message', { timeout: 20_000 }, async () => {
   const cases = [
     ['KV', 'Range', {}, 3, 'etcdserver: key is not provided'],
     ['KV', 'Range', { key: bytes('a'), revision: 99 }, 11, 'etcdserver: mvcc: required revision is a future revision'],
@@ -106,7 +106,9 @@ test('a watch stream multiplexes watches, cancels them singly, and reports progr
   await until(() => server.member.store.watchCounts.synced === 0);
 });
 
-test('an unread watch falls back to history instead of buffering, and misses nothing', { timeout: 20_000 }, async () => {
+test('a watch whose client stops reading catches up from stored history instead of buffering, and misses no event', {
+  timeout: 20_000,
+}, async () => {
   const { stream, next, send } = watchStream();
   const { revision } = server.member.store;
   send({ create_request: { key: bytes('big') } });

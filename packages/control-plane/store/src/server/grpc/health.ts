@@ -18,6 +18,6 @@ export const check: Operation = (_call, request) => {
 export const watch: StreamOperation = (_call, sink) => ({
   request: (request) => void sink.send(textField(request, 'service') === '' ? serving : { status: 'SERVICE_UNKNOWN' }),
   drained() {},
-  requestsEnded() {}, // the stream stays open
+  requestsEnded() {}, // Keep the stream open after the client half-closes it.
   close() {},
 });

@@ -20,7 +20,10 @@ const block = encodeHeaders(post);
 const status = encodeHeaders([[':status', '200']]);
 const trailers = encodeHeaders([['grpc-status', '0']]);
 const without = (name: string) => post.filter(([other]) => other !== name);
-/** A request with `count` extra headers, each 48 bytes by §6.5.2 and 19 bytes encoded. */
+/**
+ * Builds a request with `count` extra headers. Each takes 19 bytes encoded and adds 48 bytes to the header
+ * list size (RFC 9113 §6.5.2).
+ */
 const long = (count: number) => {
   const all = encodeHeaders([...post, ...Array<[string, string]>(count).fill(['a-header', 'v'.repeat(8)])]);
   const rest = all.subarray(16_384);
@@ -40,7 +43,7 @@ test('acknowledges SETTINGS and PING', () => {
 
 /** RFC 9113 conformance cases: the frames that a peer sends, and the expected reaction. */
 const conformance: { what: string; send: readonly Buffer[]; said: readonly string[]; hello?: Buffer }[] = [
-  // §3.4: the preface
+  // Cases for RFC 9113 §3.4: the connection preface.
   { what: 'no preface', hello: Buffer.from('GET / HTTP/1.1\r\n\r\n      '), send: [], said: [goAway('PROTOCOL_ERROR')] },
   { what: 'a preface without settings', hello: preface, send: [headers(1)], said: [goAway('PROTOCOL_ERROR')] },
   {
@@ -49,7 +52,7 @@ const conformance: { what: string; send: readonly Buffer[]; said: readonly strin
     send: [],
     said: [goAway('PROTOCOL_ERROR')],
   },
-  // §4: frames
+  // Cases for RFC 9113 §4: frame format and size.
   {
     what: 'a frame larger than allowed',
     send: [frame(types.data, 0, 1, Buffer.alloc(16_385))],
@@ -62,7 +65,7 @@ const conformance: { what: string; send: readonly Buffer[]; said: readonly strin
     said: ['PING ack 0000000000000000'],
   },
   { what: 'unknown flags', send: [frame(types.ping, 0xf0, 0, Buffer.alloc(8))], said: ['PING ack 0000000000000000'] },
-  // §4.3, §6.10: header blocks
+  // Cases for RFC 9113 §4.3 and §6.10: header blocks.
   {
     what: 'headers in three frames',
     send: [
@@ -105,7 +108,7 @@ const conformance: { what: string; send: readonly Buffer[]; said: readonly strin
     ],
     said: [goAway('ENHANCE_YOUR_CALM')],
   },
-  // §5.1: states of streams
+  // Cases for RFC 9113 §5.1: stream states.
   { what: 'DATA on an idle stream', send: [data(1, 'x')], said: [goAway('PROTOCOL_ERROR')] },
   { what: 'RST_STREAM on an idle stream', send: [frame(types.rstStream, 0, 1, uint32(8))], said: [goAway('PROTOCOL_ERROR')] },
   {
@@ -138,7 +141,7 @@ const conformance: { what: string; send: readonly Buffer[]; said: readonly strin
     send: opened(frame(types.rstStream, 0, 1, uint32(8)), frame(types.windowUpdate, 0, 1, uint32(8))),
     said: ['request', 'closed'],
   },
-  // §6: each type of frame
+  // Cases for RFC 9113 §6: the rules of each frame type.
   {
     what: 'a body with padding',
     send: opened(frame(types.data, flags.padded | endStream, 1, Buffer.from('\x03abc\0\0\0'))),
@@ -235,7 +238,7 @@ const conformance: { what: string; send: readonly Buffer[]; said: readonly strin
     send: opened(frame(types.windowUpdate, 0, 1, uint32(1)), settings([4, 2 ** 31 - 1])),
     said: ['request', goAway('FLOW_CONTROL_ERROR', 1), 'closed'],
   },
-  // §8: requests
+  // Cases for RFC 9113 §8: HTTP request semantics.
   ...[':method', ':scheme', ':path'].map((name) => ({
     what: `no ${name}`,
     send: [headers(1, without(name))],
@@ -339,7 +342,7 @@ test('a response before the request has ended resets the stream with NO_ERROR an
   assert.deepEqual(client.takeFrames(), []);
 });
 
-test('the server sends no more than the windows allow', () => {
+test('the server sends no more data than the flow-control windows allow', () => {
   const client = new ScriptedClient(Buffer.concat([preface, settings([4, 10])]));
   client.send(headers(1), headers(3));
   client.takeFrames();
@@ -398,7 +401,7 @@ test('write applies backpressure when the buffers are full, and signals drained 
   assert.deepEqual(events, []);
   client.send(frame(types.windowUpdate, 0, 1, uint32(10_000_000)));
   assert.deepEqual(events, ['drained']);
-  client.unsentBytes = connectionUnsentBytesMax; // the network is slow
+  client.unsentBytes = connectionUnsentBytesMax; // Simulate a slow network with a full socket write buffer.
   assert.equal(stream.write(Buffer.from('x')), false);
   client.connection.drain();
   assert.deepEqual(events, ['drained']);
@@ -407,7 +410,7 @@ test('write applies backpressure when the buffers are full, and signals drained 
   assert.deepEqual(events, ['drained', 'drained']);
 });
 
-test('large messages wait for window in turn, and a stream that exceeds its window is reset', () => {
+test('large messages are granted flow-control window in FIFO order, and a stream that exceeds its window is reset', () => {
   const client = new ScriptedClient();
   client.send(headers(1));
   client.takeFrames();
