@@ -1,6 +1,9 @@
 import type { LoadBalancerIngress, Node, NodeAddress, Persisted, Service } from '@flotilla/api';
 
-/** What the controllers need from the infrastructure. A controller whose part is missing does not run. */
+/**
+ * The infrastructure operations that the cloud controllers call. If a provider omits a field, the controllers
+ * that need it do not run.
+ */
 export interface CloudProvider {
   readonly instances?: Instances | undefined;
   readonly routes?: Routes | undefined;
@@ -16,9 +19,12 @@ export interface InstanceMetadata {
 }
 
 export interface Instances {
-  /** @returns undefined for a node that is not this provider's */
+  /**
+   * Looks up the providerID, addresses and topology of a node's instance.
+   * @returns undefined if this provider does not manage the node
+   */
   metadata(node: Node): Promise<InstanceMetadata | undefined>;
-  /** `gone` gets the Node deleted, so a provider that is in doubt throws instead. */
+  /** Returns the state of a node's instance. `gone` causes the Node to be deleted, so throw if the state is uncertain. */
   state(node: Node): Promise<'running' | 'shutdown' | 'gone'>;
 }
 
@@ -47,6 +53,6 @@ export interface LoadBalancers {
    * @returns the changes, by `namespace/name`
    */
   sync(services: readonly Persisted<Service>[]): Promise<ReadonlyMap<string, Assignment>>;
-  /** Background work for as long as this process leads. */
+  /** Runs the load balancers' background work, such as announcing addresses, while this process is the elected leader. */
   run(signal: AbortSignal): Promise<void>;
 }

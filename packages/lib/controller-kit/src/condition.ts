@@ -32,5 +32,6 @@ export function withCondition<C extends ConditionLike>(conditions: readonly C[],
 
 /** Omits fields that are zero or undefined, as the API does for the counts of a status. */
 export function withoutZeroes<T extends object>(counts: T): Partial<T> {
-  return Object.fromEntries(Object.entries(counts).filter(([, value]) => value !== 0 && value !== undefined)) as Partial<T>; // a subset of T
+  // The cast is safe, because the result has a subset of T's fields.
+  return Object.fromEntries(Object.entries(counts).filter(([, value]) => value !== 0 && value !== undefined)) as Partial<T>;
 }

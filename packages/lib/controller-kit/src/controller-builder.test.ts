@@ -29,7 +29,7 @@ async function setUp(t: TestContext) {
   let events = 0;
   for (const informer of [owners, secrets])
     informer.addHandler({ added: () => events++, updated: () => events++, deleted: () => events++ });
-  /** The keys that one write enqueues. */
+  /** Performs an API write, and returns the work queue keys that its informer event enqueues. */
   const keysOf = async (write: () => Promise<unknown>) => {
     const before = events;
     added.length = 0;
@@ -64,7 +64,7 @@ test('for() enqueues the key of the object once per event', async (t) => {
   assert.deepEqual([await create(), await update({ labels: { a: 'b' } }), await remove()], [['s'], ['s'], ['s']]);
 });
 
-test('owns() enqueues the old and the new controller, and no owner with another UID', async (t) => {
+test("owns() enqueues an object's old and new controller, and ignores an owner reference whose UID does not match", async (t) => {
   const { controller, owners, secrets, owner, create, update, remove } = await setUp(t);
   assert.throws(() => controller.owns(secrets), AssertionError);
   controller.for(owners).owns(secrets);

@@ -6,7 +6,7 @@ import { type EventHandler, type MapFunction, mapHandler, ownerHandler, ownKey, 
 import type { Predicate } from './predicates.js';
 import type { WorkQueue } from './work-queue.js';
 
-/** Runs until the signal aborts. */
+/** A long-running task, such as a controller, that runs until the signal aborts. */
 export type Runnable = (signal: AbortSignal) => Promise<void>;
 
 type Handler<T extends KubernetesObject> = MapFunction<NoInfer<T>> | EventHandler<NoInfer<T>>;
@@ -33,7 +33,7 @@ export class ControllerBuilder<O extends KubernetesObject = never> {
     this.#owners = owners;
   }
 
-  /** For keys that no informer event triggers. */
+  /** The controller's work queue, for adding keys that no informer event triggers. */
   get queue(): WorkQueue {
     return this.#options.queue;
   }
@@ -44,21 +44,22 @@ export class ControllerBuilder<O extends KubernetesObject = never> {
   }
 
   /**
-   * A resource that the reconciled objects control: an object's events enqueue its old and new controller.
+   * Watches a resource that the reconciled objects own. An object's events enqueue its old and new
+   * controller.
    * @param selectorOf if given, an orphan enqueues the objects that may adopt it
    */
   owns<T extends KubernetesObject>(informer: Informer<T>, selectorOf?: SelectorOf<O>): this {
     return this.watches(informer, ownerHandler(defined(this.#owners, 'for() is called before owns()'), selectorOf));
   }
 
-  /** Any other resource: `handler` maps its events to keys. */
+  /** Watches a related resource. `handler` maps its events to the keys to reconcile. */
   watches<T extends KubernetesObject>(informer: Informer<T>, handler: Handler<T>, ...predicates: Predicates<T>): this {
     this.watch(informer, handler, ...predicates);
     return this;
   }
 
   /**
-   * `watches` for a resource that is discovered while the controller runs.
+   * Like `watches`, but for a resource that is discovered while the controller runs.
    * @returns a function that stops the watch
    */
   watch<T extends KubernetesObject>(informer: Informer<T>, handler: Handler<T>, ...predicates: Predicates<T>): () => void {
@@ -81,7 +82,10 @@ export class ControllerBuilder<O extends KubernetesObject = never> {
     });
   }
 
-  /** @returns the workers; run them once the caches have synced */
+  /**
+   * Finishes building the controller.
+   * @returns a function that runs its workers; call it once the caches have synced
+   */
   complete(reconcile: ControllerOptions['reconcile']): Runnable {
     return (signal) => runController({ ...this.#options, reconcile }, signal);
   }

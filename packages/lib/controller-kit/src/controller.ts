@@ -33,7 +33,7 @@ export interface ControllerOptions {
 export async function runController(options: ControllerOptions, signal: AbortSignal): Promise<void> {
   const { queue } = options;
   const stop = () => queue.shutDown();
-  setMaxListeners(0, signal); // every worker's request adds an abort listener
+  setMaxListeners(0, signal); // Lift the listener limit, because every worker's request adds an abort listener.
   if (signal.aborted) stop();
   signal.addEventListener('abort', stop, { once: true });
   try {

@@ -48,7 +48,7 @@ export async function runElectedDaemon(
   const connection = await loadConnection(flags);
   const options = { connection, clock, random, log, userAgent: component, onAttempt: restClientMetrics(metrics) };
   const client = new ApiClient({ ...options, moreHeaders });
-  // A separate client, so that a renewal never waits for a connection that the leader's work keeps busy.
+  // Leader election has its own client, so that a Lease renewal never waits for a connection that other requests keep busy.
   const leases = new ApiClient({ ...options, userAgent: `${component}/leader-election` });
   const onLeading = leaderGauge(metrics, component);
   const access = await openPageAccess(flags, client);

@@ -5,7 +5,7 @@ import { controllerOf } from './owner-references.js';
 /** Maps an object to the keys to reconcile. On an update it is called with the old and then the new object. */
 export type MapFunction<T extends KubernetesObject> = (object: Persisted<T>) => readonly string[];
 
-/** Maps each type of event to the keys to reconcile. An event without a function enqueues nothing. */
+/** Maps each type of informer event to the keys to reconcile. If a type's function is omitted, its events enqueue nothing. */
 export interface EventHandler<T extends KubernetesObject> {
   create?(object: Persisted<T>): readonly string[];
   update?(before: Persisted<T>, after: Persisted<T>): readonly string[];
@@ -20,7 +20,10 @@ export function ownKey(object: Persisted): readonly string[] {
   return [keyOf(object)];
 }
 
-/** The key of an object's controller, if `owners` has it under the referenced UID. */
+/**
+ * Returns the key of an object's controlling owner, if that owner is in the `owners` cache and its UID
+ * matches the owner reference.
+ */
 export function ownerKeyOf<O extends KubernetesObject>(object: Persisted, owners: Informer<O>): string | undefined {
   const owner = controllerOf(object);
   if (owner === undefined || owner.kind !== owners.resource.type.kind) return undefined;

@@ -10,7 +10,10 @@ export interface EventRecorderOptions {
   /** The source component, such as `deployment-controller`. */
   readonly component: string;
   readonly host?: string;
-  /** The client whose requests reveal that an outage has ended. By default, that of `events`. */
+  /**
+   * After an API outage, pending events are resent when a request of this client succeeds. Defaults to the
+   * client of `events`.
+   */
   readonly monitor?: ApiClient;
   readonly clock: Clock;
   readonly random: Random;
@@ -43,7 +46,7 @@ interface Report {
   readonly fieldPath: string | undefined;
 }
 
-/** Events waiting to be sent. */
+/** The maximum number of events that wait to be sent. */
 const pendingEventsMax = 1_000;
 /** The size of each LRU cache: recorded events, similar messages and rate limits. */
 const rememberedMax = 4_096;
@@ -75,7 +78,10 @@ export class EventRecorder {
     this.#sender = new EventSender(pendingEventsMax, log, { clock, reachability: monitor.transport.reachability });
   }
 
-  /** @param fieldPath the part of the object that the event is about: `spec.containers{web}` */
+  /**
+   * Records an event of type Normal.
+   * @param fieldPath the part of the object that the event is about, such as `spec.containers{web}`
+   */
   normal(object: Persisted, reason: string, message: string, fieldPath?: string): void {
     this.#report({ object, type: 'Normal', reason, message, fieldPath });
   }
@@ -125,7 +131,8 @@ export class EventRecorder {
         await events.patch(recorded.name, { count, lastTimestamp, message }, { namespace, type: 'merge' });
         return;
       } catch (error) {
-        if (!hasReason(error, 'NotFound')) throw error; // events expire after an hour; create it again
+        // On NotFound, create the Event again, because Events expire after an hour.
+        if (!hasReason(error, 'NotFound')) throw error;
       }
       recorded.name = eventName(event.involvedObject.name ?? '', clock, random);
     }

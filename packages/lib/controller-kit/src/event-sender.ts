@@ -3,7 +3,10 @@ import { type ApiClient, ConnectionError } from '@flotilla/client';
 
 type Write = () => Promise<unknown>;
 
-/** What a sender needs in order to retry after an outage. */
+/**
+ * Lets `EventSender` retry after an API outage: `reachability` reports when a server responds again, and
+ * `clock` times the retry limit.
+ */
 interface Recovery {
   readonly clock: Clock;
   readonly reachability: Pick<ApiClient['transport']['reachability'], 'onNextSuccess'>;
@@ -24,14 +27,14 @@ export class EventSender {
   #failed: { readonly write: Write; readonly sinceMs: number } | undefined;
   #sending = false;
 
-  /** @param recovery without it, no write is repeated */
+  /** @param recovery enables retries after an API outage; if omitted, a failed write is dropped */
   constructor(pendingMax: number, log: Logger, recovery?: Recovery) {
     this.#pending = new BoundedQueue(pendingMax);
     this.#log = log;
     this.#recovery = recovery;
   }
 
-  /** Never throws or blocks. */
+  /** Queues an Event write. Never throws or blocks. */
   send(request: Write): void {
     this.#pending.push(request);
     this.#resume();
@@ -55,7 +58,10 @@ export class EventSender {
     this.#sending = false;
   }
 
-  /** @returns false if the write is to be dropped */
+  /**
+   * Schedules a failed write for a retry once the API server responds again.
+   * @returns false if the write must be dropped instead
+   */
   #retryLater(write: Write): boolean {
     if (this.#recovery === undefined) return false;
     const nowMs = this.#recovery.clock.monotonicMs();

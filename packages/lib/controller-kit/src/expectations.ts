@@ -23,7 +23,10 @@ export class ControllerExpectations {
     this.#clock = clock;
   }
 
-  /** Call before the creates, because the watch event may arrive before the response. */
+  /**
+   * Records the objects that the controller is about to create. Call it before sending the requests, because
+   * a watch event may arrive before the response.
+   */
   expectCreations(key: string, names: readonly string[]): void {
     for (const name of names) this.#pending(key).creations.set(name, undefined);
   }

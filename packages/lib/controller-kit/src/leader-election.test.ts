@@ -20,7 +20,7 @@ async function setUp(t: TestContext) {
   return { cluster, leases, options };
 }
 
-test('the leader holds the Lease in kube-system as host_uuid, and releases it when it stops', async (t) => {
+test('the leader holds the Lease in kube-system with the identity <hostname>_<uuid>, and releases it when it stops', async (t) => {
   const { leases, options } = await setUp(t);
   const holder = async () => (await leases.get('kube-scheduler', { namespace: 'kube-system' })).spec?.holderIdentity ?? '';
   const stop = new AbortController();

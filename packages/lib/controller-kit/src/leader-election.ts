@@ -13,7 +13,7 @@ export interface LeaderElectionOptions extends Omit<LeaderElectorOptions, 'lock'
   /** Override `leaseName` and kube-system, as `--leader-elect-resource-name` and `-namespace` do. */
   readonly resourceName?: string;
   readonly resourceNamespace?: string;
-  /** The prefix of the identity. A random suffix distinguishes the processes of one host. */
+  /** The prefix of the Lease's `holderIdentity`. A random suffix distinguishes the processes of one host. */
   readonly hostName: string;
 }
 

@@ -6,7 +6,7 @@ import type { LeaseLock } from './lease-lock.js';
 
 export interface LeaderElectorOptions {
   readonly lock: LeaseLock;
-  /** Unique to this process: `host_uuid`. */
+  /** The Lease's `holderIdentity`, which is unique to this process: `<hostname>_<uuid>`. */
   readonly identity: string;
   /** How long the lease stays valid without a renewal. */
   readonly leaseDurationMs?: number;
@@ -74,7 +74,7 @@ export class LeaderElector {
     try {
       const renewing = this.#renew(stop.signal);
       const leading = lead(stop.signal);
-      // Whichever settles first stops the other.
+      // When either the leader's work or the renewal loop ends, abort the other.
       await Promise.race([leading, renewing])
         .finally(() => stop.abort(signal.reason))
         .catch(async (error: unknown) => {
@@ -100,7 +100,10 @@ export class LeaderElector {
     });
   }
 
-  /** @returns false when the signal aborted */
+  /**
+   * Retries until the lease is acquired.
+   * @returns false if the signal aborted first
+   */
   async #acquire(signal: AbortSignal): Promise<boolean> {
     const observing = new AbortController();
     const stop = () => observing.abort(signal.reason);
@@ -133,7 +136,7 @@ export class LeaderElector {
     signal.removeEventListener('abort', onAbort);
   }
 
-  /** Makes one attempt to acquire or renew the lease. */
+  /** Makes one attempt to acquire or renew the lease, and returns true if it succeeded. */
   async #attempt(signal: AbortSignal): Promise<boolean> {
     const { lock, log } = this.#options;
     try {
@@ -199,7 +202,10 @@ export class LeaderElector {
     return false;
   }
 
-  /** Usually a single update without a read, because only the holder writes the lease. */
+  /**
+   * Renews the lease once, and returns true on success. This usually takes one update and no read, because
+   * only the holder writes the lease.
+   */
   async #renewOnce(signal: AbortSignal): Promise<boolean> {
     const { lock } = this.#options;
     const last = this.#observed;
@@ -217,7 +223,7 @@ export class LeaderElector {
   async #release(): Promise<void> {
     const { lock, clock, log } = this.#options;
     const giveBack = async (signal: AbortSignal) => {
-      const last = await lock.get(signal); // an aborted renewal may still have been written
+      const last = await lock.get(signal); // Read the lease again, because an aborted renewal may still have changed it.
       if (last === undefined || !this.#isOurs(last)) return;
       const renewTime = microTimestamp(clock.wallMs());
       await lock.update(last, { ...last.spec, holderIdentity: '', leaseDurationSeconds: 1, renewTime }, signal);

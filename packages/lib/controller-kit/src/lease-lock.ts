@@ -3,15 +3,18 @@ import { Informer, type ResourceClient } from '@flotilla/client';
 
 type LeaseSpec = NonNullable<Lease['spec']>;
 
-/** One Lease object, as the elector uses it. */
+/** Reads, writes and watches the Lease object of one leader election. */
 export interface LeaseLock {
-  /** For logs: `kube-system/kube-scheduler`. */
+  /** The Lease's namespace and name for log messages, such as `kube-system/kube-scheduler`. */
   readonly name: string;
   /** @returns undefined if the Lease does not exist */
   get(signal: AbortSignal): Promise<Persisted<Lease> | undefined>;
   /** @throws StatusError AlreadyExists */
   create(spec: LeaseSpec, signal: AbortSignal): Promise<Persisted<Lease>>;
-  /** @throws StatusError Conflict if `last` is stale */
+  /**
+   * Replaces the Lease's spec.
+   * @throws StatusError Conflict if the Lease has changed since `last` was read
+   */
   update(last: Persisted<Lease>, spec: LeaseSpec, signal: AbortSignal): Promise<Persisted<Lease>>;
   /** Reports changes until the signal aborts. Best effort: it may miss some or all of them. */
   observe(listener: (lease: Persisted<Lease> | undefined) => void, signal: AbortSignal): Promise<void>;

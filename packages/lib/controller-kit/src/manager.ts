@@ -18,7 +18,10 @@ export interface ManagerContext {
   readonly log: Logger;
   /** Records events with this source component, such as `deployment-controller`. */
   recorder(component: string): EventRecorder;
-  /** `name` labels the controller's logs and work queue metrics. By default it has one worker and the queue's backoff. */
+  /**
+   * Starts building a controller, by default with one worker and the work queue's standard backoff. `name`
+   * labels its logs and work queue metrics.
+   */
   newController(name: string, options?: { readonly workers?: number; readonly retry?: BackoffLimits }): ControllerBuilder;
 }
 

@@ -20,7 +20,7 @@ export function podIsReady(pod: PodState): boolean {
   return podCondition(pod, 'Ready')?.status === 'True';
 }
 
-/** Ready for at least `minReadySeconds`. */
+/** Whether the pod has been Ready for at least `minReadySeconds`. */
 export function podIsAvailable(pod: PodState, minReadySeconds: number, nowMs: number): boolean {
   return podIsReady(pod) && msUntilAvailable(pod, minReadySeconds, nowMs) === 0;
 }

@@ -1,6 +1,9 @@
 import { equalJson, type KubernetesObject, type Persisted } from '@flotilla/api';
 
-/** Filters informer events, as controller-runtime's `predicate.Funcs` does. An event without a function passes. */
+/**
+ * Filters informer events, as controller-runtime's `predicate.Funcs` does. If an event type's function is
+ * omitted, all events of that type pass.
+ */
 export interface Predicate<T extends KubernetesObject> {
   create?(object: Persisted<T>): boolean;
   update?(before: Persisted<T>, after: Persisted<T>): boolean;

@@ -25,7 +25,7 @@ test('deduplicates waiting keys, and gives a key to one worker at a time', async
   assert.equal(queue.length, 0);
 });
 
-test('the earliest of several delays for a key applies', async () => {
+test('after several addAfter calls for one key, the key is added once, at the earliest time', async () => {
   const clock = new ManualClock();
   const queue = new WorkQueue({ clock });
   queue.addAfter('a', 100);

@@ -89,7 +89,10 @@ export class WorkQueue {
     this.#delayed.set(key, { dueMs, cancel });
   }
 
-  /** Adds the key after a delay that doubles with each call, until `forget`. Many failing keys wait longer. */
+  /**
+   * Adds the key after a delay that doubles with each call, until `forget`. If many keys keep failing, a
+   * shared rate limit lengthens the delay.
+   */
   addRateLimited(key: string): void {
     const failures = this.failures(key);
     this.#failures.set(key, failures + 1);
@@ -97,7 +100,10 @@ export class WorkQueue {
     this.addAfter(key, failures < sharedRetries.exemptFailures ? ownMs : Math.max(ownMs, this.#reserveRetry()));
   }
 
-  /** @returns milliseconds until a token is available, at most the maximum backoff */
+  /**
+   * Reserves a token of the rate limit that all retries share.
+   * @returns milliseconds until it is available, at most the maximum backoff
+   */
   #reserveRetry(): number {
     const { intervalMs, burst } = sharedRetries;
     const nowMs = this.#clock.monotonicMs();

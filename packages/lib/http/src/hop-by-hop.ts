@@ -50,6 +50,7 @@ function connectionOptions({ connection }: IncomingHttpHeaders): readonly string
   const names = String(connection)
     .toLowerCase()
     .split(/[\s,]+/);
-  // Without its length, the next server could read a forwarded body as another request.
+  // Keep Content-Length even if `Connection` names it. Otherwise the next server could read the forwarded
+  // body as another request.
   return names.filter((name) => name !== 'content-length');
 }

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { Agent } from './undici.js';
 
-/** Fills the response's buffer, so that the parser is paused when the connection ends. */
+/** This body is large enough to fill the response's buffer, so that the HTTP parser is paused when the connection ends. */
 const body = 'x'.repeat(65_536);
 
 for (const [framing, headers] of [

@@ -1,4 +1,5 @@
-// A module of its own, so that the bundle loads undici only where one of these is used. `import('undici')` would lose the named exports there.
+// These re-exports are a separate module, so that the bundle loads undici only where it is used. In the
+// bundle, `import('undici')` would lose the named exports.
 import { setFlagsFromString } from 'node:v8';
 
 export { Agent, buildConnector, Client } from 'undici';

@@ -1,8 +1,10 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 
 /**
- * The response to an upgrade request that is not switched; the connection closes after it. Node.js creates none.
- * @returns undefined, after closing the connection, if the request was pipelined behind one that is still being served
+ * Creates a response for declining an upgrade request, because Node.js provides none. The connection closes
+ * after it.
+ * @returns undefined, after closing the connection, if the request was pipelined behind one that is still
+ * being served
  */
 export function upgradeResponse(request: IncomingMessage): ServerResponse | undefined {
   const { socket } = request;
@@ -16,7 +18,7 @@ export function upgradeResponse(request: IncomingMessage): ServerResponse | unde
     socket.destroy();
     return undefined;
   }
-  // The server no longer watches this socket, and a piped body would wait forever.
+  // Forward 'drain', because the HTTP server no longer does so for this socket and a piped body would wait forever.
   socket.on('drain', () => response.emit('drain'));
   response.once('finish', () => socket.end());
   return response;

@@ -6,12 +6,12 @@ import { type StoreError, storeErrors } from './store-error.js';
 export class AlarmSet {
   readonly #alarms = new Map<string, Alarm>();
 
-  /** In no particular order. */
+  /** Returns the active alarms in no particular order. */
   list(): readonly Alarm[] {
     return [...this.#alarms.values()];
   }
 
-  /** @returns the alarm */
+  /** Activates the alarm, and returns a copy of it. */
   activate(alarm: Alarm): Alarm {
     const { memberId, type } = alarm;
     this.#alarms.set(nameOf(alarm), { memberId, type });

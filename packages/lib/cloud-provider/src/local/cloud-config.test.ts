@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { readCloudConfig } from './cloud-config.js';
 
-test('the inventory is read strictly; an empty file is not an empty inventory', (t) => {
+test('readCloudConfig validates `instances` strictly, and does not treat an empty file as a list of zero instances', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-cloud-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const read = (text: string) => {

@@ -10,15 +10,18 @@ export type Instance = Partial<Readonly<Record<(typeof fields)[number], string>>
 
 /** The local provider's `--cloud-config`. */
 export interface CloudConfig {
-  /** By node name. Undefined: there is no inventory, and every node exists. */
+  /** The inventory of machines, by node name. If undefined, every node is assumed to have an instance. */
   readonly instances: ReadonlyMap<string, Instance> | undefined;
 }
 
-/** @throws ConfigError naming the field */
+/**
+ * Reads and validates the `--cloud-config` file.
+ * @throws ConfigError naming the invalid field
+ */
 export function readCloudConfig(path: string | undefined): CloudConfig {
   if (path === undefined) return { instances: undefined };
   try {
-    // Every scalar stays a string: a zone may be called 01.
+    // Parse every scalar as a string, so that a zone named 01 does not become a number.
     const [file, ...others] = parseTextDocuments(readFileSync(path));
     if (others.length > 0) throw new Error('the file has multiple documents; keep one');
     const { instances } = mapping(file, 'the file', ['instances']);

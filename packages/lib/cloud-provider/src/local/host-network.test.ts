@@ -36,7 +36,7 @@ console.log(JSON.stringify({ created, deleted: await hostRoutes.list(), announce
 `;
 
 test(
-  'routes and expiring addresses reach the kernel, are restored, and are removed again',
+  'adds and removes pod routes and load balancer addresses in the kernel, and restores a missing address',
   requires(privileged, program('ip')),
   () => {
     const printed = execFileSync('unshare', ['--net', process.execPath, '--input-type=module', '-e', script], {

@@ -5,8 +5,8 @@ import { ipOf, type Subnet, subnetOf, type TrustedList } from '@flotilla/base';
 import type { Route, Routes } from '../provider.js';
 
 /**
- * The proxy's routes use protocol 70. A higher metric lets these routes coexist with the proxy's, which
- * take precedence.
+ * Protocol 71 distinguishes this provider's routes from those of the Service proxy, which use 70. A higher
+ * metric lets both coexist, and gives the proxy's routes precedence.
  */
 const protocol = ['proto', '71'] as const;
 const metric = ['metric', '1000'] as const;
@@ -16,17 +16,18 @@ async function ipRoute<const Args extends readonly string[]>(...args: TrustedLis
 }
 
 /**
- * `ip` lists a single host without its prefix length.
- * @throws RangeError
+ * Parses a route destination. `ip route` prints a single host without `/32`.
+ * @throws RangeError if it is malformed
  */
 function destinationOf(text: string): Subnet {
   return subnetOf(text.includes('/') ? text : `${text}/32`);
 }
 
-/** Routes in this host's kernel, which make it a router to the pods. */
+/** Manages routes to the nodes' pod CIDRs in this host's routing table. */
 export const hostRoutes: Routes = {
   async list() {
-    const rows = JSON.parse((await ipRoute('show', ...protocol)) || '[]') as readonly { dst: string; gateway: string }[]; // iproute2's format
+    // The cast is safe, because this is the JSON output format of `ip route`.
+    const rows = JSON.parse((await ipRoute('show', ...protocol)) || '[]') as readonly { dst: string; gateway: string }[];
     return rows.map(({ dst, gateway }): Route => ({ destination: dst, via: gateway }));
   },
   async create({ destination, via }) {

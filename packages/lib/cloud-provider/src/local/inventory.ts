@@ -4,7 +4,10 @@ import type { CloudConfig } from './cloud-config.js';
 
 const scheme = 'local://';
 
-/** Instances as the operator lists them. Only a node with this provider's ID is ever reported as gone. */
+/**
+ * The instances that the operator lists in `--cloud-config`. Only a node with a `local://` providerID is ever
+ * reported as gone.
+ */
 export class Inventory implements Instances {
   readonly #read: () => CloudConfig;
 

@@ -31,7 +31,7 @@ function plan(...services: readonly Persisted<Service>[]): Record<string, string
   );
 }
 
-test('Services with different ports share an address, and keep it', () => {
+test('Services with different ports share a load balancer address, and keep it in the next plan', () => {
   assert.deepEqual(plan(service('a', [80]), service('b', [443]), service('c', [80]), service('d', [80])), {
     a: '192.0.2.1',
     b: '192.0.2.1',

@@ -23,7 +23,7 @@ export function planAddresses(services: readonly Persisted<Service>[], pool: rea
   for (const service of [...services].sort((a, b) => (age(a) < age(b) ? -1 : 1))) {
     const address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';
     if (!isServed(service)) {
-      // Clears the status of a former or terminating LoadBalancer Service, unless it has a class.
+      // Clears the status of a former or terminating LoadBalancer Service, unless it sets `loadBalancerClass`.
       if (service.spec.loadBalancerClass === undefined && pool.includes(address)) changes.set(keyOf(service), { ingress: [] });
     } else if (pool.includes(address) && isWanted(address, service) && isFree(address, service)) take(address, service);
     else without.push(service);
@@ -45,8 +45,8 @@ function isWanted(address: string, { spec }: Service): boolean {
 }
 
 /**
- * A loopback address is forwarded to node ports by this machine. The nodes serve any other address
- * directly.
+ * Builds a Service's ingress status. A loopback address has `ipMode: Proxy`, because this machine forwards it
+ * to node ports. The nodes serve any other address directly, as a VIP.
  */
 function ingressOf(ip: string): LoadBalancerIngress {
   return { ip, ipMode: ip.startsWith('127.') ? 'Proxy' : 'VIP' };

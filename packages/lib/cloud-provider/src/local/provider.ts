@@ -9,7 +9,10 @@ import { Inventory } from './inventory.js';
 
 export interface LocalOptions {
   readonly cloudConfig: string | undefined;
-  /** Addresses, ranges and CIDRs. With none, LoadBalancer Services are left to another controller. */
+  /**
+   * The load balancer address pool, as IP addresses, ranges and CIDRs. If it is empty, LoadBalancer Services
+   * are left to another controller.
+   */
   readonly addresses: readonly string[];
   readonly announce: { readonly interfaceName: string | undefined; readonly lifetimeMs: number } | undefined;
   readonly clock: Clock;

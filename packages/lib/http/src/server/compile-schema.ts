@@ -2,7 +2,7 @@ import { Ajv } from 'ajv';
 
 const options = { meta: false, validateSchema: false, verbose: true };
 const json = new Ajv(options);
-/** Path and query parameters arrive as strings. */
+/** This validator coerces types, because path and query parameters arrive as strings. */
 const parameters = new Ajv({ ...options, coerceTypes: true });
 
 /** @returns a function that converts parameters to their declared types in place, and throws on the first invalid field */

@@ -50,17 +50,18 @@ export function createApp(server: Server, options: AppOptions): FastifyInstance 
   };
   const app = fastify({
     serverFactory: () => server,
-    // The default of 10 s would fail a start on an overloaded machine.
+    // Disable the plugin timeout, because the default of 10 s could fail startup on an overloaded machine.
     pluginTimeout: 0,
     routerOptions: {
-      // The default of 100 is shorter than a Kubernetes name. The server's header limit already bounds the URL.
+      // Lift the limit on path parameters, because a Kubernetes name can exceed the default of 100
+      // characters. The server's header limit already bounds the URL.
       maxParamLength: Number.MAX_SAFE_INTEGER,
       ignoreTrailingSlash: options.ignoreTrailingSlash ?? false,
       // As in Go, the first of repeated parameters wins, so every value is a string.
       querystringParser: (text) => Object.fromEntries([...new URLSearchParams(text)].reverse()),
     },
-    schemaController: { compilersFactory: { buildValidator: () => lazyValidator, buildSerializer: () => noSerializer } } as never, // fastify's types allow only Ajv
-    // fastify runs no hooks for a malformed URL.
+    schemaController: { compilersFactory: { buildValidator: () => lazyValidator, buildSerializer: () => noSerializer } } as never, // The cast is needed, because fastify's types allow only Ajv.
+    // Call `onRequest` here too, because fastify runs no hooks for a malformed URL.
     async frameworkErrors(error, request, reply) {
       try {
         await options.onRequest(request, reply);
@@ -71,13 +72,13 @@ export function createApp(server: Server, options: AppOptions): FastifyInstance 
     },
   });
   server.keepAliveTimeout = idleConnectionMs;
-  server.removeAllListeners('clientError'); // keeps Node.js' responses to malformed HTTP
+  server.removeAllListeners('clientError'); // Remove fastify's handler, so that malformed HTTP gets Node.js' default response.
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', (_request, _body, done) => done(null));
   app.setErrorHandler(fail);
   app.addHook('onRequest', async (request, reply) => options.onRequest(request, reply));
   app.addHook('onSend', (_request, reply, payload, done) => {
-    // fastify appends a charset, which JSON does not define and Kubernetes does not send.
+    // Remove the charset that fastify appends, because JSON defines none and Kubernetes sends none.
     if (typeof payload === 'string' && reply.getHeader('content-type') === 'application/json; charset=utf-8')
       reply.header('content-type', 'application/json');
     done();

@@ -64,7 +64,7 @@ export class SpdyConnection {
     } catch (error) {
       failure = error instanceof SpdyError ? error : undefined; // a socket error is treated as a normal close
     }
-    // A peer that has only half-closed still gets what was written.
+    // Flush before destroying the socket, so that a peer that has only half-closed still receives pending writes.
     if (failure === undefined && !this.#socket.destroyed) this.#socket.end(() => this.#socket.destroy());
     else this.#socket.destroy();
     this.#inflater.close();
@@ -84,7 +84,7 @@ export class SpdyConnection {
         return this.#accept(frame.streamId, await this.#inflater.read(frame.headerBlock), frame.fin);
       case 'syn-reply':
       case 'headers':
-        // later header blocks depend on the zlib state
+        // Inflate the unused headers anyway, because later header blocks depend on the zlib state.
         await this.#inflater.read(frame.headerBlock);
         if (frame.fin) this.#streams.get(frame.streamId)?.receiveEnd();
         return;

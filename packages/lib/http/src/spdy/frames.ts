@@ -80,7 +80,7 @@ function decodeControl(kind: number, fin: boolean, payload: Buffer): Frame {
   };
   switch (kind) {
     case kinds.synStream:
-      word(6); // only checks the length: associated stream, priority and slot are unused
+      word(6); // This read only checks the frame's length. The associated stream, priority and slot fields are unused.
       return { type: 'syn-stream', streamId: word(0) & 0x7fff_ffff, headerBlock: payload.subarray(10), fin };
     case kinds.synReply:
     case kinds.headers: {
@@ -94,7 +94,8 @@ function decodeControl(kind: number, fin: boolean, payload: Buffer): Frame {
     case kinds.goaway:
       return { type: 'goaway', lastStreamId: word(0) & 0x7fff_ffff, status: word(4) };
     default:
-      // Includes SETTINGS and WINDOW_UPDATE: Kubernetes' clients do not use flow control.
+      // Ignore all other frame types, including SETTINGS and WINDOW_UPDATE, because Kubernetes' clients do
+      // not use flow control.
       return { type: 'ignored' };
   }
 }

@@ -68,7 +68,7 @@ export class HeaderWriter {
   }
 }
 
-/** RFC 1951, §3.2.4. */
+/** Wraps the data in an uncompressed ("stored") deflate block, as specified in RFC 1951, §3.2.4. */
 function storedBlock(data: Buffer): Buffer {
   const head = Buffer.alloc(5);
   head.writeUInt16LE(data.length, 1);

@@ -24,7 +24,7 @@ export class SpdyStream extends Duplex {
     this.id = id;
     this.headers = headers;
     this.#send = send;
-    this.on('error', () => {}); // users see a broken connection as a closed stream
+    this.on('error', () => {}); // Ignore error events, because callers see a broken connection as a closed stream.
   }
 
   /** Pushes received data. Resolves when the reader can take more. */
@@ -67,7 +67,10 @@ export class SpdyStream extends Duplex {
     this.#sendData(Buffer.alloc(0), true, done);
   }
 
-  /** Send errors are dropped, because they would destroy unread input. `disconnect` follows them. */
+  /**
+   * Sends DATA frames. Ignores send errors, because failing the stream would discard unread input, and the
+   * connection calls `disconnect` afterwards anyway.
+   */
   #sendData(data: Buffer, fin: boolean, done: () => void): void {
     if (this.#over) setImmediate(done);
     else this.#send({ type: 'data', streamId: this.id, data, fin }, () => done());

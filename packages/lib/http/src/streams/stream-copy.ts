@@ -3,7 +3,8 @@ import type { Duplex, Readable, Writable } from 'node:stream';
 /** Larger chunks are split, so that a destination never has to frame or queue more than this. */
 const writeBytesMax = 64 * 1024;
 /**
- * More than the socket buffers of all hops hold. A source that exceeds it is assumed to be endless.
+ * How many bytes `settle` discards for a closed destination before it treats the source as endless and
+ * destroys it. This exceeds the socket buffers of all hops.
  */
 const discardBytesMax = 16 * 1024 * 1024;
 /** How long a half-closed tunnel stays open while no byte is delivered. */
@@ -28,10 +29,10 @@ export class StreamCopy {
   #deliveredBytes = 0;
   #discardBudget = Number.POSITIVE_INFINITY;
 
-  /** @param to undefined discards everything */
+  /** @param to the destination; if undefined, the source is read and discarded */
   constructor(from: Readable, to: Writable | undefined, split: Splitter = (chunk) => [chunk]) {
     this.#from = from;
-    // A failure shows as the end of the source, or as a failed write.
+    // Ignore error events, because a failure also shows as the end of the source or as a failed write.
     from.on('error', () => {});
     to?.on('error', () => {});
     this.done = this.#run(to, split);
@@ -61,7 +62,7 @@ export class StreamCopy {
         for (const piece of split(chunk)) await this.#deliver(to, piece);
       }
     } catch {
-      // The source failed or was destroyed. Its owner can read `errored`.
+      // Treat a failed or destroyed source as ended. The caller can read the error from the stream's `errored`.
     }
     this.#writing = true;
     if (to !== undefined) await flushed(to);
@@ -92,7 +93,10 @@ export async function flushed(to: Writable): Promise<void> {
   if (to.writable) await completion(to, (done) => to.end(done));
 }
 
-/** A stream that is destroyed during an operation may never call back. */
+/**
+ * Runs a write or end operation, and resolves to true if it succeeded. Also listens for 'close', because a
+ * destroyed stream may never call back.
+ */
 function completion(stream: Writable, operation: (done: (error?: Error | null) => void) => void): Promise<boolean> {
   return new Promise((resolve) => {
     const closed = () => resolve(false);
@@ -105,7 +109,7 @@ function completion(stream: Writable, operation: (done: (error?: Error | null) =
 }
 
 export interface TunnelOptions {
-  /** Applied to the bytes from the backend. */
+  /** Divides each chunk from the backend into pieces that are written to the client separately. */
   readonly split?: Splitter | undefined;
   readonly idleMs?: number;
 }
