@@ -19,11 +19,11 @@ import { registerServerMetrics } from './server-metrics.js';
 export interface ServeClientsOptions {
   readonly member: Member<MvccStore>;
   readonly alarms: Alarms;
-  /** One listener each, e.g. `https://127.11.1.1:2379`; port 0 picks a free one. */
+  /** The URLs on which to listen for clients, such as `https://127.11.1.1:2379`. Port 0 picks a free port. */
   readonly listenClientUrls: readonly URL[];
-  /** `--listen-metrics-urls`: these serve only /metrics, /health and /version. */
+  /** `--listen-metrics-urls`: additional listeners that serve only /metrics, /version and the health endpoints. */
   readonly listenMetricsUrls?: readonly URL[];
-  /** File paths, required for https URLs. The files are reloaded when they change. */
+  /** The paths of the TLS certificate and key files, required for https URLs. The files are reloaded when they change. */
   readonly tls?: {
     readonly cert: string;
     readonly key: string;
@@ -32,26 +32,26 @@ export interface ServeClientsOptions {
     /** `--client-cert-auth`: the certificate's common name is the user name. */
     readonly clientCertAuth: boolean;
   };
-  /** `--max-request-bytes`. */
+  /** `--max-request-bytes`: the maximum size of a client request. */
   readonly maxRequestBytes: number;
-  /** `--quota-backend-bytes`; 0: none. */
+  /** `--quota-backend-bytes`: the storage size at which the NOSPACE alarm is raised. 0 means no limit. */
   readonly quotaBytes: number;
-  /** `--experimental-watch-progress-notify-interval`. */
+  /** `--experimental-watch-progress-notify-interval`: how often idle watches that request progress notifications get one. */
   readonly watchProgressMs: number;
   /** `--election-timeout`: a new leader extends every lease by this much. */
   readonly electionMs: number;
-  /** Applies when authentication is enabled. */
+  /** Token and password settings, used when authentication is enabled. */
   readonly auth: {
-    /** `--auth-token-ttl`. */
+    /** `--auth-token-ttl`: how long an unused auth token stays valid. */
     readonly tokenTtlMs: number;
-    /** `--bcrypt-cost`. */
+    /** `--bcrypt-cost`: the password hashing cost. Each increment doubles the work. */
     readonly passwordCost: number;
   };
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
   readonly metrics: Metrics;
-  /** Absent: calls are not traced. */
+  /** Records a span for client calls. If undefined, calls are not traced. */
   readonly tracer?: Tracer | undefined;
 }
 

@@ -13,7 +13,7 @@ export function startLeaseClock(
   options: LessorOptions,
 ): { readonly lessor: Lessor; close(): void } {
   const propose = (command: Command) => {
-    // A failure is harmless: the lessor retries, here or on the next leader.
+    // Only log a failed proposal, because the lessor retries it on this member or on the next leader.
     member.propose(encodeCommand(command)).catch((error: unknown) => {
       log.debug({ err: error, command: Object.keys(command)[0] }, 'failed to propose a lease command; will retry');
     });

@@ -28,7 +28,10 @@ export const watchProgressMsMin = 100;
  */
 export const watchBatchBytes = 65_536;
 
-/** Batch limit across all watches of one stream, which bounds the delay in one event loop turn. */
+/**
+ * Maximum bytes of events that all watches of one stream buffer before a flush. It bounds their delay within
+ * one event loop turn.
+ */
 export const streamBatchBytes = 1024 * 1024;
 
 /**

@@ -49,13 +49,13 @@ export async function listen(
   const server = tls === undefined ? plainServer(http, handlers) : secureServer(tls, http, handlers, log);
   server.on('connection', (socket: Socket) => {
     socket.setNoDelay(true);
-    socket.setKeepAlive(true, keepAliveMs); // detects clients whose host went down
+    socket.setKeepAlive(true, keepAliveMs); // TCP keepalive detects clients whose host went down.
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ err: error }, 'client connection failed'));
   });
   const address = await bind(server, url);
-  // `http` never listens itself, but Node.js enforces its timeouts only after this event.
+  // Emit `listening` manually: this HTTP server never binds a port, and Node.js enforces its timeouts only after that event.
   http.emit('listening');
   return {
     address,
@@ -86,7 +86,7 @@ function plainServer(http: HttpServer, handlers: ProtocolHandlers): TcpServer {
       socket.pause();
       socket.unshift(seen);
       if (head === http2Preface) {
-        handlers.http2(socket); // the handler resumes the socket
+        handlers.http2(socket); // Leave the socket paused, because the HTTP/2 handler resumes it.
         return;
       }
       http.emit('connection', socket);

@@ -43,7 +43,8 @@ test('counts MVCC and lease operations, including those inside transactions', as
   await propose({ leaseGrant: { id: 5n, ttlSeconds: 60 } });
   await propose({ leaseKeepAlive: { id: 5n } });
   await propose({ leaseExpire: { id: 5n, renewals: 1 } });
-  await propose({ leaseKeepAlive: { id: 5n } }); // already expired: not counted as a renewal
+  // The lease has already expired, so this keep-alive must not count as a renewal.
+  await propose({ leaseKeepAlive: { id: 5n } });
   await propose({ compact: { revision: 3 } });
   await post('/v3/kv/range', { key: 'YQ==' });
   watcher.cancel();

@@ -57,10 +57,10 @@ export abstract class IncomingCall implements StreamListener {
   /** Handles a client message. A thrown error ends the call. */
   protected abstract onMessage(message: Wire): void;
 
-  /** The client sends no more messages. */
+  /** Called when the client has half-closed the stream and will send no more messages. */
   protected abstract onRequestsEnded(): void;
 
-  /** The call was closed by either side. */
+  /** Called when the client or the server has closed the call. */
   protected abstract onClosed(): void;
 
   abstract drained(): void;

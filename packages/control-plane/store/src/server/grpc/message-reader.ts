@@ -79,7 +79,7 @@ export class MessageReader {
   }
 }
 
-/** Synchronous, to preserve message order. Within the size limit it takes only milliseconds. */
+/** Decompresses a message synchronously, to preserve message order. Within the size limit this takes only milliseconds. */
 function gunzip(message: Buffer, bytesMax: number): Buffer {
   try {
     return gunzipSync(message, { maxOutputLength: bytesMax });

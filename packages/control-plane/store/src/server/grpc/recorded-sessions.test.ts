@@ -16,7 +16,8 @@ async function record(port: number): Promise<Buffer> {
     const server = connect(port, '127.0.0.1');
     client.on('data', (chunk: Buffer) => void sent.push(chunk));
     client.pipe(server).pipe(client);
-    for (const socket of [client, server]) socket.on('error', () => {}); // closes when the other socket does
+    // Ignore errors on the relay's two sockets: each closes when the other does.
+    for (const socket of [client, server]) socket.on('error', () => {});
   }).listen(0, '127.0.0.1');
   await once(relay, 'listening');
   const client = new GrpcClient(`127.0.0.1:${(relay.address() as AddressInfo).port}`);
@@ -46,7 +47,7 @@ function broken(random: Random, session: Buffer): Buffer {
 
 async function replay(port: number, session: Buffer): Promise<void> {
   const socket = connect(port, '127.0.0.1');
-  socket.on('error', () => {}); // the server may hang up at any point
+  socket.on('error', () => {}); // Ignore socket errors, because the server may close the connection at any point.
   socket.resume();
   socket.end(session);
   await once(socket, 'close');

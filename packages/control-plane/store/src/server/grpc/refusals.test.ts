@@ -150,7 +150,10 @@ test('rejects invalid requests with the expected HTTP status, gRPC code and mess
   for (const refusal of refusals) await check(server.url, refusal);
 });
 
-test('etcd rejects the same requests with the same errors', { timeout: 30_000, ...requires(program('etcd')) }, async () => {
+test('a real etcd rejects invalid gRPC requests with the errors that are expected of the store', {
+  timeout: 30_000,
+  ...requires(program('etcd')),
+}, async () => {
   const etcd = await startEtcd();
   for (const refusal of refusals) if (refusal.newer === undefined) await check(etcd.url, refusal);
   await etcd.stop();
@@ -167,7 +170,9 @@ test('a rejected call does not affect other calls on its connection', { timeout:
   client.close();
 });
 
-test('accepts every valid variant of a call', { timeout: 30_000 }, async () => {
+test('accepts gRPC calls with valid variations of content type, compression, metadata and timeout', {
+  timeout: 30_000,
+}, async () => {
   const client = new RawClient(server.url);
   const packed = gzipSync(Buffer.from(keyHex.replaceAll(' ', ''), 'hex')).toString('hex');
   const cases: [string, Buffer, Readonly<Record<string, string | undefined>>][] = [
@@ -214,7 +219,7 @@ test('decodes every printable character that Node.js’s HPACK encoder sends', {
     };
     const connection = new Http2Connection({ output, monotonicMs: () => 0, onRequest, onError: assert.fail });
     socket.on('data', (chunk: Buffer) => connection.receive(chunk));
-    socket.on('error', () => {}); // the client disconnects abruptly
+    socket.on('error', () => {}); // Ignore socket errors, because the test client disconnects abruptly.
   }).listen(0, '127.0.0.1');
   await new Promise((resolve) => listener.once('listening', resolve));
   const address = listener.address();

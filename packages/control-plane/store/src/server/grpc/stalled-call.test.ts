@@ -7,7 +7,9 @@ import { systemClock } from '@flotilla/process';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { requestReadTimeoutMs } from '../limits.js';
 
-test('a unary call whose message stalls fails with DeadlineExceeded', { timeout: 20_000 }, async (t) => {
+test('a unary call fails with DeadlineExceeded if its request message does not arrive in time', {
+  timeout: 20_000,
+}, async (t) => {
   const clock: Clock = { ...systemClock, after: (ms, run) => systemClock.after(ms === requestReadTimeoutMs ? 20 : ms, run) };
   const server = await serveForTest({ clock });
   const session = connect(server.url);

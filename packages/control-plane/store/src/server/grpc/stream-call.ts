@@ -25,7 +25,7 @@ export class StreamCall extends IncomingCall {
     };
     this.#session = method.stream(this.call, sink, context.clock);
     if (this.#closed) {
-      this.#session.close(); // the session ended the stream while being opened
+      this.#session.close(); // The handler ended the stream before `#session` was assigned, so close the session now.
       return;
     }
     context.streams.add(this);

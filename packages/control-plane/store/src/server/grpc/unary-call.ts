@@ -25,7 +25,7 @@ export class UnaryCall extends IncomingCall {
   }
 
   protected onMessage(message: Wire): void {
-    if (this.#started) return; // grpc-go also ignores extra messages
+    if (this.#started) return; // Ignore any request message after the first, as grpc-go does for unary calls.
     this.#started = true;
     this.#cancelReadTimeout();
     this.#run(message);

@@ -73,7 +73,9 @@ test('a watch whose responses are consumed never exhausts its flow-control windo
   });
   const watch = kv.watch(prefix);
   await watch.created;
-  const responses = watchWindowBytes / 8; // enough that leaking a few bytes per response would fill the window
+  // Send enough responses that leaking a few bytes of flow-control window per response would exhaust the
+  // window.
+  const responses = watchWindowBytes / 8;
   void (async () => {
     for (let i = 0; i < responses; i++) await put(member, 'a/1');
   })();

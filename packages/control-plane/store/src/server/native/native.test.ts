@@ -33,7 +33,7 @@ contractSuite('native', async () => {
 });
 
 failoverSuite('native', twoMembers, (endpoints) => connect([...endpoints]));
-failoverSuite('native, detected', twoMembers, (endpoints) =>
+failoverSuite('native protocol, auto-detected', twoMembers, (endpoints) =>
   openDetected({ endpoints, clock: systemClock, random: systemRandom, log: silentLogger }),
 );
 
@@ -94,7 +94,9 @@ test('over its quota, the store rejects puts and lease grants until the alarm is
   await close();
 });
 
-test('a watch and its client move to another member with no gap and no duplicate', { timeout: 20_000 }, async () => {
+test('when its member stops, a watch resumes on another member without missing or repeating an event', {
+  timeout: 20_000,
+}, async () => {
   const member = new LoneMember(); // two servers on one store simulate a consistent cluster
   const servers = [await serve(member), await serve(member)];
   const kv = connect(servers.map(({ url }) => url));
@@ -205,7 +207,8 @@ test('after a failover from a member without a leader, its in-flight requests ca
   );
   const writes = [kv.put({ key, value: bytes('1') }), kv.put({ key: bytes('b'), value: bytes('2') })];
   await until(() => leaderless.held.length >= 2);
-  await new Promise<void>((resolve) => fastClock.after(2_000, resolve)); // as long as a member waits for a leader
+  // Wait as long as a real member waits for a leader before it rejects a proposal.
+  await new Promise<void>((resolve) => fastClock.after(2_000, resolve));
   leaderless.held[0]!();
   assert.equal((await writes[0]!).revision, 2, 'executed by the other member');
   leaderless.held[1]!();
@@ -223,7 +226,7 @@ test('a request fails as unavailable, with the cause, when no member is reachabl
   await kv.close();
 });
 
-test('retries a read whose response is lost on another member', { timeout: 20_000 }, async () => {
+test('when the response to a read is lost, the client retries the read on another member', { timeout: 20_000 }, async () => {
   class Stuck extends LoneMember {
     received: () => void = () => {};
     override linearizable(): Promise<void> {

@@ -63,7 +63,8 @@ export class Session {
     this.#service = service;
     this.#log = log;
     this.#batch = new FrameBatch((message) => socket.send(message, () => this.#resumeReading()));
-    socket.on('message', (data) => this.#receive(data as Buffer)); // binaryType is nodebuffer, ws's default
+    // The cast is safe, because the socket uses ws's default `binaryType`, `nodebuffer`.
+    socket.on('message', (data) => this.#receive(data as Buffer));
     socket.on('close', () => this.#closed());
     socket.on('error', (error) => log.debug({ err: error }, 'native connection failed'));
     const { requestBytesMax } = service;
@@ -148,7 +149,10 @@ export class Session {
     return (w) => writeResponse(w, response);
   }
 
-  /** @param name the RPC's name or the equivalent command's, such as `txn` */
+  /**
+   * Runs `work` in a span named after the equivalent etcd RPC, if tracing is enabled.
+   * @param name the RPC or command name, such as `txn`
+   */
   #traced<T>(name: string, work: () => Promise<T>): Promise<T> {
     const { tracer } = this.#service;
     if (tracer === undefined) return work();
@@ -198,7 +202,7 @@ export class Session {
     if (isStoreError(error)) return error;
     if (error instanceof CodecError) return new StoreError('invalid', `etcdserver: malformed request: ${error.message}`);
     this.#log.error({ err: error }, 'request failed unexpectedly');
-    throw error; // a bug: crash rather than send a wrong response
+    throw error; // Any other error is a bug, so crash rather than send a wrong response.
   }
 
   #send(type: number, id: number, write?: (w: ByteWriter) => void): void {
@@ -223,7 +227,9 @@ export class Session {
   }
 
   #closed(): void {
-    this.#gone = true; // in-flight requests continue: aborting them would cost a listener per request
+    // In-flight requests keep running after the connection closes, because aborting them would need an abort
+    // listener per request.
+    this.#gone = true;
     for (const { watcher } of this.#watches.values()) watcher.cancel();
     this.#watches.clear();
   }

@@ -132,10 +132,11 @@ export class Http2Connection implements StreamHost {
       if (!(error instanceof StreamError)) throw error;
       this.#resetStream(error);
     }
-    if (head.type >= this.#handlers.length) this.#useless.add(); // unknown types are ignored (§4.1)
+    // Frames of unknown types are ignored (RFC 9113 §4.1), but count towards the flood limit.
+    if (head.type >= this.#handlers.length) this.#useless.add();
   }
 
-  /** Indexed by frame type. */
+  /** The frame handlers, indexed by HTTP/2 frame type. */
   readonly #handlers: readonly ((head: FrameHead, payload: Buffer) => void)[] = [
     (head, payload) => this.#onData(head, payload),
     (head, payload) => this.#onHeaders(head, payload),
@@ -190,7 +191,8 @@ export class Http2Connection implements StreamHost {
     const headers = this.#decoder.decode(block.bytes()); // always decode, to keep the HPACK table in sync
     const stream = this.streams.begin(streamId);
     if (stream === 'late') return;
-    if (headers === undefined) throw new StreamError(streamId, errorCodes.frameSizeError, 'headers too large'); // the same error code as Go's server
+    // Go's HTTP/2 server also uses FRAME_SIZE_ERROR for oversized headers.
+    if (headers === undefined) throw new StreamError(streamId, errorCodes.frameSizeError, 'headers too large');
     if (stream !== 'new') {
       if (stream.remoteEnded) throw new StreamError(streamId, errorCodes.streamClosed, 'HEADERS after END_STREAM');
       if (!endStream || !areTrailers(headers)) throw new StreamError(streamId, errorCodes.protocolError, 'malformed trailers');
@@ -277,7 +279,7 @@ export class Http2Connection implements StreamHost {
   #onGoAway({ streamId }: FrameHead, payload: Buffer): void {
     if (streamId !== 0) throw protocolError('GOAWAY on a stream');
     if (payload.length < 8) throw new ConnectionError(errorCodes.frameSizeError, 'invalid GOAWAY length');
-    this.leave(); // the client will open no more streams
+    this.leave(); // Shut down gracefully, because a client that sent GOAWAY opens no more streams.
   }
 }
 

@@ -74,12 +74,12 @@ function play(random: Random, frames: readonly Buffer[]): ScriptedClient {
     client.send(bytes.subarray(at, at + size));
     at += size;
     if (randomInt(random, 0, 3) === 0) answer(random, client);
-    client.takeFrames(); // asserts complete frames and decodable headers
+    client.takeFrames(); // Called for its assertions: the server's frames must be complete and its headers decodable.
   }
   return client;
 }
 
-test('serves valid sessions under any chunking', () => {
+test('serves random valid HTTP/2 sessions however their bytes are split into chunks', () => {
   for (let run = 0; run < 300; run++) {
     const random = seededRandom(seed * 1_000 + run);
     const client = play(random, session(random));

@@ -21,7 +21,10 @@ export class HeaderBlock {
     this.add(flags, body.subarray(skipped));
   }
 
-  /** @throws ConnectionError when there are too many bytes, or frames */
+  /**
+   * Appends one frame's fragment to the header block.
+   * @throws ConnectionError if the block exceeds its size limit or frame count limit
+   */
   add(flags: number, fragment: Buffer): void {
     this.#parts.push(fragment);
     this.#bytes += fragment.length;
@@ -42,8 +45,8 @@ export class HeaderBlock {
 }
 
 /**
- * RFC 9113 §6.1.
- * @throws ConnectionError
+ * Returns a frame's payload without its padding (RFC 9113 §6.1).
+ * @throws ConnectionError if the pad length is missing or too large
  */
 export function withoutPadding(flags: number, payload: Buffer): Buffer {
   if ((flags & frameFlags.padded) === 0) return payload;

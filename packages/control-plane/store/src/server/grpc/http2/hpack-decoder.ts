@@ -3,7 +3,7 @@ import { staticTable } from './hpack-static-table.js';
 import { huffmanDecode } from './huffman.js';
 import { headerListBytesMax, headerTableBytesMax } from './limits.js';
 
-/** One header. `wellFormed`: HTTP allows its name and value (RFC 9113 §8.2.1). */
+/** A decoded header. `wellFormed` is true if HTTP allows its name and value (RFC 9113 §8.2.1). */
 export interface Header {
   readonly name: string;
   readonly value: string;
@@ -38,8 +38,9 @@ export class HpackDecoder {
   #at = 0;
 
   /**
-   * @returns undefined for a list larger than `headerListBytesMax`
-   * @throws ConnectionError on a malformed block; nothing can be decoded after it
+   * Decodes a header block.
+   * @returns undefined if the header list exceeds `headerListBytesMax`
+   * @throws ConnectionError on a malformed block, after which the decoder is unusable
    */
   decode(block: Buffer): readonly Header[] | undefined {
     this.#block = block;
@@ -123,7 +124,8 @@ export class HpackDecoder {
 
   #add(entry: Entry): void {
     this.#evict(entry.bytes);
-    if (entry.bytes > this.#tableBytesMax) return; // an entry too large empties the table (§4.4)
+    // An entry larger than the dynamic table empties the table and is not added (RFC 7541 §4.4).
+    if (entry.bytes > this.#tableBytesMax) return;
     this.#table.push(entry);
     this.#tableBytes += entry.bytes;
   }
@@ -133,7 +135,8 @@ export class HpackDecoder {
       this.#tableBytes -= this.#table[this.#oldest++]?.bytes ?? 0;
     }
     if (this.#oldest < 64 || this.#oldest < this.#table.length / 2) return;
-    this.#table = this.#table.slice(this.#oldest); // compact rarely, so that eviction stays cheap
+    // Remove evicted entries from the array only in bulk, so that each eviction stays cheap.
+    this.#table = this.#table.slice(this.#oldest);
     this.#oldest = 0;
   }
 }

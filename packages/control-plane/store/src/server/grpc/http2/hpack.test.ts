@@ -82,11 +82,14 @@ test('rejects Huffman input with an EOS symbol or invalid padding', () => {
 test('the dynamic table evicts its oldest entries', () => {
   const decoder = new HpackDecoder();
   const add = (value: string) => Buffer.concat([hex('40 01 61'), Buffer.of(value.length), Buffer.from(value)]);
-  decode(decoder, hex('3f 45')); // a table of 100 bytes: two entries of 1 + 2 + 32
+  // Resize the dynamic table to 100 bytes, which holds two of these entries (name 1 + value 2 + overhead 32
+  // bytes).
+  decode(decoder, hex('3f 45'));
   assert.deepEqual(decode(decoder, Buffer.concat([add('v1'), add('v2'), add('v3')])), ['a: v1', 'a: v2', 'a: v3']);
   assert.deepEqual(decode(decoder, hex('be bf')), ['a: v3', 'a: v2']);
   assert.throws(() => decode(decoder, hex('c0')), ConnectionError);
-  decode(decoder, Buffer.concat([add('x'.repeat(80))])); // larger than the table: empties it (§4.4)
+  // Adding an entry larger than the dynamic table empties the table (RFC 7541 §4.4).
+  decode(decoder, Buffer.concat([add('x'.repeat(80))]));
   assert.throws(() => decode(decoder, hex('be')), ConnectionError);
 });
 

@@ -29,7 +29,7 @@ interface Code {
   readonly bits: number;
 }
 
-/** All codes of one length. */
+/** The range of Huffman codes that have the same length in bits. */
 interface Row {
   readonly bits: number;
   /**
@@ -38,7 +38,7 @@ interface Row {
    */
   readonly below: number;
   readonly firstCode: number;
-  /** Index in `symbols` of the first code's symbol. */
+  /** The index in `symbols` of the symbol for the first Huffman code of this length. */
   readonly firstSymbol: number;
 }
 
@@ -80,7 +80,8 @@ const shortCodes: readonly (Code | undefined)[] = Array.from({ length: 256 }, (_
  */
 export function huffmanDecode(bytes: Uint8Array): Buffer | undefined {
   const end = bytes.length * 8;
-  const out = Buffer.allocUnsafe(Math.floor(end / 5)); // no code is shorter than five bits
+  // The output always fits, because no Huffman code is shorter than five bits.
+  const out = Buffer.allocUnsafe(Math.floor(end / 5));
   let length = 0;
   for (let at = 0; at < end; ) {
     const { symbol, bits } = shortCodes[next8(bytes, at)] ?? findCode(next30(bytes, at));
@@ -104,7 +105,7 @@ function next8(bytes: Uint8Array, at: number): number {
 
 function next30(bytes: Uint8Array, at: number): number {
   const i = at >> 3;
-  let next40 = 0; // too wide for bitwise operators
+  let next40 = 0; // Use arithmetic, because 40 bits do not fit in JavaScript's 32-bit bitwise operators.
   for (let k = 0; k < 5; k++) next40 = next40 * 256 + byteAt(bytes, i + k);
   return Math.floor(next40 / 2 ** (10 - (at & 7))) % 2 ** longestBits;
 }

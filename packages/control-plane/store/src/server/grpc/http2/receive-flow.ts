@@ -33,7 +33,10 @@ export class ReceiveFlow {
     this.#window = connectionWindowBytes;
   }
 
-  /** Calls `granted`, now or once there is room. */
+  /**
+   * Requests buffer space for a large message. Calls `reservation.granted` as soon as the space is available,
+   * possibly synchronously.
+   */
   reserve(reservation: Reservation): void {
     this.#queue.add(reservation);
     this.#grant();
@@ -45,7 +48,10 @@ export class ReceiveFlow {
     this.#grant();
   }
 
-  /** Grants reservations in FIFO order. A single reservation is always granted, however large. */
+  /**
+   * Grants queued requests for buffer space in FIFO order. If no space is reserved, the next request is
+   * granted however large it is.
+   */
   #grant(): void {
     for (const next of this.#queue) {
       if (this.#reserved.size > 0 && this.#reservedBytes + next.bytes > largeMessagesBytesMax) return;

@@ -14,7 +14,7 @@ export class SendFlow {
   /** Initial send window of a new stream. */
   streamWindow = defaultWindowBytes;
   frameBytesMax = defaultFrameBytes;
-  /** Bytes that wait for a window, on all streams together. */
+  /** Total bytes, across all streams, that are queued until flow control allows sending them. */
   queuedBytes = 0;
   readonly #waiting = new Set<BlockedStream>();
 
@@ -34,7 +34,7 @@ export class SendFlow {
       throw new ConnectionError(errorCodes.flowControlError, 'connection flow-control window overflow');
     for (const stream of [...this.#waiting]) {
       if (this.window <= 0) return;
-      this.#waiting.delete(stream); // the stream is requeued at the end if it has more to send
+      this.#waiting.delete(stream); // `flush` puts the stream back at the end of the queue if it has more to send.
       stream.flush();
     }
   }

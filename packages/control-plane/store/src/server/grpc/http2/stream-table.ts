@@ -9,7 +9,7 @@ export class StreamTable<Stream extends { readonly id: number }> {
   #lastId = 0;
   #working = 0;
 
-  /** The highest id that a client has used. */
+  /** The highest stream ID that the client has used. */
   get lastId(): number {
     return this.#lastId;
   }
@@ -26,7 +26,7 @@ export class StreamTable<Stream extends { readonly id: number }> {
     return Math.max(this.#open.size, this.#working) >= concurrentStreamsMax;
   }
 
-  /** Returns a copy, because streams may close during iteration. */
+  /** Returns the open streams as a new array, because streams may close during iteration. */
   all(): readonly Stream[] {
     return [...this.#open.values()];
   }
@@ -92,7 +92,7 @@ export class StreamTable<Stream extends { readonly id: number }> {
     return this.#endedEarly.has(id);
   }
 
-  /** Drops the record once the client has reset the stream too. */
+  /** Stops tracking a stream that the server closed first, once the client has reset it too. */
   forget(id: number): void {
     this.#endedEarly.delete(id);
   }

@@ -21,7 +21,7 @@ export interface StreamListener {
    * @returns the bytes still missing from the current message; 0 if none is incomplete
    */
   data(bytes: Buffer): number;
-  /** The client has sent everything. */
+  /** Called when the client has sent the whole request (END_STREAM). */
   end(): void;
   /** Called when writing may resume after `write` returned false. */
   drained(): void;
@@ -34,7 +34,7 @@ export interface StreamHost {
   readonly output: Output;
   readonly sending: SendFlow;
   readonly receiving: ReceiveFlow;
-  /** Counts the running handlers. */
+  /** Counts running request handlers towards the connection's limit on concurrent streams. */
   readonly streams: Pick<StreamTable<Stream>, 'workStarted' | 'workEnded'>;
   /** Called when a stream closes. `early` means that the client may still send frames for it. */
   ended(stream: Stream, early: boolean): void;
@@ -179,7 +179,7 @@ export class Stream {
     this.flush();
   }
 
-  /** Sends what the windows allow. */
+  /** Sends as much queued data as the stream and connection flow-control windows allow. */
   flush(): void {
     const { sending } = this.#host;
     while (!this.#ended && this.#queue.length > 0) {
@@ -234,7 +234,8 @@ export class Stream {
 
   /** Notifies a blocked listener that it may write again. */
   drain(): void {
-    if (!this.#blocked || this.#ended || !this.#hasRoom(2)) return; // wait until half empty, to avoid a wakeup per byte
+    // Wait until the send buffers are half empty, so that the writer is not woken for every freed byte.
+    if (!this.#blocked || this.#ended || !this.#hasRoom(2)) return;
     this.#blocked = false;
     this.listener?.drained();
   }
@@ -259,7 +260,8 @@ export class Stream {
   }
 
   #finish(): void {
-    if (!this.#remoteEnded) this.#host.output.write(rstStreamFrame(this.id, errorCodes.noError)); // RFC 9113 §8.1
+    // The response is complete, so tell a client that is still sending its request to stop (RFC 9113 §8.1).
+    if (!this.#remoteEnded) this.#host.output.write(rstStreamFrame(this.id, errorCodes.noError));
     this.#close(!this.#remoteEnded);
   }
 

@@ -12,7 +12,10 @@ export class UselessFrames {
     this.#sinceMs = monotonicMs();
   }
 
-  /** @throws ConnectionError if the rate limit is exceeded */
+  /**
+   * Counts one frame that carries no data.
+   * @throws ConnectionError if such frames exceed the rate limit
+   */
   add(): void {
     if (++this.#count <= uselessFramesMax) return;
     const nowMs = this.#monotonicMs(); // read the clock only at the limit, not per frame

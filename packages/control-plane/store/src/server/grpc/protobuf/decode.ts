@@ -7,7 +7,7 @@ export class DecodeError extends Error {
   override readonly name = 'DecodeError';
 }
 
-/** Transactions can nest; the limit protects the stack. */
+/** Maximum message nesting depth, so that deeply nested transactions cannot overflow the call stack. */
 const depthMax = 100;
 
 /**
@@ -42,12 +42,15 @@ function readField(reader: WireReader, field: Field, into: Record<string, unknow
     return;
   }
   into[name] ??= [];
-  const list = into[name] as unknown[]; // a repeated field is always an array
+  const list = into[name] as unknown[]; // The cast is safe, because a repeated field is always stored as an array.
   if (type.kind === 'enum') for (const value of reader.integers()) list.push(value | 0);
   else list.push(readValue(reader, field, undefined, depth));
 }
 
-/** @param before the field's earlier value: a message that is sent twice is merged */
+/**
+ * Reads one field value.
+ * @param before the field's earlier value, because protobuf merges a message field that occurs twice
+ */
 function readValue(reader: WireReader, { type }: Field, before: unknown, depth: number): unknown {
   if (type.kind === 'message')
     return readMessage(type.message, reader.bytes(), (before ?? {}) as Record<string, unknown>, depth + 1);

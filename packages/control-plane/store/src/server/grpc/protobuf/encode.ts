@@ -28,7 +28,7 @@ export function encodeEach(type: MessageType, own: readonly Wire[], shared: Wire
   for (const message of own) {
     const head = encodeFramed(type, message);
     head.writeUInt32BE(head.length - emptyPrefix.length + sharedBytes.length, 1);
-    parts.push(head, sharedBytes); // protobuf allows fields in any order
+    parts.push(head, sharedBytes); // The shared fields can simply be appended, because protobuf allows fields in any order.
   }
   return Buffer.concat(parts);
 }
@@ -43,13 +43,16 @@ function writeMessage(writer: WireWriter, { fields }: MessageType, message: Wire
   }
 }
 
-/** @param always whether to encode a default value too */
+/**
+ * Encodes one field.
+ * @param always if true, the field is written even if it has its default value
+ */
 function writeField(writer: WireWriter, field: Field, value: unknown, always: boolean): void {
   const { number, type } = field;
   if (type.kind === 'message') {
     if (typeof value !== 'object' || value === null) throw wrongTypeError(field);
     writer.begin(number);
-    writeMessage(writer, type.message, value as Wire); // safe: `Wire` allows any field values
+    writeMessage(writer, type.message, value as Wire); // The cast is safe, because `Wire` allows any field values.
     writer.end();
   } else if (type.kind === 'bytes') {
     if (!(value instanceof Uint8Array)) throw wrongTypeError(field);

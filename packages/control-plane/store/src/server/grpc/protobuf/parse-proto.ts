@@ -55,7 +55,7 @@ function fieldType({ resolvedType, type, map, repeated, fullName }: protobuf.Fie
   if (resolvedType instanceof protobuf.Enum && !map)
     return { kind: 'enum', values: new Map(Object.entries(resolvedType.values)) };
   const kind = scalarTypes.find((scalar) => scalar === type);
-  // The only packed lists that the decoder reads are lists of enums.
+  // Reject repeated integer and bool fields, because the decoder supports packed encoding only for enums.
   if (kind !== undefined && !map && (!repeated || kind === 'bytes' || kind === 'string')) return { kind };
   throw new Error(`the type of protobuf field ${fullName} is not supported`);
 }

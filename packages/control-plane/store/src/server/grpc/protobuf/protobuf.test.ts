@@ -105,7 +105,7 @@ test('the schema resolves a method to its request and response types', () => {
   assert.deepEqual([request.name, response.name], ['etcdserverpb.WatchRequest', 'etcdserverpb.WatchResponse']);
 });
 
-test('omits default values, except in a oneof or a list', () => {
+test('the encoder omits default values, except in a oneof or a repeated field', () => {
   assert.equal(encode(message('PutRequest'), { key: Buffer.alloc(0), lease: '0', prev_kv: false, value: undefined }).length, 0);
   assert.equal(encode(message('Event'), { type: 'PUT' }).length, 0);
   assert.equal(encode(message('Compare'), { result: 'EQUAL', version: 0 }).toString('hex'), '2000');
@@ -164,7 +164,7 @@ test('rejects malformed bytes with the error messages of etcd’s decoder', () =
   assert.throws(() => decodeMessage(message('TxnRequest'), nested), /nested too deep/);
 });
 
-/** `bytes` as the message field `number` of another message. */
+/** Encodes `bytes` as a nested message with the protobuf field number `number`. */
 function wrap(bytes: Buffer, number: number): Buffer<ArrayBuffer> {
   const length = bytes.length < 128 ? [bytes.length] : [(bytes.length & 127) | 128, bytes.length >> 7];
   return Buffer.concat([Buffer.of((number << 3) | 2, ...length), bytes]);
@@ -212,7 +212,7 @@ test('a 3 MB message round-trips', () => {
   assert.deepEqual(Buffer.from(decodeMessage(type, encode(type, { value }))['value'] as Buffer), value);
 });
 
-test('syntax errors and unsupported field types are rejected', () => {
+test('parseProto rejects syntax errors and unsupported field types', () => {
   const cases = [
     'message A {',
     'message A { map<string, string> a = 1; }',

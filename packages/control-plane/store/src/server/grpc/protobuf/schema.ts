@@ -22,9 +22,9 @@ export interface Field {
 export interface MessageType {
   /** The full name, e.g. `etcdserverpb.PutRequest`. */
   readonly name: string;
-  /** Sorted by field number. */
+  /** The message's fields, sorted by field number. */
   readonly fields: readonly Field[];
-  /** A sparse array indexed by field number. */
+  /** The message's fields in a sparse array, indexed by field number. */
   readonly byNumber: readonly (Field | undefined)[];
 }
 
@@ -34,8 +34,8 @@ export interface MethodType {
 }
 
 export interface Schema {
-  /** By full name, e.g. `etcdserverpb.PutRequest`. */
+  /** The message types, keyed by full name, such as `etcdserverpb.PutRequest`. */
   readonly messages: ReadonlyMap<string, MessageType>;
-  /** By `package.Service/Method`. */
+  /** The RPC methods, keyed by full name in the form `package.Service/Method`. */
   readonly methods: ReadonlyMap<string, MethodType>;
 }
