@@ -31,7 +31,8 @@ export class ConfigNode {
   }
 
   text(name: string): string | undefined {
-    return this.#typed(name, 'a string', (value) => typeof value === 'string') as string | undefined; // checked by #typed
+    // safe cast: #typed checks it
+    return this.#typed(name, 'a string', (value) => typeof value === 'string') as string | undefined;
   }
 
   requiredText(name: string): string {
@@ -41,26 +42,28 @@ export class ConfigNode {
   }
 
   flag(name: string): boolean | undefined {
-    // The file is parsed without a schema, so `yes` and `no` are still strings.
+    // Convert YAML 1.1 booleans such as `yes` and `no` here, because the parser has left them as strings.
     const word = this.#take(name);
     const meaning = typeof word === 'string' && !/^(true|false)$/i.test(word) ? plainValue(word) : undefined;
     if (typeof meaning === 'boolean') return meaning;
-    return this.#typed(name, 'true or false', (value) => typeof value === 'boolean') as boolean | undefined; // checked by #typed
+    // safe cast: #typed checks it
+    return this.#typed(name, 'true or false', (value) => typeof value === 'boolean') as boolean | undefined;
   }
 
   texts(name: string): readonly string[] {
     const isTexts = (value: unknown) => Array.isArray(value) && value.every((item) => typeof item === 'string');
-    return (this.#typed(name, 'a list of strings', isTexts) as readonly string[] | undefined) ?? []; // checked by #typed
+    // safe cast: #typed checks it
+    return (this.#typed(name, 'a list of strings', isTexts) as readonly string[] | undefined) ?? [];
   }
 
   node(name: string): ConfigNode | undefined {
     const value = this.#typed(name, 'an object', isRecord);
-    return value === undefined ? undefined : this.#child(value as Record<string, unknown>, name); // checked by #typed
+    return value === undefined ? undefined : this.#child(value as Record<string, unknown>, name); // safe cast: #typed checks it
   }
 
   nodes(name: string): readonly ConfigNode[] {
     const value = this.#typed(name, 'a list of objects', (found) => Array.isArray(found) && found.every(isRecord));
-    const items = (value as readonly Record<string, unknown>[] | undefined) ?? []; // checked by #typed
+    const items = (value as readonly Record<string, unknown>[] | undefined) ?? []; // safe cast: #typed has checked the type
     return items.map((item, i) => this.#child(item, `${name}[${i}]`));
   }
 
@@ -126,7 +129,10 @@ export function readConfigMapping(path: string, wanted = 'a mapping'): ConfigNod
   return new ConfigNode(value, `${path}:`);
 }
 
-/** @throws ConfigError worded like Go's `open <path>: …` errors */
+/**
+ * Reads a configuration file as UTF-8.
+ * @throws ConfigError if it is unreadable, worded like Go's `open <path>: …` errors
+ */
 export function readConfigText(path: string): string {
   return readConfigBytes(path).toString('utf8');
 }

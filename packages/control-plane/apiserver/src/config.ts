@@ -182,7 +182,10 @@ export function checkFlags(flags: ApiServerFlags): void {
   nodePortRange(flags);
 }
 
-/** Enforces Kubernetes' bounds: above 0.02, clients would spend too much time reconnecting. */
+/**
+ * Parses `--goaway-chance`. As in Kubernetes, the maximum is 0.02, because clients would otherwise spend too
+ * much time reconnecting.
+ */
 function parseGoawayChance(text: string): number {
   const chance = text.trim() === '' ? Number.NaN : Number(text);
   if (Number.isNaN(chance)) throw new ConfigError(`--goaway-chance: "${text}" is not a number`);
@@ -235,7 +238,7 @@ export function nodePortRange(flags: Pick<ApiServerFlags, 'serviceNodePortRange'
   return { ...range, preferred };
 }
 
-/** Both bounds are inclusive. */
+/** Parses a port range such as `30000-32767`. Both bounds are inclusive. */
 function parsePortRange(range: string, flag: string): { readonly from: number; readonly to: number } {
   const match = /^(\d{1,5})-(\d{1,5})$/.exec(range);
   const from = Number(match?.[1]);

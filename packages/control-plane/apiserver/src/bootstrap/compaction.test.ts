@@ -10,7 +10,7 @@ import { apiServerUser } from '../requests/user-info.js';
 import { configMap, Registries } from '../testing/registries.js';
 import { compactPeriodically, expiredRevision } from './compaction.js';
 
-test('with a history retention, continue tokens expire on schedule while exact lists still work', async (t) => {
+test('continue tokens expire after the compaction interval, while lists at an exact resourceVersion can still read retained history', async (t) => {
   const registries = new Registries(1);
   const { store } = registries;
   const clock = new ManualClock();
@@ -36,7 +36,7 @@ test('with a history retention, continue tokens expire on schedule while exact l
     compactionClock.advance(1_000);
     await until(() => compactionClock.pending === 1);
   };
-  const definition = kinds.configMaps as unknown as Definition; // the cast widens the kind's type
+  const definition = kinds.configMaps as unknown as Definition; // widens the ConfigMap definition to the generic type
   const request = {
     user: apiServerUser,
     signal: stop.signal,

@@ -18,7 +18,7 @@ export async function compactPeriodically(
 ): Promise<void> {
   const roundsKept = Math.max(1, Math.ceil(retentionMs / intervalMs));
   let version = 0;
-  /** The store's revision in each of the last rounds, oldest first. */
+  /** The store's revision at each of the most recent compaction intervals, oldest first. */
   const revisions: number[] = [];
   while (!signal.aborted) {
     await sleep(clock, intervalMs, signal).catch(() => {}); // rejects only on abort
@@ -35,7 +35,10 @@ export async function compactPeriodically(
   }
 }
 
-/** Returns the revision of the last compaction, ignoring any history kept by `retentionMs`. */
+/**
+ * Returns the revision below which continue tokens have expired, as recorded in the compaction key. With a
+ * history retention, the store may still hold older revisions.
+ */
 export async function expiredRevision(store: KeyValueStore): Promise<number> {
   const [claimed] = (await store.range({ key: compactKey })).kvs;
   return claimed === undefined ? 0 : Number(Buffer.from(claimed.value).toString());

@@ -35,7 +35,7 @@ const keep: Reconcile = () => 'keep';
  * missing rules and subjects. Safe to run on several API servers concurrently.
  */
 export async function ensureDefaults(registry: Registry, signal: AbortSignal): Promise<void> {
-  const namespaces = kinds.namespaces as unknown as Definition; // the cast widens the kind's type
+  const namespaces = kinds.namespaces as unknown as Definition; // widens the Namespace definition to the generic type
   const wanted = systemNamespaces.map((name) => ({
     definition: namespaces,
     object: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } },
@@ -50,7 +50,7 @@ const criticalFor: Readonly<Record<string, string>> = {
 };
 
 function priorityClasses(): readonly Wanted[] {
-  // The cast widens the kind's type.
+  // The cast only widens the PriorityClass definition to the generic type that the registry takes.
   const definition = kinds.priorityClasses as unknown as Definition;
   return [...systemPriorityClasses].map(([name, value]) => ({
     definition,
@@ -77,7 +77,7 @@ export async function ensureAuthenticationInfo(
   nowMs: number,
   signal: AbortSignal,
 ) {
-  const definition = kinds.configMaps as unknown as Definition; // the cast widens the kind's type
+  const definition = kinds.configMaps as unknown as Definition; // widens the ConfigMap definition to the generic type
   const combined = (existing: ConfigMap['data'] = {}) => combineAuthenticationInfo(existing, own, nowMs);
   const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: authenticationInfoName, data: combined() };
   const reconcile: Reconcile = (existing) => {

@@ -43,7 +43,7 @@ async function start(t: TestContext) {
     const { endpoints } = await client.get(kinds.endpointSlices, 'kubernetes');
     return endpoints.flatMap(({ addresses }: { readonly addresses: readonly string[] }) => addresses);
   };
-  // Two timers are pending between syncs: the loop's sleep and the lease's expiry.
+  // The sync loop is idle when exactly two timers are pending: its sleep and the expiry of the API server's lease.
   const isPausing = () => clock.pending === 2;
   /** Runs `trigger` and waits for the sync that it starts to finish. */
   const round = async (trigger: () => unknown) => {
@@ -57,13 +57,13 @@ async function start(t: TestContext) {
   return { clock, leases, otherLeases, listed, round, onLeaseLost };
 }
 
-test('a server whose lease ends is removed without waiting for the next renewal', async (t) => {
+test('removes an API server from the endpoints as soon as its lease ends, without waiting for the next periodic sync', async (t) => {
   const { otherLeases, listed, round } = await start(t);
   await round(() => otherLeases.remove());
   assert.deepEqual(await listed(), [own]);
 });
 
-test('when all leases expire together, the first server to return gives the others time to renew', async (t) => {
+test("after all API server leases expire at once, keeps the other servers' endpoints during a recovery period", async (t) => {
   const { clock, leases, otherLeases, listed, round } = await start(t);
   await round(() => leases.remove());
   await round(() => otherLeases.remove());

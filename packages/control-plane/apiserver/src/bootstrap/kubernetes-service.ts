@@ -19,7 +19,10 @@ export interface KubernetesServiceOptions {
   readonly clusterIp: string;
   /** The port on which every API server listens. */
   readonly port: number;
-  /** Called once when the store has been out of reach for the lease's lifetime: this server's watches may be stale. */
+  /**
+   * Called once when this API server has been unable to renew its lease in the store for a whole TTL. Its
+   * watches may then be missing events.
+   */
   readonly onLeaseLost?: () => void;
   readonly clock: Clock;
   readonly log: Logger;
@@ -44,7 +47,7 @@ export async function keepKubernetesService(options: KubernetesServiceOptions): 
   let cancelExpiry: Cancel | undefined;
   const missedRenewal = () => clock.monotonicMs() - renewedMs > 2 * apiServerLeaseRenewMs;
   while (!signal.aborted) {
-    // Measured from the start of the sync, so that a slow sync does not look like a store outage.
+    // Schedule the next lease renewal from the start of this sync, so that a slow sync is not mistaken for a store outage.
     let nextMs = clock.monotonicMs() + apiServerLeaseRenewMs;
     try {
       const wasHeld = await leases.renew();
@@ -53,7 +56,8 @@ export async function keepKubernetesService(options: KubernetesServiceOptions): 
       cancelExpiry?.();
       cancelExpiry = clock.after(apiServerLeaseTtlSeconds * 1_000, () => options.onLeaseLost?.());
       const living = await leases.list();
-      // When quorum returns, all leases expire together, and their holders need a moment to renew them.
+      // Keep the existing endpoints for a while after a store outage. When quorum returns, all leases expire
+      // together, and the other API servers need time to renew theirs.
       const recoveringMs = missedRenewal() ? apiServerRecoveryMs : recoveredMs - clock.monotonicMs();
       if (recoveringMs > 0) nextMs = Math.min(nextMs, clock.monotonicMs() + recoveringMs);
       const kept = recoveringMs > 0 ? await listedAddresses(options) : [];
@@ -88,7 +92,7 @@ async function watchRemovals({ leases, clock, log, signal }: KubernetesServiceOp
 }
 
 async function listedAddresses({ registry }: KubernetesServiceOptions): Promise<readonly string[]> {
-  // The cast widens the kind's type.
+  // The cast only widens the EndpointSlice definition to the generic type that the registry takes.
   const slices = await registry.cached(kinds.endpointSlices as unknown as Definition);
   const slice = slices.get(namespace, name) as EndpointSlice | undefined;
   return slice?.endpoints?.flatMap(({ addresses }) => addresses) ?? [];
@@ -142,7 +146,7 @@ interface WantedObject {
  * server is not an error.
  */
 async function ensure({ registry, signal }: KubernetesServiceOptions, kind: unknown, wanted: WantedObject): Promise<void> {
-  const definition = kind as Definition; // callers pass an entry of `kinds`
+  const definition = kind as Definition; // safe cast: callers pass a definition from `kinds`
   const cached = await registry.cached(definition);
   const scope = definition.namespaced ? namespace : undefined;
   const current = cached.get(scope ?? '', name) as (WantedObject & { readonly metadata: Record<string, unknown> }) | undefined;
@@ -155,7 +159,8 @@ async function ensure({ registry, signal }: KubernetesServiceOptions, kind: unkn
     if (wanted.kind === 'Service' || sameEndpoints(current, wanted)) return;
     await registry.update(definition, { ...context, name, body: { ...current, ...wanted, metadata: current.metadata } });
   } catch (error) {
-    // The cluster IP of a Service that another API server has just created is reported as allocated.
+    // If another API server has just created the Service, this create fails as Invalid because the cluster IP
+    // is allocated. Treat that as success.
     if (wanted.kind === 'Service' && hasReason(error, 'Invalid') && (await exists(registry, definition, signal))) return;
     if (!hasReason(error, 'AlreadyExists', 'Conflict')) throw error;
   }

@@ -8,7 +8,7 @@ import { Registries } from '../testing/registries.js';
 import { ensureDefaults } from './ensure.js';
 import { markLegacyBehaviors } from './mark-legacy-behaviors.js';
 
-const namespaces = kinds.namespaces as unknown as Definition; // the cast widens the kind's type
+const namespaces = kinds.namespaces as unknown as Definition; // widens the Namespace definition to the generic type
 const later: LegacyBehavior = { name: 'later', effect: 'a later release is stricter' };
 
 function emptyCluster(t: TestContext) {
@@ -20,7 +20,7 @@ function emptyCluster(t: TestContext) {
   const log = { ...silentLogger, warn: (_fields: object, message: string) => void warnings.push(message) };
   return {
     warnings,
-    /** Starts an API server of a release that knows these behaviors. */
+    /** Runs the startup steps of an API server whose release defines the given legacy behaviors. */
     async start(...behaviors: LegacyBehavior[]) {
       await markLegacyBehaviors(registries.store, '/registry', log, behaviors);
       await ensureDefaults(registry, signal);
@@ -39,7 +39,7 @@ function emptyCluster(t: TestContext) {
   };
 }
 
-test('a new cluster has no legacy behaviors, even after concurrent starts and restarts', async (t) => {
+test('a new cluster gets no legacy behavior annotations on kube-system, even after concurrent starts and restarts', async (t) => {
   const cluster = emptyCluster(t);
   await Promise.all([cluster.start(execWithGet), cluster.start(execWithGet)]);
   await cluster.start(execWithGet);
@@ -60,7 +60,7 @@ test('an upgraded cluster keeps a legacy behavior, with a warning, until its ann
   assert.equal(cluster.warnings.length, 2);
 });
 
-test('a cluster keeps only the behaviors that became strict after its creation', async (t) => {
+test('an upgrade annotates kube-system only for the legacy behaviors that were defined after the cluster was created', async (t) => {
   const cluster = emptyCluster(t);
   await cluster.start(execWithGet);
   await cluster.start(execWithGet, later);

@@ -31,11 +31,14 @@ export async function markLegacyBehaviors(
   const objects = new ObjectStore(store, new RecentWrites());
   const namespaceKey = keys.resource(resourceTypes.namespaces.plural) + legacyNamespace;
 
-  /** @returns false after a conflict with another writer */
+  /**
+   * Decides and records whether the cluster keeps one legacy behavior, unless that is already decided.
+   * @returns false after a conflict with another writer
+   */
   async function mark(behavior: LegacyBehavior): Promise<boolean> {
     const key = keyBytes(keys.resource('legacybehaviors') + behavior.name);
-    // Read the Namespace before the decision key: an API server writes the key before it creates
-    // kube-system, so a new cluster is never mistaken for an upgraded one.
+    // Read kube-system before the behavior's `legacybehaviors` key. An API server writes that key before it
+    // creates kube-system, so this order never mistakes a new cluster for an upgraded one.
     const namespace = await objects.get(namespaceKey);
     const isDecided = (await store.range({ key, keysOnly: true })).kvs.length > 0;
     const annotation = legacyAnnotation(behavior);

@@ -6,11 +6,14 @@ import { networkPodsDefinition } from './network-pods.js';
  * discovery, caches and admission query it per request and must not keep their own list.
  */
 export interface Catalogue {
-  /** In discovery order. Replaced by a new array on every change, so it can be a cache key. */
+  /**
+   * The definitions of all served resources, in discovery order. Every change creates a new array, so its
+   * identity can be a cache key.
+   */
   readonly definitions: readonly Definition[];
   /** Looks up a definition by its URL segments. */
   find(group: string, version: string, plural: string): Definition | undefined;
-  /** Prefers the storage version if several versions are served. */
+  /** Looks up a definition by group and resource. Prefers the storage version if several versions are served. */
   ofResource(resource: GroupResource): Definition | undefined;
   /** Looks up a definition by an object's apiVersion and kind. */
   ofKind(kind: GroupVersion & { readonly kind: string }): Definition | undefined;
@@ -22,7 +25,7 @@ export interface Catalogue {
   onChange(listener: (gone: readonly Definition[]) => void): () => void;
 }
 
-/** For Flotilla's own daemons: served by URL, but absent from discovery and OpenAPI. */
+/** Internal resources for Flotilla's own daemons. They are served at their URLs, but omitted from discovery and OpenAPI. */
 const unlisted: readonly Definition[] = [networkPodsDefinition];
 
 /** A catalogue whose definitions can change at runtime. */
@@ -72,7 +75,10 @@ export class LiveCatalogue implements Catalogue {
   }
 }
 
-/** The first definition of a name wins, so a CRD cannot shadow a built-in kind. */
+/**
+ * Lookup tables for resource definitions. If two have the same name, the first wins, so a CRD cannot shadow a
+ * built-in kind.
+ */
 class Index {
   readonly definitions: readonly Definition[];
   readonly byPath = new Map<string, Definition>();

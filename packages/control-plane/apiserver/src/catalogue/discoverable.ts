@@ -10,7 +10,10 @@ export type Discoverable = Pick<
 > & {
   /** The storage version's kind. Absent if the resource is not stored, or not as a served kind. */
   readonly stored?: GroupVersionKind | undefined;
-  /** The group version of the responses, if an extension API server returns a kind of another. */
+  /**
+   * The group and version of the returned kind, if they differ from the resource's own, as they can for an
+   * extension API server.
+   */
   readonly responseVersion?: GroupVersion | undefined;
   /** Whether a CustomResourceDefinition defines the resource. */
   readonly isCustom?: boolean | undefined;

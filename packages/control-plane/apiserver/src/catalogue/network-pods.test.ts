@@ -36,7 +36,7 @@ test('tables, metadata lists, YAML and watches of networkpods expose no other po
   }
 });
 
-test('a proxy may read neither pods nor Secrets, and a node may not read networkpods', async () => {
+test('the service proxy may read neither pods nor Secrets, and a node may not read networkpods', async () => {
   for (const other of ['/api/v1/pods', '/api/v1/namespaces/default/pods/web', '/api/v1/secrets'])
     assert.equal((await server.call(other, { headers })).code, 403, other);
   const node = { 'impersonate-user': 'system:node:node-1', 'impersonate-group': 'system:nodes' };

@@ -9,10 +9,13 @@ import {
   statusErrors,
 } from '@flotilla/api';
 
-const pods = kinds.pods as unknown as Definition; // the cast widens the kind's type
+const pods = kinds.pods as unknown as Definition; // widens the Pod definition to the generic type
 const selectable = ['metadata.name', 'metadata.namespace', 'spec.nodeName'];
 
-/** Serves `networkPods` from the pods' storage and watch cache. */
+/**
+ * Defines `networkpods`, a read-only view of pods with only the fields that NetworkPolicies need. It shares
+ * the pods' storage and watch cache.
+ */
 export const networkPodsDefinition: Definition = {
   ...networkPods,
   listKind: `${networkPods.kind}List`,
@@ -23,7 +26,7 @@ export const networkPodsDefinition: Definition = {
   model: pods.model,
   storagePath: pods.storagePath,
   conversion: {
-    fromStorage: (pod: KubernetesObject) => networkPodOf(pod as Pod), // the storage path has only pods
+    fromStorage: (pod: KubernetesObject) => networkPodOf(pod as Pod), // safe cast: this resource reads stored pods
     toStorage() {
       throw statusErrors.methodNotAllowed();
     },
@@ -38,7 +41,10 @@ export const networkPodsDefinition: Definition = {
   nameProblems: pods.nameProblems,
 };
 
-/** Copies listed fields only, so that a new pod field stays hidden. */
+/**
+ * Reduces a pod to the fields that NetworkPolicies need. It copies an allowlist, so that fields added to Pod
+ * later are not exposed.
+ */
 function networkPodOf({ metadata, spec, status }: Pod): Pod {
   return {
     apiVersion: apiVersionOf(networkPods),
@@ -50,7 +56,7 @@ function networkPodOf({ metadata, spec, status }: Pod): Pod {
       initContainers: namedPorts(spec.initContainers),
     },
     status: pick(status ?? {}, 'phase', 'podIP', 'podIPs'),
-  } as Pod; // a pod's shape under another kind
+  } as Pod; // safe cast: the result has a subset of a Pod's fields, under another kind
 }
 
 function namedPorts(containers: readonly Container[] = []): readonly Container[] {

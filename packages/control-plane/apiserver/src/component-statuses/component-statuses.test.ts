@@ -17,7 +17,7 @@ const address = '127.22.7.9';
 let reply = { code: 200, text: 'ok' };
 const component = createServer(serverPair, (_, response) => response.writeHead(reply.code).end(reply.text));
 await new Promise<void>((resolve) => component.listen(0, address, resolve));
-const { port } = component.address() as AddressInfo; // always an AddressInfo for TCP
+const { port } = component.address() as AddressInfo; // safe cast: a TCP server's address is an AddressInfo
 after(() => component.close());
 
 const { signal } = new AbortController();
@@ -104,7 +104,7 @@ test('lists one status per component and applies field selectors', async () => {
   );
 });
 
-test('gets a component status by name, or 404', async () => {
+test('gets a ComponentStatus by name, and returns 404 for an unknown name', async () => {
   const get = (name: string) => getComputed(statuses, kinds.componentStatuses, { user, signal, name, resourceVersion: '' });
   assert.equal((await get('etcd-0')).object.metadata.name, 'etcd-0');
   assert.equal(await failure(get('x')), '404 NotFound: componentstatuses "x" not found');

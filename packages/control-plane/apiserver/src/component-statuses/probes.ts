@@ -9,7 +9,7 @@ import { openStore } from '../store-connection.js';
 import type { ComponentProbe, ProbeResult } from './component-statuses.js';
 import { memberLister, type StoreTarget, storeTargets } from './store-members.js';
 
-/** The default secure ports, which serve `/healthz`. */
+/** The default HTTPS ports on which the controller manager and the scheduler serve `/healthz`. */
 const controllerManagerPort = 10_257;
 const schedulerPort = 10_259;
 

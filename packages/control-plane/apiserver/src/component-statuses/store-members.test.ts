@@ -16,7 +16,7 @@ const members = [1, 2, 3, 4].map((host) => ({
 const targets = (configured: readonly string[], ownAddress: string) =>
   storeTargets(configured, members, ownAddress).map(({ annotations }) => Object.values(annotations).join(' '));
 
-test('probes every voting member of a stacked store', () => {
+test('probes every voting store member if the store runs on the control plane nodes (stacked topology)', () => {
   assert.deepEqual(targets([url(2)], '192.0.2.2'), [`${url(2)} cp2 3`, `${url(1)} cp1 3`, `${url(3)} cp3 3`]);
 });
 

@@ -4,7 +4,7 @@ import { Agent, requestWith } from '@flotilla/http';
 import type { ApiServerFlags } from '../config.js';
 import { componentProbeTimeoutMs } from '../limits.js';
 
-/** As etcd's JSON gateway returns it. */
+/** A store member, in the format of the member list of etcd's JSON gateway. */
 export interface Member {
   /** Absent until the member has started. */
   readonly name?: string;
@@ -15,7 +15,10 @@ export interface Member {
 
 export interface StoreTarget {
   readonly endpoint: string;
-  /** The member's name and the number of voters, for `flotilla why`. */
+  /**
+   * ComponentStatus annotations with the store member's name and the number of voting members. The `flotilla
+   * why` command reads them.
+   */
   readonly annotations: Readonly<Record<string, string>>;
 }
 
@@ -40,7 +43,7 @@ async function listMembers({ etcdServers, etcdCafile, etcdCertfile, etcdKeyfile 
   const signal = AbortSignal.timeout(componentProbeTimeoutMs);
   const listAt = async (origin: string) => {
     const { body } = await requestWith(agent, { origin, path: '/v3/cluster/member/list', method: 'POST', body: '{}', signal });
-    const { members } = (await body.json()) as { readonly members?: readonly Member[] }; // the gateway's format
+    const { members } = (await body.json()) as { readonly members?: readonly Member[] }; // the cast assumes etcd's JSON format
     if (!Array.isArray(members)) throw new Error(`${origin} returned no members`);
     return members;
   };

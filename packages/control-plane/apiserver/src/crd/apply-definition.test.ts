@@ -83,7 +83,7 @@ const monitor = {
   },
 };
 
-/** 6,000 fields, like CRDs that embed several pod specs. */
+/** A schema with 6,000 fields, as large as those of CRDs that embed several pod specs. */
 const large = {
   type: 'object',
   properties: Object.fromEntries(

@@ -16,7 +16,7 @@ const spec = (rules: readonly Json[], properties: Json = {}): StructuralSchema =
         properties: { min: { type: 'integer' }, max: { type: 'integer' }, name: { type: 'string' }, ...properties },
       },
     },
-  }) as unknown as StructuralSchema; // the rules and properties are untyped JSON
+  }) as unknown as StructuralSchema; // the cast is needed because the tests pass rules and properties as untyped JSON
 
 const errorsOf = (schema: StructuralSchema, object: Json, old?: Json) =>
   ruleCheck(schema)(object, old).errors.map(({ field, message, reason }) => `${reason} ${field}: ${message}`);
@@ -153,7 +153,7 @@ test('reports the path and reason of each rule that fails to compile', () => {
   );
 });
 
-test('a transition rule works inside an atomic map, and a messageExpression may use oldSelf alone', () => {
+test('a transition rule runs inside an atomic map, and a messageExpression may use oldSelf even if its rule does not', () => {
   const name = { type: 'string', 'x-kubernetes-validations': [{ rule: 'self == oldSelf', message: 'immutable' }] };
   const ref = { type: 'object', 'x-kubernetes-map-type': 'atomic', properties: { name } };
   const schema = spec([{ ...order, messageExpression: '"min was " + string(oldSelf.min)' }], { ref });
@@ -165,7 +165,7 @@ test('a transition rule works inside an atomic map, and a messageExpression may 
   assert.deepEqual(errorsOf(schema, changed), ['FieldValueInvalid spec: Invalid value: failed rule: self.min <= self.max']);
 });
 
-test('an error prints the properties of a fieldPath after dots, and its map keys in brackets', () => {
+test('the error for a rule with a fieldPath prints properties as .name and map keys as [key]', () => {
   const tags = { type: 'object', additionalProperties: { type: 'string' } };
   const rules = ["['min']", '.tags.team', ".tags['a.b']"].map((fieldPath) => ({ rule: 'false', fieldPath }));
   const { errors } = ruleCheck(spec(rules, { tags }))({ spec: {} }, undefined);

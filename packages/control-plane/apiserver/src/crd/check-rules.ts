@@ -31,8 +31,8 @@ export function ruleCheck(schema: StructuralSchema): RuleCheck {
 }
 
 /**
- * Runs the rules on the defaults of a schema. A default must pass as an unchanged value and as a
- * new one. The fields of the errors are relative to the schema's root.
+ * Runs a schema's CEL rules on its `default` values. Each must pass twice: with `oldSelf` equal to `self`,
+ * and without an old value. The field paths of the errors are relative to the schema's root.
  */
 export function defaultErrors(root: RuleNode): FieldError[] {
   const run = new Run();
@@ -49,12 +49,15 @@ export function defaultErrors(root: RuleNode): FieldError[] {
   return [...run.errors, ...run.forgiven];
 }
 
-/** A value to validate. */
+/** One value in a custom resource that CEL rules validate, with its field path and its value before the update. */
 interface Visit {
   readonly value: unknown;
   readonly old: unknown;
   readonly path: string;
-  /** For ratcheting: whether the nearest enclosing value that has an old value is unchanged. */
+  /**
+   * Returns true if the update left the enclosing value unchanged, so that validation ratcheting applies. It
+   * compares the nearest ancestor that has a counterpart in the old object.
+   */
   readonly unchanged: () => boolean;
 }
 
@@ -201,7 +204,10 @@ function fieldOf(path: string, { fieldPath = '' }: Rule, schema: StructuralSchem
   return below === '' ? path : `${path}.${below}`;
 }
 
-/** @param value the bad value to print; undefined for objects and lists, which are not printed */
+/**
+ * Builds the field error for a failed CEL rule, of the type that the rule's `reason` selects.
+ * @param value the bad value to print; undefined for objects and lists, which are not printed
+ */
 function errorOf(rule: Rule, field: string, value: unknown, detail: string): FieldError {
   switch (rule.reason) {
     case 'FieldValueForbidden':

@@ -14,7 +14,7 @@ interface Conversion {
   readonly from: string;
   readonly to: string;
   readonly seconds: number;
-  /** Undefined on success. */
+  /** Why the conversion webhook call failed, or undefined if it succeeded. */
   readonly failure: ConversionFailure | undefined;
 }
 

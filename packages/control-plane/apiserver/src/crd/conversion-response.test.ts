@@ -25,7 +25,7 @@ describe('ConversionReview response', () => {
   });
 });
 
-describe('a converted object', () => {
+describe('an object returned by a conversion webhook', () => {
   const metadata = { name: 'n', namespace: 'ns', uid: 'u', labels: { a: 'b' }, annotations: { c: 'd' }, finalizers: ['x/y'] };
   const original: KubernetesObject = { apiVersion: 'g/v1', kind: 'K', metadata };
   const wanted = { apiVersion: 'g/v2', kind: 'K' };

@@ -13,7 +13,10 @@ interface Review {
   readonly apiVersion: string;
 }
 
-/** @throws Error if the webhook's response does not match the review or reports a failure */
+/**
+ * Returns the converted objects from a conversion webhook's response.
+ * @throws Error if the response does not match the ConversionReview or reports a failure
+ */
 export function convertedObjects(review: Review, uid: string, answer: unknown): readonly unknown[] {
   const { kind, apiVersion, response } = isRecord(answer) ? answer : {};
   // v1beta1 webhooks need not echo kind, apiVersion and uid.
@@ -63,7 +66,8 @@ export function acceptConverted(original: KubernetesObject, converted: unknown, 
     ...textsOf(metadata, 'labels', labels, (texts) => validateLabels(texts, 'metadata.labels')),
     ...textsOf(metadata, 'annotations', annotations, (texts) => validateAnnotations(texts, 'metadata.annotation')), // singular, as in Kubernetes' error
   };
-  return { ...converted, apiVersion, kind: original.kind, metadata: { ...kept, ...changed } } as KubernetesObject; // checked above
+  // safe cast: validated above
+  return { ...converted, apiVersion, kind: original.kind, metadata: { ...kept, ...changed } } as KubernetesObject;
 }
 
 function checkIdentity({ metadata: original }: KubernetesObject, metadata: Record<string, unknown>): void {
@@ -93,7 +97,7 @@ function textsOf(
     if (typeof each === 'string') continue;
     throw refused(`metadata.${member}[${key}] must be a string, but is ${goType(each)} in converted object`);
   }
-  const texts = value as Texts; // checked above
+  const texts = value as Texts; // safe cast: the loop above checked that every value is a string
   const changed = Object.keys(texts).length !== Object.keys(before ?? {}).length;
   if (changed || Object.entries(texts).some(([key, each]) => before?.[key] !== each)) {
     const wrong = problems(texts).map(fieldErrorText);

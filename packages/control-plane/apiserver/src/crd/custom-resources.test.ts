@@ -50,7 +50,7 @@ test('a new CRD is established, served, and published in discovery and OpenAPI',
   assert.ok('/apis/stable.example.com/v1/namespaces/{namespace}/crontabs/{name}/scale' in v2.paths);
 });
 
-test('objects are pruned, defaulted and stored under their group', async () => {
+test('creating a custom resource prunes unknown fields, applies defaults and stores it under /registry/GROUP/PLURAL', async () => {
   const body = tab('first', { cronSpec: '* * * * */5', color: 'red', any: { kept: 1 }, port: 'http' });
   const { code, json, headers } = await server.call(tabs, { method: 'POST', body });
   assert.equal(code, 201);

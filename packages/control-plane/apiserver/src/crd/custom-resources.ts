@@ -38,7 +38,7 @@ export interface CustomResourcesOptions {
   readonly countConversion?: CountConversion;
 }
 
-const definition = kinds.customResourceDefinitions as unknown as Definition; // the cast widens the kind's type
+const definition = kinds.customResourceDefinitions as unknown as Definition; // widens the definition to the generic type
 
 /**
  * Serves custom resources. Watches CRDs, keeps the catalogue in sync, and acts as their status and
@@ -49,7 +49,7 @@ export class CustomResources {
   readonly #options: CustomResourcesOptions;
   readonly #known = new Map<string, CustomResourceDefinition>();
   readonly #busy = new Set<string>();
-  /** The latest status update of each group. */
+  /** The last queued CRD status update of each API group. The next update in that group waits for it. */
   readonly #statusUpdates = new Map<string, Promise<void>>();
   #loaded: Promise<void> = Promise.resolve();
   readonly #retries = new Map<string, { readonly failures: number; readonly cancel: Cancel }>();
@@ -65,7 +65,8 @@ export class CustomResources {
   load(): Promise<void> {
     const { signal, registry, clock, random, log } = this.#options;
     const follower = {
-      set: (object: KubernetesObject) => this.#onUpdate(object as unknown as CustomResourceDefinition), // the resource determines the type
+      // safe cast: only CRDs are watched
+      set: (object: KubernetesObject) => this.#onUpdate(object as unknown as CustomResourceDefinition),
       delete: (gone: GoneObject) => this.#onDelete(gone),
     };
     this.#loaded = follow({ registry, definition, follower, signal, clock, random, log });
@@ -75,7 +76,8 @@ export class CustomResources {
   /** Loads every CRD written so far through any API server, without waiting for the watch. */
   async catchUp(signal: AbortSignal): Promise<void> {
     const { items } = await this.#options.registry.list(definition, { ...wholeResource, user: apiServerUser, signal });
-    for (const { object } of items) this.#onUpdate(object as unknown as CustomResourceDefinition); // the resource determines the type
+    // safe cast: the list holds CRDs
+    for (const { object } of items) this.#onUpdate(object as unknown as CustomResourceDefinition);
   }
 
   #onUpdate(crd: CustomResourceDefinition): void {
@@ -85,7 +87,8 @@ export class CustomResources {
     if (before !== undefined && revisionOf(before) >= revisionOf(crd)) return;
     this.#known.set(name, crd);
     if (before === undefined || before.metadata.uid !== crd.metadata.uid || affectsServing(before, crd)) this.#serve(crd);
-    // A failed finalization reports itself in the status, and that write must not cut its backoff short.
+    // Do not reconcile a terminating CRD that is waiting for a retry. A failed finalization writes the CRD's
+    // status, and the watch event for that write would bypass the backoff.
     if (before === undefined || !awaitsDeletion(before) || !this.#retries.has(name)) this.#reconcile(name);
     if (before !== undefined && !equalJson(before.status?.acceptedNames, crd.status?.acceptedNames))
       this.#retryNameConflicts(crd.spec.group);
@@ -138,7 +141,10 @@ export class CustomResources {
     }));
   }
 
-  /** A definition that only converts and deletes objects, so its CEL rules are not compiled. */
+  /**
+   * Builds a resource definition for internal conversions and deletes. These need no validation, so its CEL
+   * rules are not compiled.
+   */
   #internal(crd: CustomResourceDefinition, version: CustomResourceDefinitionVersion): Definition {
     const conversionOf = this.#conversionsOf(crd, storageOf(crd));
     return customDefinition(crd, version, { conversionOf, rulesOf: () => ruleCheck({}) });
@@ -158,7 +164,8 @@ export class CustomResources {
     };
     const tools = { webhooks, reads, clock, random, count: countConversion, signal };
     return ({ name }) => {
-      // Objects may be stored in any version, because users can edit `status.storedVersions`.
+      // Decide by `spec.versions` whether the conversion webhook is needed. Users can edit
+      // `status.storedVersions`, so objects may be stored in a version that it omits.
       if (conversion?.strategy !== 'Webhook' || versions.length === 1) return shape(name);
       return webhookConversion(crd, name, storage.name, shape, tools);
     };
@@ -184,8 +191,8 @@ export class CustomResources {
   }
 
   /**
-   * Names are assigned within a group one CRD at a time, and only once all CRDs are known.
-   * Otherwise two of them could get the same name.
+   * Queues a CRD's status update. Updates within an API group run one at a time, and only after all CRDs are
+   * loaded. Otherwise two CRDs could claim the same name in `status.acceptedNames`.
    */
   async #enqueueStatusUpdate(group: string, name: string): Promise<void> {
     const run = () => this.#updateStatus(name);
@@ -208,8 +215,10 @@ export class CustomResources {
     const target = { user: apiServerUser, signal, name, subresource: 'status' };
     try {
       const { object } = await registry.update(definition, { ...target, body: { ...crd, status }, options });
-      // The next CRD of the group must see these names, without waiting for the watch.
-      if (this.#known.get(name) === crd) this.#onUpdate(object as unknown as CustomResourceDefinition); // the resource determines the type
+      // Record the updated CRD without waiting for the watch, so that the next status update in its group
+      // sees its accepted names.
+      // safe cast: a CRD was written
+      if (this.#known.get(name) === crd) this.#onUpdate(object as unknown as CustomResourceDefinition);
     } catch (error) {
       if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
     }

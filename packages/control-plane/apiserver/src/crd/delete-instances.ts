@@ -16,7 +16,7 @@ import { type Condition, isConditionTrue, withCondition } from './conditions.js'
 export interface DeletionDeps {
   readonly registry: Registry;
   readonly catalogue: Catalogue;
-  /** The custom resources in their storage version, even if that is not served. */
+  /** The resource definition of the custom resources to delete, in the CRD's storage version even if that is not served. */
   readonly instances: Definition;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -24,7 +24,7 @@ export interface DeletionDeps {
   isDeleted(): boolean;
 }
 
-const definition = kinds.customResourceDefinitions as unknown as Definition; // the cast widens the kind's type
+const definition = kinds.customResourceDefinitions as unknown as Definition; // widens the definition to the generic type
 
 export function awaitsDeletion({ metadata }: CustomResourceDefinition): boolean {
   return metadata.deletionTimestamp !== undefined && metadata.finalizers?.includes(customResourceCleanupFinalizer) === true;
@@ -83,7 +83,10 @@ function sharesBuiltInStorage({ catalogue, instances }: DeletionDeps): boolean {
   return catalogue.definitions.some(({ schema, storagePath }) => schema === undefined && storagePath === instances.storagePath);
 }
 
-/** @returns the Terminating condition that describes a failure, or undefined on success */
+/**
+ * Deletes all custom resources of a CRD and waits for them to disappear.
+ * @returns the Terminating condition that describes a failure, or undefined on success
+ */
 async function deleteInstances({ registry, instances, clock, signal, isDeleted }: DeletionDeps): Promise<Condition | undefined> {
   const request = { ...wholeResource, user: apiServerUser, signal };
   try {
@@ -113,8 +116,8 @@ function writeStatus(
 }
 
 /**
- * Uses the status subresource, so that neither an invalid spec nor a webhook on CRD updates blocks
- * the deletion.
+ * Updates a terminating CRD through the status subresource, so that neither an invalid spec nor a webhook on
+ * CRD updates blocks the deletion.
  * @returns the updated CRD, or undefined on Conflict or NotFound, which a watch event will follow
  */
 async function write(
@@ -125,7 +128,7 @@ async function write(
   const target = { user: apiServerUser, signal, name: body.metadata.name ?? '', subresource: 'status' };
   try {
     const { object } = await registry.update(definition, { ...target, body, options });
-    return object as unknown as CustomResourceDefinition; // the resource determines the type
+    return object as unknown as CustomResourceDefinition; // safe cast: updating a CRD returns a CRD
   } catch (error) {
     if (hasReason(error, 'NotFound', 'Conflict')) return undefined;
     throw error;

@@ -64,7 +64,7 @@ async function deleteCrd(name: string): Promise<void> {
   await until(async () => (await server.call(`${crds}/${name}`)).code === 404);
 }
 
-test('a no-op update migrates an object to the storage version, once', async () => {
+test('a no-op update rewrites an object in the new storage version, and a second one writes nothing', async () => {
   await establish(server, crdOf('migrants'));
   await apply('migrants', 'v1', 'one', { a: '1' });
   await change('migrants', { '0/storage': false, '1/storage': true });
@@ -100,7 +100,7 @@ test('the field manager of a map entry owns the whole map once the map becomes a
   assert.equal(json.message, 'Apply failed with 1 conflict: conflict with "one": .map');
 });
 
-test('a write in the storage version works if another manager used a version that a webhook converts', async (t) => {
+test('a write in the storage version works if another field manager used a version that needs webhook conversion', async (t) => {
   const hook = await WebhookServer.start();
   t.after(() => hook.close());
   hook.reset(({ request }: Loose) => ({
@@ -122,7 +122,7 @@ test('a watch gets the warning of a deprecated version', async () => {
   const watching = server.call(`/apis/${group}/v1/elders?watch=true`);
   let hasEnded = false;
   void watching.then(() => (hasEnded = true));
-  // Each change of the CRD ends its watches.
+  // Change the CRD until the watch request returns, because a change to a CRD closes the watches on its custom resources.
   for (let i = 0; !hasEnded; i++) await change('elders', { '0/schema/openAPIV3Schema/description': `edition ${i}` });
   const { headers } = await watching;
   assert.match(String(headers['warning']), /is deprecated/);
@@ -145,7 +145,7 @@ test('an apply to the status subresource owns no metadata', async () => {
   assert.deepEqual(json.metadata.managedFields[0].fieldsV1, { 'f:status': { 'f:a': {} } });
 });
 
-test('a date-time must be RFC 3339, unless the cluster keeps loose-date-times or already stores it', async () => {
+test('rejects a date-time that is not RFC 3339, unless it is already stored or the legacy behavior loose-date-times is on', async () => {
   await establish(server, crdOf('times', { at: { type: 'string', format: 'date-time' }, a: text }));
   const keep = (value: string | null) =>
     patch('/api/v1/namespaces/kube-system', 'merge', {
@@ -175,7 +175,7 @@ test('deleting a CRD deletes its objects even if no version is served and a webh
   ];
   const configurations = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
   await server.call(configurations, { method: 'POST', body: { metadata: { name: 'down' }, webhooks } });
-  await server.call(configurations); // waits for the watch cache
+  await server.call(configurations); // a list waits until the watch cache has the webhook configuration
   assert.equal((await server.call(`/apis/${group}/v1/leavers/x`, { method: 'DELETE' })).code, 500);
   await change('leavers', { '0/served': false, '1/served': false });
   await deleteCrd(`leavers.${group}`);
@@ -217,7 +217,7 @@ test('discovery lists no write verbs for a terminating CRD', async () => {
   assert.deepEqual(await verbs(), ['delete', 'deletecollection', 'get', 'list', 'watch']);
 });
 
-test('an invalid conversion caBundle delays establishing, and cannot replace a valid one', async () => {
+test('a CRD with an invalid conversion caBundle is not established, and an update cannot make a valid caBundle invalid', async () => {
   const path = `${crds}/placeholders.${group}`;
   const clientConfig = { service: { namespace: 'default', name: 'absent' }, caBundle: 'Cg==' };
   const conversion = { strategy: 'Webhook', webhook: { conversionReviewVersions: ['v1'], clientConfig } };
@@ -233,7 +233,7 @@ test('an invalid conversion caBundle delays establishing, and cannot replace a v
   assert.deepEqual([code, json.details.causes[0].field], [422, 'spec.conversion.webhookClientConfig.caBundle']);
 });
 
-test('keeps the observedGeneration of a status and its conditions', async () => {
+test('a CRD status patch stores observedGeneration in the status and its conditions, and the controller keeps it', async () => {
   await establish(server, crdOf('observers'));
   const { code, json } = await patch(`${crds}/observers.${group}/status`, 'json', [
     { op: 'add', path: '/status/observedGeneration', value: 1 },
@@ -289,7 +289,7 @@ test('spec.finalizers does not block the deletion of a custom resource of kind N
   assert.equal(await stored('spaces'), undefined);
 });
 
-test('a watch reports the deletion of every object before it ends with its CRD', async () => {
+test('when a CRD is deleted, a watch on its custom resources receives every DELETED event before it closes', async () => {
   await establish(server, crdOf('owners'));
   for (const name of ['a', 'b', 'c']) await apply('owners', 'v1', 'one', {}, name);
   const definition = server.registries.catalogues[0]?.ofResource({ group, resource: 'owners' });
@@ -312,7 +312,7 @@ test('the metadata of an embedded resource may be null, or have a default with u
   assert.deepEqual([code, json.labelled?.metadata.labels], [201, { a: 'b' }]);
 });
 
-test('a recreated CRD is established although an object blocked the deletion of its predecessor', {
+test('a recreated CRD is established even if a custom resource had blocked the deletion of the old CRD', {
   timeout: 30_000,
 }, async () => {
   const path = `${crds}/wrecks.${group}`;

@@ -46,7 +46,7 @@ function open(t: TestContext) {
   };
 }
 
-test('only one of several new CRDs gets a name, and the next gets it once it is freed', async (t) => {
+test('if two new CRDs request the same short name, the second is accepted only after the first releases it', async (t) => {
   const { client, start, create, accepted } = open(t);
   await create('as');
   await create('bs');

@@ -32,7 +32,7 @@ export function noneConversion(
       pruneObject(members, schema);
       dropForbiddenNulls(members, schema);
       applySchemaDefaults(members, schema);
-      return equalJson(converted, object) ? object : (converted as KubernetesObject); // metadata is never pruned
+      return equalJson(converted, object) ? object : (converted as KubernetesObject); // safe cast: pruning keeps metadata
     },
   };
 }

@@ -73,7 +73,10 @@ describe('estimated cost of macros and functions with maxItems 10 and maxLength 
       number: { type: 'integer' },
     },
   };
-  /** Each rule with the sum of its parts' costs. A string of five characters counts as twenty bytes. */
+  /**
+   * CEL rules and their expected costs, written as sums over their subexpressions. The estimator counts a
+   * string with maxLength 5 as 20 bytes.
+   */
   const cases: readonly (readonly [string, number])[] = [
     // Cost: 2 for the range, 1 for the result, and ten iterations of two calls, two reads, one
     // comparison with a literal and one read of `x`.
@@ -144,7 +147,7 @@ describe('CEL cost limits', () => {
   const advice =
     '(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)';
 
-  test('rejects a rule and a schema total above the limits, and reports the factor', () => {
+  test('rejects a rule or a whole schema whose estimated cost exceeds its limit, and reports by what factor', () => {
     const rules = 'schema.properties[spec].properties[list].x-kubernetes-validations[0].rule';
     assert.deepEqual(errorsOf(spec({ list: numbers({ 'x-kubernetes-validations': [twice] }) })), [
       `${rules}: Forbidden: estimated rule cost exceeds budget by factor of more than 100x ${advice}`,
@@ -154,7 +157,7 @@ describe('CEL cost limits', () => {
     assert.deepEqual(errorsOf(spec({ list: numbers({ maxItems: 100, 'x-kubernetes-validations': [twice] }) })), []);
   });
 
-  test('prints the factor with one decimal, or six if it is below 1.5', () => {
+  test('prints the factor by which a cost exceeds the limit with one decimal place, or six if it is below 1.5', () => {
     const factors = [1500, 2500].map(
       (maxItems) => errorsOf(spec({ list: numbers({ maxItems, 'x-kubernetes-validations': [twice] }) }))[0],
     );
@@ -203,7 +206,7 @@ describe('CEL cost limits', () => {
   });
 });
 
-test('the maxLength of metadata.name bounds a cost if the schema declares all implicit fields', () => {
+test('cost estimation uses the maxLength of metadata.name only if the schema also declares apiVersion, kind and generateName', () => {
   const sizeOfName = (more: Readonly<Record<string, StructuralSchema>>) => {
     const metadata: StructuralSchema = { type: 'object', properties: { name: text(10), generateName: text(10) } };
     return new SchemaSizes().declared({ type: 'object', properties: { metadata, ...more } }, true)(['self', 'metadata', 'name']);

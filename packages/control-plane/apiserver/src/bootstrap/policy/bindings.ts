@@ -113,7 +113,8 @@ export const roleBindings: readonly NamespacedBinding[] = [
   { namespace: kubeSystem, ...bind('system:controller:cloud-provider', account('cloud-provider')) },
   { namespace: kubeSystem, ...bind('system:controller:token-cleaner', account('token-cleaner')) },
   { namespace: kubePublic, ...bind('system:controller:bootstrap-signer', account('bootstrap-signer')) },
-  // Specific to Flotilla: see `allControllersRole`.
+  // Specific to Flotilla: bind these controllers' Roles to the controller manager's own user too, because it
+  // can run all controllers under that identity.
   { ...asManager('bootstrap-signer'), namespace: kubeSystem },
   { ...asManager('bootstrap-signer'), namespace: kubePublic },
   { ...asManager('token-cleaner'), namespace: kubeSystem },

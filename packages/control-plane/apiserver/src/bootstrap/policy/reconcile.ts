@@ -20,8 +20,8 @@ interface PolicyObject extends KubernetesObject {
 export type Reconciled = 'keep' | 'recreate' | { readonly update: KubernetesObject };
 
 export function reconcilePolicy(existing: KubernetesObject, wanted: object): Reconciled {
-  const now = existing as PolicyObject; // only roles and bindings are reconciled
-  const goal = wanted as PolicyObject; // made by defaultPolicy
+  const now = existing as PolicyObject; // safe cast: only roles and bindings are reconciled
+  const goal = wanted as PolicyObject; // safe cast: `defaultPolicy` builds only roles and bindings
   if (now.metadata.annotations?.[autoupdate] === 'false') return 'keep';
   if (goal.roleRef !== undefined && !equalJson(now.roleRef, goal.roleRef)) return 'recreate';
   const metadata = {
@@ -42,7 +42,7 @@ function roleParts(now: PolicyObject, goal: PolicyObject): object {
   if (selectors.length > 0) {
     const has = now.aggregationRule?.clusterRoleSelectors ?? [];
     const missing = selectors.filter((selector) => !has.some((one) => equalJson(one, selector)));
-    // The aggregation controller owns the rules.
+    // Reconcile only the selectors of an aggregated ClusterRole, because the aggregation controller writes its rules.
     return missing.length === 0 ? {} : { aggregationRule: { clusterRoleSelectors: [...has, ...missing] } };
   }
   const missing = missingRules(now.rules ?? [], goal.rules ?? []);
