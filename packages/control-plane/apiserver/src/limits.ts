@@ -6,10 +6,16 @@ export const bodyBytesMax = 3 * 1024 * 1024;
 export const lingerMs = 500;
 /** Deeper JSON or YAML is rejected: no kind nests this deep, and recursion must not exhaust the stack. */
 export const bodyDepthMax = 512;
-/** Nested objects per body, more than the store could hold. Each can be three bytes long yet take microseconds to default and validate. */
+/**
+ * The maximum number of nested objects in a request body, which is more than the store could hold. It bounds
+ * CPU time: an object can be three bytes long yet take microseconds to default and validate.
+ */
 export const bodyObjectsMax = 250_000;
 
-/** Request line plus headers; more gets 431. Fits a token, a selector and a continue token. */
+/**
+ * The maximum size of the request line plus headers; larger requests get 431. It fits a bearer token, a
+ * selector and a continue token.
+ */
 export const headerBytesMax = 64 * 1024;
 /** Total length of a response's warnings, above which each is truncated; as in Kubernetes. */
 export const warningCharactersMax = 4 * 1024;
@@ -24,16 +30,22 @@ export const streamsByDefault = 100;
 export const sessionMemoryMebibytes = 64;
 /** Idle timeout of an HTTP/2 connection, as in Kubernetes. */
 export const idleSessionMs = 90_000;
-/** How long the reset of a failed response may stay unsent before the connection is closed. */
+/** How long the HTTP/2 RST_STREAM frame of a failed response may stay unsent before the connection is closed. */
 export const resetWaitMs = 5_000;
-/** Longer request targets get 414. */
+/** The maximum length of a request's path and query. Longer requests get 414. */
 export const urlBytesMax = 32 * 1024;
 /** How long a client may take to send its headers and its body: stops slow-loris clients. */
 export const headersTimeoutMs = 30_000;
 export const requestBodyTimeoutMs = 60_000;
-/** Longer than the idle time of clients' and balancers' connection pools, so that they close first. */
+/**
+ * Idle timeout of a keep-alive connection. It exceeds the idle timeouts of clients and load balancers, so
+ * that they close the connection first.
+ */
 export const keepAliveTimeoutMs = 120_000;
-/** The seats that one FlowSchema may start per event loop iteration. Fewer would shrink the store's write batches. */
+/**
+ * How much work one FlowSchema may start per event loop iteration, in API Priority and Fairness seats. A
+ * lower limit would shrink the store's write batches.
+ */
 export const seatsPerIterationMax = 32;
 
 /** `--max-requests-inflight` and `--max-mutating-requests-inflight`: Kubernetes' defaults. */
@@ -41,13 +53,16 @@ export const readsInFlightMax = 400;
 export const writesInFlightMax = 200;
 export const retryAfterSeconds = 1;
 
-/** Larger responses are compressed if the client accepts gzip, as in Kubernetes. */
+/** The size above which a response is compressed if the client accepts gzip, as in Kubernetes. */
 export const gzipBytesMin = 128 * 1024;
 
 /** A watch without a timeout gets a random one in this range, which spreads watches across API servers. */
 export const watchTimeoutMinMs = 30 * 60_000;
 export const watchTimeoutMaxMs = 60 * 60_000;
-/** How long a watcher may leave its full connection unread before it is dropped; it resumes or relists. */
+/**
+ * How long a watch client may stop reading, with its send buffer full, before it is disconnected. The client
+ * then resumes or relists.
+ */
 export const readerStallMs = 30_000;
 /** Unsent bytes of one watcher's WebSocket beyond which no more events are taken from its queue. */
 export const watchBufferBytesMax = 64 * 1024;
@@ -70,7 +85,10 @@ export const acceptCacheEntriesMax = 256;
 
 /** How long a successful store health check is cached, so that many probes cost one request. */
 export const storeHealthTtlMs = 500;
-/** Longer than the store client's own retries (5 s, plus 2 s for the last attempt), whose error has the cause, such as an untrusted certificate. */
+/**
+ * Timeout of one store connectivity check at startup. It outlasts the store client's retries (5 s, plus 2 s
+ * for the last attempt), so that the client's error can name the cause, such as an untrusted certificate.
+ */
 export const storeProbeTimeoutMs = 8_000;
 
 /** Timeout of a ComponentStatus probe, and how much of its response is shown. */
@@ -82,8 +100,9 @@ export const authenticationInfoCheckMs = 60_000;
 export const expiredAuthorityGraceMs = 5 * 60_000;
 
 /**
- * How often an API server renews its entry in the kubernetes Service, and how long the entry
- * outlives it. Kubernetes has 10 s and 15 s. The difference covers a switch to another store member.
+ * The renewal period and TTL of the lease that keeps an API server in the endpoints of the kubernetes
+ * Service; Kubernetes uses 10 s and 15 s. The margin between period and TTL covers a failover to another
+ * store member.
  */
 export const apiServerLeaseRenewMs = 3_000;
 export const apiServerLeaseTtlSeconds = 10;
@@ -103,19 +122,28 @@ assert(apiServerLeaseTtlSeconds * 1_000 > apiServerLeaseRenewMs, 'an API server 
 /** Timeout for connecting to a kubelet and receiving its response headers; the body may stream indefinitely. */
 export const kubeletHeadersTimeoutMs = 30_000;
 
-/** Adjacent cached objects that are encoded as one block for all lists. A change re-encodes one block, about 350 kB of pods. */
+/**
+ * The maximum number of adjacent watch cache objects whose JSON is joined into one block that list responses
+ * share. Changing an object rebuilds its block, about 350 kB for pods.
+ */
 export const listBlockObjectsMax = 128;
 /** Lists are written in chunks of about this size: each chunk costs a system call, and none should be buffered for long. */
 export const listPieceBytes = 128 * 1024;
 /** Label and field indexes per watch cache; the least recently used is evicted. */
 export const objectIndexesMax = 8;
-/** Policies and webhook configurations, including deleted ones, whose compiled expressions are cached. */
+/**
+ * The maximum number of admission policies and webhook configurations, including deleted ones, whose compiled
+ * CEL expressions are cached.
+ */
 export const compiledObjectsMax = 1_024;
-/** Writes by this server whose watch event is still pending; far more than are ever in flight. */
+/**
+ * How many written objects the server remembers until their watch events arrive, so that the watch cache need
+ * not decode them. Far fewer writes are ever in flight.
+ */
 export const recentWritesMax = 1_024;
 /** Events cached per resource, so that watches can start from a recent revision without the store. */
 export const watchWindowEventsMax = 4_096;
-/** Events that are kept regardless of age, as in kube-apiserver. */
+/** How many recent events a watch cache keeps regardless of their age, as in kube-apiserver. */
 export const watchWindowEventsMin = 100;
 /**
  * Minimum retention of cached events beyond `watchWindowEventsMin`: enough for a client to fail
@@ -126,7 +154,10 @@ export const watchWindowFreshMs = 10_000;
 export const watchQueueEventsMax = 10_000;
 /** Objects of a watch's initial list that are encoded per batch. */
 export const watchBatchEventsMax = 500;
-/** History that is replayed from the store for one watcher older than the window; beyond it, relisting is cheaper. */
+/**
+ * The maximum number of events replayed from the store for a watch that starts before the watch cache's
+ * history. Beyond that, relisting is cheaper.
+ */
 export const watchReplayEventsMax = 10_000;
 /** Kubernetes' bookmark period: how stale the resourceVersion of an idle watcher may become. */
 export const bookmarkPeriodMs = 60_000;
@@ -137,7 +168,10 @@ export const flowConfigPeriodMs = 60_000;
 
 /** How long a read waits for its cache to reach the revision it must see: Kubernetes' blockTimeout. */
 export const freshWaitMsMax = 3_000;
-/** Backoff between progress requests on the cache's store watch. */
+/**
+ * Backoff between requests for a watch progress notification from the store, while reads wait for the watch
+ * cache to catch up.
+ */
 export const progressRetryMinMs = 2;
 export const progressRetryMaxMs = 64;
 /** Page size for filling a cache, or for listing at an older revision. */
@@ -148,7 +182,10 @@ export const cacheRetryMaxMs = 1_000;
 /** How long an object count is cached for metrics and seat estimates, as in Kubernetes. */
 export const objectCountFreshMs = 60_000;
 
-/** Attempts of a write that keeps losing an allocation or a create race, before the client gets ServerTimeout. */
+/**
+ * How often a write is attempted if concurrent requests keep taking its cluster IP or node port, or creating
+ * its object first. The client then gets ServerTimeout.
+ */
 export const updateAttemptsMax = 16;
 /** Attempts and delays while waiting for the controller to create a new namespace's `default` ServiceAccount; as in Kubernetes. */
 export const defaultAccountAttempts = 10;
@@ -174,10 +211,16 @@ export const deletedObjectGraceMs = 60_000;
 /** How far the clocks of the API servers that issue and verify tokens may be apart, as in Kubernetes. */
 export const tokenClockSkewSeconds = 60;
 
-/** An unresponsive OpenID provider must not block requests; it is retried after a delay. */
+/**
+ * The timeout of a request to an OpenID provider, so that an unresponsive one cannot block API requests, and
+ * the delay before discovery is retried.
+ */
 export const oidcRequestTimeoutMs = 10_000;
 export const oidcDiscoveryRetryMs = 10_000;
-/** An OpenID provider's keys are fetched at most this often for unknown key IDs, and again at this age. */
+/**
+ * The minimum interval between fetches of an OpenID provider's keys for unknown key IDs, and the age at which
+ * cached keys are fetched again.
+ */
 export const oidcKeysRefreshMinMs = 1_000;
 export const oidcKeysMaxAgeMs = 600_000;
 /** Tolerated clock skew of an OpenID provider, as in Kubernetes. */
@@ -188,7 +231,7 @@ export const leaveTimeoutMs = 2_000;
 
 /** How long Events live: Kubernetes' default of --event-ttl. */
 export const eventTtlSeconds = 3_600;
-/** Objects written within this time share a lease, up to this many; as in Kubernetes. */
+/** How long, and for how many objects, one store lease is reused for objects with a TTL, such as Events; as in Kubernetes. */
 export const leaseReuseMs = 60_000;
 export const leaseObjectsMax = 1_000;
 
@@ -198,7 +241,7 @@ export const instancesGonePollMs = 250;
 /** Backoff between attempts to update the status of a CustomResourceDefinition. */
 export const crdRetryMinMs = 50;
 export const crdRetryMaxMs = 30_000;
-/** A longer messageExpression result is discarded, as in Kubernetes. */
+/** The maximum size of the result of a CEL `messageExpression`. A longer result is discarded, as in Kubernetes. */
 export const ruleMessageBytesMax = 5 * 1024;
 
 /** Default of `--audit-log-maxsize`, the same as in the log rotation library of Kubernetes. */
@@ -206,7 +249,10 @@ export const auditFileBytesByDefault = 100 * 1024 * 1024;
 /** A longer client-supplied Audit-ID is truncated, as in Kubernetes. */
 export const auditIdCharactersMax = 64;
 
-/** Largest admission webhook response. Many webhooks echo the request, with its two objects, beside the patch. */
+/**
+ * The maximum size of an admission webhook response. Many webhooks echo the request, including `object` and
+ * `oldObject`, in addition to their patch.
+ */
 export const webhookAnswerBytesMax = 33_554_432;
 /** Clients kept for webhooks, one for each host name and certificate bundle. */
 export const webhookClientsMax = 64;
@@ -223,12 +269,18 @@ export const extensionTimeoutMs = 5_000;
 export const extensionDocumentBytesMax = 32 * 1024 * 1024;
 /** Resync period of the availability checks of extension API servers, as in Kubernetes. */
 export const extensionCheckPeriodMs = 30_000;
-/** Endpoints that one check tries; Kubernetes makes as many attempts. */
+/**
+ * How many endpoints one availability check of an extension API server tries. Kubernetes makes the same
+ * number of attempts.
+ */
 export const extensionCheckEndpointsMax = 5;
-/** Backoff after a failed check. It stays short, because no namespace can be deleted meanwhile. */
+/**
+ * Backoff after a failed availability check of an extension API server. It is short, because namespace
+ * deletion is blocked while that server is unavailable.
+ */
 export const extensionRetryMinMs = 200;
 export const extensionRetryMaxMs = 3_000;
-/** Backoff between status updates by the API server's own controllers. */
+/** Backoff between retries of a failed status update by the API server's own controllers. */
 export const statusRetryMinMs = 50;
 export const statusRetryMaxMs = 30_000;
 
@@ -237,10 +289,13 @@ export const queueWaitShare = 1 / 4;
 export const queueWaitMsMax = 60_000;
 /** How often seats are redistributed between priority levels, as in Kubernetes. */
 export const seatAdjustPeriodMs = 10_000;
-/** Objects per seat of a list request, and its maximum seats; as in Kubernetes. */
+/**
+ * A list request takes one API Priority and Fairness seat per `objectsPerSeat` objects, up to
+ * `seatsPerRequestMax`, as in Kubernetes.
+ */
 export const objectsPerSeat = 100;
 export const seatsPerRequestMax = 10;
-/** Cached flow classifications per user. */
+/** How many results of matching a request to a FlowSchema are cached per user. */
 export const classifiedPerUserMax = 256;
 
 /** Default timeout of a KMS plugin. This and the following values are those of Kubernetes. */
@@ -258,5 +313,5 @@ export const reviewTimeoutMs = 30_000;
 /** Cached responses per authentication or authorization webhook; the oldest is evicted. */
 export const reviewCacheEntriesMax = 8_192;
 
-/** Nodes whose kubelet connections are kept; the least recently used is closed. */
+/** The maximum number of nodes whose kubelet clients are cached. The least recently used client is closed. */
 export const kubeletClientsMax = 5_000;

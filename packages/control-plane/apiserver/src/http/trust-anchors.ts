@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { certificateBlocks } from './certificate-blocks.js';
 
-/** OpenSSL's trust settings that follow a certificate, in DER: trusted for client authentication. */
+/** The DER suffix of an OpenSSL `TRUSTED CERTIFICATE` that marks it as trusted for client authentication. */
 const trustedForClients = Buffer.from('300c300a06082b06010505070302', 'hex');
 
 /**
@@ -13,7 +13,7 @@ export function clientTrustAnchors(bundle: Buffer): readonly string[] {
     try {
       return anchorOf(pem);
     } catch {
-      return []; // OpenSSL also skips a malformed certificate
+      return []; // Skip a malformed certificate, as OpenSSL does.
     }
   });
 }

@@ -1,7 +1,10 @@
 import { cutWarningCharacters, warningCharactersMax } from '../limits.js';
 import type { Exchange } from './exchange.js';
 
-/** RFC 7234 warnings with the agent and code that Kubernetes uses; kubectl prints them. */
+/**
+ * Sets the response's RFC 7234 Warning headers, which kubectl prints. As in Kubernetes, the code is 299 and
+ * the agent is `-`.
+ */
 export function setWarnings({ response, warnings }: Exchange): void {
   if (warnings.size === 0) return;
   response.setHeader(

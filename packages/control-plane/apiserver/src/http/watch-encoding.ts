@@ -22,7 +22,10 @@ export function watchEncoder(exchange: Exchange, definition: Definition, renderi
   return (batch) => frames(batch).map(({ bytes, chunk }) => ({ bytes: bytes.subarray(lengthBytes), chunk }));
 }
 
-/** Cached events are shared by all watchers; tables and metadata are encoded per watcher. */
+/**
+ * Returns a function that converts watch events to a Table or PartialObjectMetadata if the client requested
+ * one. Converted events are encoded per watcher; all watchers share unconverted ones.
+ */
 function transformerOf(exchange: Exchange, definition: Definition, rendering: Rendering): Encode<WatchEvent> {
   if (rendering.as === undefined) return (batch) => batch;
   const apiVersion = `meta.k8s.io/${rendering.metaVersion}`;
@@ -44,12 +47,13 @@ function transformerOf(exchange: Exchange, definition: Definition, rendering: Re
 
 function transformed(event: WatchEvent, transform: (object: KubernetesObject) => unknown): WatchEvent {
   if (event.type === 'ERROR') return event;
-  // Only an ERROR carries a Status; every other event carries an object of the kind that is watched.
+  // The cast is safe, because only an ERROR event carries a Status instead of an object of the watched kind.
   const object = transform(event.object as KubernetesObject);
-  return watchEvent(event.type, encodedOnce(object as KubernetesObject)); // only serialized, never inspected
+  // The cast is safe, because the object is only serialized.
+  return watchEvent(event.type, encodedOnce(object as KubernetesObject));
 }
 
-/** In an HTTP stream, each protobuf event follows its big-endian length. */
+/** The size of the big-endian length prefix of each protobuf event in an HTTP watch stream. */
 const lengthBytes = 4;
 const chunkEnd = Buffer.from('\r\n');
 

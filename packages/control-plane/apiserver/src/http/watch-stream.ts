@@ -48,7 +48,10 @@ export class WatchStreams {
     return this.#open.size;
   }
 
-  /** Sends events until the client leaves, its time is up, the watch ends or the server stops. */
+  /**
+   * Serves a watch request. Streams events until the client disconnects, the watch times out or ends, or the
+   * server stops.
+   */
   async serve(exchange: Exchange, definition: Definition, start: () => Promise<WatchAnswer>): Promise<void> {
     const rendering = negotiateResource(exchange.header('accept'), definition, exchange.info.subresource);
     if (rendering.format === 'yaml') throw statusErrors.notAcceptable([`${jsonType};stream=watch`, protobufStreamType]);
@@ -106,7 +109,8 @@ export class WatchStreams {
   #accept({ upgrade }: Exchange, answer: WatchAnswer, isBinary: boolean): Promise<Sink> {
     return new Promise((resolve, reject) => {
       if (upgrade === undefined || upgrade.socket.destroyed) return reject(new ClientGoneError('the watch client disconnected'));
-      // `ws` rejects a bad handshake on the socket and closes it, without calling back.
+      // End the watch when the socket closes, because `ws` closes it after a bad handshake without calling
+      // the `handleUpgrade` callback.
       upgrade.socket.once('close', () => {
         answer.close();
         reject(new ClientGoneError('the watch client disconnected'));
@@ -130,7 +134,10 @@ export function closeAfter(answer: WatchAnswer, timeoutMs: number, clock: Clock)
   };
 }
 
-/** Browsers cannot set headers on a WebSocket, so a token may come as a subprotocol: it is never echoed. */
+/**
+ * The prefix of the WebSocket subprotocol that carries a bearer token, since browsers cannot set headers on a
+ * WebSocket. The server never echoes this subprotocol.
+ */
 export const bearerProtocol = 'base64url.bearer.authorization.k8s.io.';
 
 function responseSink(response: Response, clock: Clock, isBinary: boolean): Sink {
@@ -138,8 +145,8 @@ function responseSink(response: Response, clock: Clock, isBinary: boolean): Sink
   response.setHeader('cache-control', 'no-cache, private');
   response.writeHead(200);
   response.flushHeaders();
-  // Write the shared, pre-framed chunks directly to the socket. The response would frame and copy
-  // each one again.
+  // Events are already encoded as HTTP chunks that all watchers share, so write them directly to the socket.
+  // `response.write` would frame and copy each one again.
   const { socket } = response;
   const out = socket !== null && response.chunkedEncoding === true ? socket : response;
   return {
@@ -155,7 +162,10 @@ function responseSink(response: Response, clock: Clock, isBinary: boolean): Sink
   };
 }
 
-/** One message per event. Whatever the client sends is ignored; its close ends the watch. */
+/**
+ * Sends each watch event as one WebSocket message. Ignores client messages, and ends the watch when the
+ * client closes the WebSocket.
+ */
 function webSocketSink(
   socket: WebSocket,
   connection: Pick<Duplex, 'cork' | 'uncork'>,
@@ -171,7 +181,7 @@ function webSocketSink(
       if (socket.readyState !== WebSocket.OPEN) return Promise.reject(new ClientGoneError('the watch client disconnected'));
       const last = events.length - 1;
       if (socket.bufferedAmount < watchBufferBytesMax) {
-        connection.cork(); // one TLS record per batch
+        connection.cork(); // Buffer the batch, so that its events share a TLS record.
         for (const { bytes } of events) socket.send(bytes, options);
         connection.uncork();
         return undefined;

@@ -21,14 +21,14 @@ export async function startWireServer(options: HttpServerOptions): Promise<HttpS
     send(sent, listener) {
       const request = new WireServerRequest(sent);
       const response = new WireServerResponse(request, listener);
-      // Routing uses only the members of `Request` and `Response`.
+      // The casts are safe, because routing uses only the members that the `Request` and `Response` interfaces declare.
       app.routing(request as unknown as IncomingMessage, response as unknown as ServerResponse);
       return () => response.abandon();
     },
   };
 }
 
-/** Stands in for a connection that has no client certificate. */
+/** The placeholder socket of in-process requests. It looks like a loopback connection without a client certificate. */
 const socket = Object.assign(new EventEmitter(), { destroyed: false, remoteAddress: '127.0.0.1' }) as unknown as Socket;
 
 class WireServerRequest extends Readable implements Request {
@@ -65,7 +65,7 @@ class WireServerResponse extends Writable implements Response {
   headersSent = false;
   readonly #headers: Record<string, string> = {};
   readonly #decoder = new StringDecoder();
-  /** Undefined once the client expects no more of the response. */
+  /** Delivers the response to the in-process client. Undefined once the response has ended or the client has abandoned it. */
   #listener: WireListener | undefined;
 
   constructor(request: Request, listener: WireListener) {

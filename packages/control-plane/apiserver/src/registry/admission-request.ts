@@ -5,7 +5,7 @@ import type { Target } from '../requests/registry.js';
 /** The attributes of an admission request that depend on the verb. */
 type VerbAttributes = Pick<AdmissionRequest, 'operation' | 'kind' | 'object' | 'old' | 'dryRun' | 'options'>;
 
-/** Only a patch has a content type. */
+/** The fields of an API request that admission needs. `contentType` is set only for a patch. */
 type ApiRequest = Target & { readonly name?: string | undefined; readonly contentType?: string | undefined };
 
 /** Builds an admission request. The user and the target come from the API request. */

@@ -17,7 +17,10 @@ export function answer(code: number, encoded: EncodedObject): ObjectAnswer {
   };
 }
 
-/** @throws StatusError if the object cannot be converted to the requested version */
+/**
+ * Builds the response for a stored object in the requested API version.
+ * @throws StatusError if the object cannot be converted to that version
+ */
 export async function shownAnswer(code: number, view: View, stored: StoredObject): Promise<ObjectAnswer> {
   if (view.prepare !== undefined) await view.prepare([stored]);
   return answer(code, view.of(stored));
@@ -48,5 +51,5 @@ function status(outcome: string, details?: object, code?: number): KubernetesObj
     status: outcome,
     ...(details === undefined ? {} : { details }),
     ...(code === undefined ? {} : { code }),
-  } as KubernetesObject; // Status has fields beyond those of KubernetesObject
+  } as KubernetesObject; // The cast is needed, because Status has fields that KubernetesObject lacks.
 }

@@ -75,7 +75,7 @@ describe('server-side apply', () => {
     assert.deepEqual(again, first);
   });
 
-  test("a create's manager owns the fields it sets, including optional structs", async () => {
+  test('the field manager of a create request owns the fields it sets, including optional structs', async () => {
     const created = await client.create(kinds.deployments, deployment(), options('kubectl-create'));
     const { 'f:spec': spec } = owners(created)['kubectl-create Update'];
     assert.deepEqual(spec['f:strategy'], {
@@ -273,7 +273,7 @@ describe('server-side apply', () => {
     assert.deepEqual(Object.keys(owners(kept)), ['someone Apply']);
   });
 
-  test('merges the oldest Update managers into ancient-changes', async () => {
+  test('merges the oldest Update entries of managedFields into the field manager "ancient-changes"', async () => {
     await client.create(kinds.configMaps, config({ first: '' }), options('creator'));
     for (let i = 0; i < 11; i++) {
       clock.advance(1_000);

@@ -45,7 +45,7 @@ export async function applyObject(
     try {
       return await applyAsCreate(context, definition, request, config);
     } catch (error) {
-      if (!hasReason(error, 'AlreadyExists')) throw error; // lost a race with another create
+      if (!hasReason(error, 'AlreadyExists')) throw error; // Retry as an update if another request created the object first.
     }
   }
   throw statusErrors.serverTimeout(resourceOf(definition), 'patch', 1);
@@ -97,7 +97,8 @@ async function applyAsCreate(
     throw statusErrors.conflict(resourceOf(definition), request.name, why);
   }
   await request.mayCreate?.();
-  const nothing = { metadata: {}, ...emptyObjectOf(definition) } as KubernetesObject; // an empty object of the kind
+  // The apply is merged into this empty object.
+  const nothing = { metadata: {}, ...emptyObjectOf(definition) } as KubernetesObject;
   const { managedFields } = await apply(context, definition, request, nothing, config);
   return createObject(context, definition, { ...request, subresource: undefined, body: config }, { managedFields });
 }

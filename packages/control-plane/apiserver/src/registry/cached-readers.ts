@@ -7,8 +7,8 @@ import type { View } from '../storage/view.js';
 const nothing: readonly KubernetesObject[] = [];
 
 /**
- * Live readers of the watch caches, like listers. A write consults about a dozen, so each is
- * created once per definition and returned synchronously.
+ * Readers of the watch caches, like client-go listers. One write request uses about a dozen readers, so each
+ * is created once per resource definition and then returned synchronously.
  */
 export class CachedReaders {
   readonly #keys: Keys;
@@ -51,7 +51,10 @@ export class CachedReaders {
     };
   }
 
-  /** Reads from a fixed snapshot, because objects added later would not be converted. */
+  /**
+   * Returns a reader of objects that a conversion webhook has converted. It reads a fixed snapshot, because
+   * objects added later would not be converted.
+   */
   async #converted(definition: Definition, view: View, prepare: NonNullable<View['prepare']>): Promise<CachedReader> {
     const keys = this.#keys;
     const { objects } = await this.#caches.of(definition).snapshot();

@@ -73,7 +73,7 @@ test('a failed deletecollection deletes nothing after its response', async (t) =
   assert.ok(items.length > 20);
 });
 
-test('a watch ends if its cache is closed while it starts', async (t) => {
+test('a watch ends if the watch cache is closed while the watch is starting', async (t) => {
   const client = await open(t);
   const { metadata } = await client.list(kinds.configMaps);
   const starting = client.watch(kinds.configMaps, { resourceVersion: metadata.resourceVersion });

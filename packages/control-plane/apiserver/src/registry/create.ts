@@ -42,7 +42,7 @@ export async function createObject(
   const draft = decodeBody(definition, request.body, request);
   fitToTarget(draft, definition, { namespace, name: request.name });
   dropSystemMeta(draft);
-  // An update or apply that creates may carry the resourceVersion of a deleted predecessor.
+  // Ignore the resourceVersion if an update or apply creates the object: it may belong to a deleted object of the same name.
   if (request.name !== undefined) delete draft.metadata?.resourceVersion;
   if (definition.terminating === true) {
     const why = 'create not allowed while custom resource definition is terminating';
@@ -76,7 +76,10 @@ interface Insertion extends CreateRequest {
   readonly isApply: boolean;
 }
 
-/** Retries on a conflict of a generated name, or of a companion key such as an allocated cluster IP. */
+/**
+ * Validates and stores a new object. Retries if its generated name is taken, or if a concurrent write takes
+ * one of its allocations, such as a cluster IP.
+ */
 async function insert(
   context: RegistryContext,
   definition: Definition,
@@ -90,18 +93,20 @@ async function insert(
   const once = !generated && hook === undefined;
   let namesLeft = generateNameAttemptsMax;
   for (let attempt = 1; attempt <= updateAttemptsMax; attempt++) {
-    const draft = once ? prepared : (cloneJson(prepared) as Draft<KubernetesObject>); // a copy has the type of its original
+    // Cloning preserves the type, so the cast is safe.
+    const draft = once ? prepared : (cloneJson(prepared) as Draft<KubernetesObject>);
     const meta = draft.metadata ?? {};
     if (generated) meta.name = generateName(base, context.random);
     prepareForCreate(definition, draft);
     const name = meta.name ?? '';
-    // Allocated addresses are validated too, so they are chosen first; nothing is reserved until the write.
+    // Choose a Service's cluster IP and node ports before validation, which checks them too. Nothing is
+    // reserved until the write.
     const companion = (await hook?.create(draft)) ?? alone;
     checkCreate(definition, draft);
     if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft);
     warnOfObject(definition, request, draft);
     await context.admission.validate({ ...admitted, name, object: draft, isRetry: attempt > 1 });
-    const object = draft as KubernetesObject; // validated by checkCreate
+    const object = draft as KubernetesObject; // The cast is safe, because checkCreate has validated the draft.
     const result = await put(context, definition, request, object, companion);
     if (result === 'companion') continue;
     if (!(result instanceof StoredObject)) return result;

@@ -4,8 +4,9 @@ import type { RequestContext } from '../requests/registry.js';
 import type { RegistryContext } from './registry-context.js';
 
 /**
- * Requires RFC 3339 in a custom resource's `date-time` fields, unless the cluster keeps the legacy
- * behavior. A Go client cannot decode a list in which one object has another notation.
+ * Requires RFC 3339 in a custom resource's `date-time` fields, unless the cluster keeps the
+ * `loose-date-times` legacy behavior. A Go client cannot decode a list in which one object uses another
+ * format.
  * @throws StatusError Invalid
  */
 export async function checkDateTimes(

@@ -9,7 +9,10 @@ import type { RegistryContext } from './registry-context.js';
 import { removal } from './update.js';
 import { type Step, type WriteOutcome, writeLoop } from './write-loop.js';
 
-/** @param request `admitted` skips admission, which the caller has already run for another kind */
+/**
+ * Deletes an object, or marks it for deletion.
+ * @param request `admitted` skips admission, because the caller has already run it, as for an Eviction
+ */
 export async function deleteObject(
   context: RegistryContext,
   definition: Definition,

@@ -64,7 +64,7 @@ const graces: readonly (readonly [number | undefined, number, number | undefined
 
 for (const [left, grace, asked, expected] of graces) {
   const effect = expected === undefined ? 'removes it' : `leaves ${expected[0]} of ${expected[1]} s`;
-  test(`deleting a pod with ${left ?? 'all'} of ${grace} s left and gracePeriodSeconds ${asked ?? 'unset'} ${effect}`, () => {
+  test(`deleting a pod with ${left ?? 'all'} of its ${grace} s grace period left and gracePeriodSeconds ${asked ?? 'unset'} ${effect}`, () => {
     const options = { dryRun: false, gracePeriodSeconds: asked };
     const plan = planDeletion(kinds.pods as unknown as Definition, pod(left, grace), options, nowMs);
     if (plan.vanishes || expected === undefined) {

@@ -34,7 +34,7 @@ export function checkPreconditions(definition: Definition, object: KubernetesObj
       throw statusErrors.conflict({ group: '', resource: 'namespaces' }, metadata.name ?? '', cause);
     }
     const why = `the ${what} in the precondition (${wanted}) does not match the ${what} in record (${found}). The object might have been ${guess}`;
-    // Kubernetes names the kind here, not the resource.
+    // As in Kubernetes, this Conflict error names the kind instead of the resource.
     throw statusErrors.conflict({ group: definition.group, resource: definition.kind }, metadata.name ?? '', why);
   };
   if (uid !== undefined && uid !== metadata.uid) fail('UID', uid, metadata.uid, 'deleted and then recreated');
@@ -44,8 +44,8 @@ export function checkPreconditions(definition: Definition, object: KubernetesObj
 }
 
 /**
- * Whether a grace period is running that this delete would not shorten. Such a delete has no
- * effect, not even on the garbage collector's finalizers, and is not admitted.
+ * Whether the object is in a deletion grace period that this delete would not shorten. Such a delete skips
+ * admission and has no effect, not even on the garbage collector's finalizers.
  */
 export function isAlreadyTerminating({ metadata }: KubernetesObject, { gracePeriodSeconds: wanted }: DeleteOptions): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds: running = 0 } = metadata;
@@ -63,7 +63,8 @@ export function planDeletion(definition: Definition, object: KubernetesObject, o
     metadata.deletionTimestamp = timeText(nowMs + durationMs(graceSeconds));
     if (definition.storagePath !== 'namespaces') metadata.deletionGracePeriodSeconds = graceSeconds;
     if (metadata.generation !== undefined) metadata.generation = increment(metadata.generation);
-    definition.beginDeletion?.(marked as Draft<KubernetesObject>, timeText(nowMs)); // a copy has the type of its original
+    // The cast is safe, because `marked` is a copy.
+    definition.beginDeletion?.(marked as Draft<KubernetesObject>, timeText(nowMs));
   } else shortenGrace(metadata, options.gracePeriodSeconds, nowMs);
   // A terminating namespace ignores the propagation policy of later deletes.
   if (definition.storagePath !== 'namespaces' || object.metadata.deletionTimestamp === undefined)
@@ -130,7 +131,8 @@ function finalizersAfter(definition: Definition, finalizers: readonly string[], 
 
 function namespaceFinalizers(object: KubernetesObject): readonly unknown[] {
   if (object.apiVersion !== 'v1' || object.kind !== 'Namespace' || !('spec' in object)) return [];
-  const { spec } = object as { readonly spec?: { readonly finalizers?: readonly string[] } }; // a Namespace
+  // The kind check above makes the cast safe.
+  const { spec } = object as { readonly spec?: { readonly finalizers?: readonly string[] } };
   return spec?.finalizers ?? [];
 }
 

@@ -13,7 +13,7 @@ export function hasTypedItems({ schema }: Definition): boolean {
 
 /**
  * Builds a list response from its items' already encoded JSON.
- * @param texts the same JSON in larger blocks, if available
+ * @param texts the items' JSON already joined into blocks of several items, if available
  */
 export function encodedList(
   definition: Definition,
@@ -59,8 +59,8 @@ function* membersAfter(
 }
 
 /**
- * Concatenates small buffers into chunks, and yields a large one without copying it.
- * @param prefix is written before each text
+ * Yields a list's JSON in chunks. Concatenates small buffers, and yields a large one without copying it.
+ * @param prefix bytes to write before each element of `texts`
  */
 function* inPieces(
   head: Uint8Array,

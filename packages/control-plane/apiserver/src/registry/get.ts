@@ -34,7 +34,8 @@ export async function readObject(
   try {
     return (await cache.snapshotAt(revision, request.signal)).objects.get(key);
   } catch (error) {
-    // The cache lags. One key is cheap to read from the store; whole lists would add to the overload, so those fail with Retry-After.
+    // If the watch cache lags, a consistent get reads the store, because one key is cheap. Lists fail with
+    // Retry-After instead, because they would add to the overload.
     if (freshness.kind === 'consistent' && hasCause(error, 'ResourceVersionTooLarge')) return objects.get(key);
     throw error;
   }

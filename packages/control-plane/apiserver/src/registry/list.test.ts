@@ -229,7 +229,7 @@ for (const [way, open] of Registries.configurations)
     });
   });
 
-test('while the cache lags, a consistent get falls back to the store and other fresh reads time out', async (t) => {
+test('while the watch cache lags, a consistent get falls back to the store, and other reads that need a newer revision time out', async (t) => {
   const watches = breakableWatches();
   const registries = new Registries(1, undefined, watches.wrap);
   t.after(() => registries.close());

@@ -17,7 +17,7 @@ interface Page {
   readonly more: boolean;
   /** The number of objects after this page, if known. */
   readonly remaining?: number;
-  /** The objects' JSON in a few blocks, if the watch cache has them. */
+  /** The JSON of `objects`, already joined into a few buffers, if the watch cache provides it. */
   readonly texts?: readonly Buffer[] | undefined;
 }
 
@@ -155,7 +155,10 @@ async function pageFromStore(
   }
 }
 
-/** @param token resumes the list where it stopped, at the latest revision */
+/**
+ * Builds the 410 Expired error for a list whose revision is too old.
+ * @param token a continue token that resumes the list where it stopped, at the latest revision
+ */
 function expired(why: 'continue' | 'exact', token: string): Error {
   if (why === 'exact') return statusErrors.expired('The resourceVersion for the provided list is too old.');
   const advice =

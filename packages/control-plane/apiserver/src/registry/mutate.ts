@@ -16,7 +16,8 @@ export async function mutateObject(
   draft: Draft<KubernetesObject>,
   admitted: AdmissionRequest,
 ): Promise<void> {
-  const owners = draft.metadata?.managedFields as KubernetesObject['metadata']['managedFields']; // the server has just set managedFields
+  // The cast is safe, because the server set this field.
+  const owners = draft.metadata?.managedFields as KubernetesObject['metadata']['managedFields'];
   await context.admission.mutate(admitted);
   if (admitted.namespace !== '' || !definition.namespaced) fitToTarget(draft, definition, { namespace: admitted.namespace });
   dropDuplicateOwners(draft, admitted.notes, 'admission');

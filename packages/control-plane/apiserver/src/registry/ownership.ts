@@ -19,8 +19,8 @@ import { convertLocally, convertPartial } from '../catalogue/convert.js';
 import type { RegistryContext } from './registry-context.js';
 
 /**
- * How a write gets its managedFields: computed from its changes on this subresource, or `decided`
- * if the draft already has them.
+ * How a write gets its managedFields. With `{ subresource }`, they are computed from the changed fields and
+ * attributed to that subresource. With `decided`, the object to write already has the final ones.
  */
 export type Owners = { readonly subresource: string } | 'decided';
 
@@ -159,13 +159,15 @@ export function setOwners(draft: Draft<KubernetesObject>, managedFields: ReturnT
   const meta = draft.metadata ?? {};
   draft.metadata = meta;
   if (managedFields === undefined) delete meta.managedFields;
-  else meta.managedFields = managedFields as NonNullable<typeof meta.managedFields>; // field sets are shared but never mutated
+  // The cast is safe, because field sets are never mutated.
+  else meta.managedFields = managedFields as NonNullable<typeof meta.managedFields>;
 }
 
 /** Whether an update is a no-op, ignoring managedFields timestamps. */
 export function changesNothing(draft: Draft<KubernetesObject>, old: KubernetesObject): boolean {
   if (!equalJson(withoutBookkeeping(draft), withoutBookkeeping(old))) return false;
-  const owners = draft.metadata?.managedFields as KubernetesObject['metadata']['managedFields']; // the server has just set managedFields
+  // The cast is safe, because the server set this field.
+  const owners = draft.metadata?.managedFields as KubernetesObject['metadata']['managedFields'];
   return sameOwners(owners, old.metadata.managedFields);
 }
 

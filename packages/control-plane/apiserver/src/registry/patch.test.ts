@@ -73,7 +73,7 @@ describe('patches', () => {
   ];
 
   for (const [contentType, body, expected] of refused) {
-    test(`rejects ${contentType} ${JSON.stringify(body).slice(0, 50)}`, async () => {
+    test(`rejects a patch of type ${contentType} with the body ${JSON.stringify(body).slice(0, 50)}`, async () => {
       assert.match(await failure(patch(contentType, body)), expected);
     });
   }

@@ -20,7 +20,7 @@ export async function forwardUpgrade(exchange: Exchange, client: BackendClient, 
     if (signal.aborted) throw signal.reason;
     throw statusErrors.internalError(`error dialing backend: ${errorMessage(error)}`);
   }
-  // If the backend declines the upgrade, its response explains why.
+  // If the backend declines the upgrade, pass its response on to the client, because it explains why.
   return isUpgraded(answer)
     ? join(exchange, answer)
     : passBack(exchange, { statusCode: answer.statusCode, headers: answer.headers, body: answer });

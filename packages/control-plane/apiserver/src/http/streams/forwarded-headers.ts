@@ -3,7 +3,10 @@ import type { Request } from '../message.js';
 import { bearerProtocol } from '../watch-stream.js';
 
 const protocolHeader = 'sec-websocket-protocol';
-/** A backend may take these for an identity that the API server has verified. */
+/**
+ * Front proxy identity headers. They are not forwarded, because a backend may trust them as an identity that
+ * the API server has verified.
+ */
 const frontProxyHeader = /^x-remote-(?:user|uid|group|extra-.*)$/;
 
 /**
@@ -18,7 +21,7 @@ export function isOwnHeader(name: string): boolean {
 export function forwardedHeaders({ headers, socket }: Request): Record<string, string | string[]> {
   const forwardedFor = [...[headers['x-forwarded-for'] ?? []].flat(), socket.remoteAddress ?? ''].join(', ');
   const isRemoved = (name: string) => isOwnHeader(name) || frontProxyHeader.test(name) || name === protocolHeader;
-  // A browser sends its bearer token as a subprotocol.
+  // Do not forward the WebSocket subprotocol in which a browser sends its bearer token.
   const protocols = (headers[protocolHeader] ?? '')
     .split(',')
     .map((protocol) => protocol.trim())

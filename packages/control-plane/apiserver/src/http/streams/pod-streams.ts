@@ -25,9 +25,9 @@ export function podStreamHandlers(
     async (exchange) => {
       const { info, user, signal, upgrade } = exchange;
       if (info.verb !== 'create' && info.verb !== 'get') throw statusErrors.methodNotAllowed();
-      const pods = kinds.pods as unknown as Definition; // the cast widens the kind's type
+      const pods = kinds.pods as unknown as Definition; // The cast only widens the type to a generic Definition.
       const target = { user, signal, namespace: info.namespace, name: info.name, resourceVersion: '' };
-      const pod = (await registry.get(pods, target)).object as Pod; // the resource determines the type
+      const pod = (await registry.get(pods, target)).object as Pod; // The cast is safe, because this reads a pod.
       const { path, query } = locate(exchange, pod);
       const node = pod.spec?.nodeName ?? '';
       if (node === '') throw statusErrors.badRequest(`pod ${info.name} does not have a host assigned`);

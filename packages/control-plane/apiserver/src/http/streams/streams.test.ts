@@ -12,7 +12,7 @@ let server: TestServer;
 const asked: IncomingMessage[] = [];
 /** A fake kubelet. By default it accepts an upgrade, sends `hello` and then echoes. */
 const kubelet = createServer({ cert: serverPair.cert, key: serverPair.key }, (request, response) => {
-  // Without a length, the end of the connection ends the body.
+  // Respond without Content-Length, so that closing the connection marks the end of the body.
   if (request.url === '/unframed')
     request.socket.end(Buffer.concat([Buffer.from('HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n'), much]));
   else response.end(request.url?.startsWith('/containerLogs') === true ? much : 'ok');
@@ -98,7 +98,8 @@ interface Answer {
 }
 
 /**
- * Sends an upgrade request. After a 101, writes `and back` and returns everything up to its echo.
+ * Sends an upgrade request. After a 101 response, writes the text "and back" and returns all data received
+ * until the backend echoes that text.
  */
 function upgrade(path: string, pair: typeof adminPair | null = adminPair, headers: object = {}): Promise<Answer> {
   return new Promise((resolve, reject) => {
@@ -137,7 +138,7 @@ for (const [path, wanted] of [
   ['web/portforward', '/portForward/default/web'],
   ['web/portforward?ports=80,81', '/portForward/default/web?port=80&port=81'],
 ] as const) {
-  test(`tunnels ${path} to the kubelet`, async () => {
+  test(`tunnels an upgrade request for pods/${path} to the kubelet`, async () => {
     const answer = await upgrade(`${pods}/${path}`, adminPair, { 'x-stream-protocol-version': 'v4' });
     assert.deepEqual([answer.code, answer.text, answer.headers['x-chosen']], [101, 'helloand back', 'v4']);
     const request = asked.at(-1);
@@ -186,7 +187,7 @@ async function countSlowly(stream: Readable): Promise<number> {
   return bytes;
 }
 
-test('input that precedes a half-close reaches a slow backend, and the reply comes back', async () => {
+test('a tunnel delivers all input to a slow backend after the client half-closes, and still returns the reply', async () => {
   const headers = { connection: 'Upgrade', upgrade: 'SPDY/3.1' };
   const request = httpsRequest(`${server.url}/api/v1/nodes/n/proxy/count`, { ...tlsOf(adminPair), agent: false, headers });
   const [, socket] = (await once(request.end(), 'upgrade')) as [IncomingMessage, Duplex];

@@ -30,7 +30,7 @@ export class FrameCutter {
     return pieces;
   }
 
-  /** @returns whether the header was complete */
+  /** Reads the payload length from the buffered frame header. Returns false if the header is still incomplete. */
   #beginPayload(): boolean {
     if (this.#headerBytes < 2) return false;
     const second = this.#header.readUInt8(1);

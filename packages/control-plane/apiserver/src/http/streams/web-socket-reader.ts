@@ -14,11 +14,14 @@ export class WebSocketReader {
   readonly #sockets = new WebSocketServer({
     noServer: true,
     perMessageDeflate: false,
-    maxPayload: 4_096, // client messages are ignored
+    maxPayload: 4_096, // A small limit is enough, because client messages are ignored.
     handleProtocols: (protocols) => protocolsKnown.find((protocol) => protocols.has(protocol)) ?? false,
   });
 
-  /** Resolves when all has been sent, or the client has gone. */
+  /**
+   * Accepts the WebSocket and sends the stream over it. Resolves when the stream has been sent or the client
+   * has disconnected.
+   */
   async send(exchange: Exchange, stream: Readable): Promise<void> {
     const socket = await this.#accept(exchange);
     exchange.response.statusCode = 101;
@@ -29,7 +32,8 @@ export class WebSocketReader {
     const message = (bytes: Buffer) => (encoded ? bytes.toString('base64') : bytes);
     try {
       await sent(socket, message(Buffer.alloc(0)));
-      for await (const chunk of stream) await sent(socket, message(chunk as Buffer)); // the stream has no encoding set
+      // The cast is safe, because no encoding is set.
+      for await (const chunk of stream) await sent(socket, message(chunk as Buffer));
       socket.close(1000);
     } catch {
       socket.terminate(); // the abnormal close tells the client that the stream is truncated
@@ -39,7 +43,8 @@ export class WebSocketReader {
   #accept({ upgrade }: Exchange): Promise<WebSocket> {
     return new Promise((resolve, reject) => {
       if (upgrade === undefined || upgrade.socket.destroyed) return reject(new ClientGoneError('the client disconnected'));
-      // `ws` rejects a bad handshake on the socket and closes it, without calling back.
+      // Reject when the socket closes, because `ws` closes it after a bad handshake without calling the
+      // `handleUpgrade` callback.
       upgrade.socket.once('close', () => reject(new ClientGoneError('the client disconnected')));
       upgrade.detach();
       this.#sockets.handleUpgrade(upgrade.request, upgrade.socket, upgrade.head, resolve);
