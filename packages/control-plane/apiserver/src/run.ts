@@ -65,7 +65,7 @@ interface Embedding {
   readonly store?: KeyValueStore;
   readonly tls?: ReloadingTls;
   readonly listen?: ApiServerOptions['listen'];
-  /** Tried before the authenticators of the flags. */
+  /** Additional token authenticators, tried before those that command-line flags configure. */
   readonly tokens?: readonly TokenAuthenticator[];
   onReady?(port: number): void;
 }
@@ -115,9 +115,9 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   });
   warnIgnored(log, unusedAdmissionConfig(admissionConfig, plugins));
   const registry = registryOf(flags, context, { store, staleValues, catalogue, plugins, admissionMetrics: counted });
-  // Outlives the signal, so that requests in flight can finish.
+  // Stops background work. It aborts later than the shutdown signal, so that requests in flight can finish.
   const work = new AbortController();
-  // Every request in flight adds a listener.
+  // Remove the listener limit, because every request in flight adds an abort listener.
   setMaxListeners(0, work.signal, signal);
   const background = { registry, clock, random, log, signal: work.signal };
   const flowControl = openFlowControl(flags, registry, catalogue, clock);
@@ -184,7 +184,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
         ...(flowControl === undefined ? [] : [followFlowConfig(flowControl, background)]),
       ]);
       await aggregation.load();
-      // After custom resources, because policies are type-checked against their schemas.
+      // Start this after CRDs are loaded, because admission policies are type-checked against their schemas.
       await keepPolicyStatuses({ ...background, catalogue });
       complete();
       server.markReady();

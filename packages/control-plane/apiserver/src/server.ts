@@ -46,7 +46,7 @@ export interface ApiServerOptions {
   readonly port: number;
   readonly tls: ReloadingTls;
   readonly store: KeyValueStore;
-  /** Timeouts of the store checks. */
+  /** Timeouts of the store's health check and readiness check. */
   readonly storeCheckMs: { readonly health: number; readonly readiness: number };
   readonly registry: Registry;
   /** The kinds that clients see. */
@@ -59,13 +59,13 @@ export interface ApiServerOptions {
   readonly anonymous: AnonymousAccess;
   readonly frontProxy?: FrontProxyOptions | undefined;
   readonly issuerDocuments?: IssuerDocuments | undefined;
-  /** By `resource/subresource` of the core group, such as `pods/log`. */
+  /** Handlers of the core group's subresources, keyed by `resource/subresource`, such as `pods/log`. */
   readonly handlers: ReadonlyMap<string, SubresourceHandler>;
-  /** Undefined: no audit log. */
+  /** Undefined if audit logging is disabled. */
   readonly audit: Audit | undefined;
-  /** Absent: nothing is traced. */
+  /** Undefined if request tracing is disabled. */
   readonly tracer?: Tracer | undefined;
-  /** Undefined: only the max-in-flight limits apply, and nothing is queued. */
+  /** API Priority and Fairness. If undefined, only the max-in-flight limits apply, and no request is queued. */
   readonly flowControl: FlowControl | undefined;
   readonly readsInFlightMax: number;
   readonly writesInFlightMax: number;
@@ -87,7 +87,7 @@ export interface ApiServer {
   readonly port: number;
   /** Call once the default objects exist and are loaded: `/readyz` succeeds from then on. */
   markReady(): void;
-  /** Fails `/readyz`, and keeps serving. */
+  /** Makes `/readyz` fail while the server continues to serve requests. */
   stopping(): void;
   /** Makes clients resume their watches on new connections, which a load balancer sends to a ready server. */
   shedWatches(): void;
@@ -95,11 +95,12 @@ export interface ApiServer {
   close(): Promise<void>;
 }
 
-/** Serves a registry over HTTPS. */
+/** Starts the HTTPS server that serves the Kubernetes API from `options.registry`. */
 export async function startApiServer(options: ApiServerOptions): Promise<ApiServer> {
   const { clock, random, log, metrics, registry, catalogue, aggregation, authorizer, tokens } = options;
   const startup = new Startup();
-  // With flow control, the sum of the two limits is the number of seats.
+  // With API Priority and Fairness, the max-in-flight limits for reads and writes are not enforced
+  // separately. Their sum is the number of seats.
   const limit = (max: number) => (options.flowControl === undefined ? max : Number.POSITIVE_INFINITY);
   const inFlight = new InFlight(limit(options.readsInFlightMax), limit(options.writesInFlightMax));
   if (options.flowControl !== undefined) flowControlMetrics(metrics, options.flowControl);
@@ -223,7 +224,7 @@ function healthChecks({ store, clock, storeCheckMs }: ApiServerOptions, startup:
   };
 }
 
-/** Review kinds, which are never stored. */
+/** Builds the discovery and OpenAPI entries of the review kinds, such as TokenReview, which are never stored. */
 function reviewKinds(served: typeof reviews): readonly (Discoverable & Documented)[] {
   return served.map((review) => ({
     ...review,

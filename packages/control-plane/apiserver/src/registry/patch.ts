@@ -57,13 +57,17 @@ export function patched(
   const own = { apiVersion: apiVersionOf(definition), kind: definition.kind };
   const result = type === patchTypes.strategic && isRecord(patchedObject) ? { ...patchedObject, ...own } : patchedObject;
   return decodeBody(definition, result, request, (why) => {
-    // Kubernetes shows the patch of a strategic merge in Go's notation, else the patched object.
+    // As in Kubernetes, the error shows a strategic merge patch in Go's notation. For other patch types it
+    // shows the patched object.
     const shown = type === patchTypes.strategic ? goText(request.body) : jsonText(result);
     return statusErrors.invalid({ group: '', kind: '' }, '', [invalid('patch', shown, why)]);
   });
 }
 
-/** Whether the patch may touch managedFields. If not, they are omitted to save a large copy. */
+/**
+ * Whether the patch may read or change managedFields. If not, the object is patched without them, which
+ * avoids a large copy.
+ */
 function touchesManagedFields(type: PatchType, patch: unknown): boolean {
   if (type === patchTypes.json)
     return Array.isArray(patch) && patch.some((operation) => isRecord(operation) && pointsAtManagedFields(operation));

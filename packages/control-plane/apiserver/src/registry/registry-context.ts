@@ -16,9 +16,12 @@ export interface RegistryContext {
   readonly caches: Caches;
   readonly readers: CachedReaders;
   readonly admission: AdmissionChain;
-  /** By storage path. */
+  /**
+   * Hooks that add operations, such as a cluster IP allocation, to a write's transaction. Keyed by the
+   * resource's storage path.
+   */
   readonly hooks: ReadonlyMap<string, WriteHook>;
-  /** Continue tokens below this revision expire, even if the store still has their history. */
+  /** Returns the revision below which continue tokens are rejected as expired, even if the store still has their history. */
   readonly expiredRevision?: (() => Promise<number>) | undefined;
   readonly clock: Clock;
   readonly random: Random;

@@ -13,7 +13,7 @@ for (const [what, kind, before, requested, expected] of [
   ['a namespace', kinds.namespaces, 0, undefined, 'foregroundDeletion'],
   ['a ConfigMap', kinds.configMaps, 0, undefined, 'orphan'],
 ] as const)
-  test(`a second, orphaning delete of ${what} leaves the finalizer ${expected}`, () => {
+  test(`after a Foreground delete, an Orphan delete of ${what} leaves the finalizer ${expected}`, () => {
     const metadata = { name: 'a', deletionTimestamp, deletionGracePeriodSeconds: before, finalizers: ['foregroundDeletion'] };
     const options = { propagationPolicy: 'Orphan', gracePeriodSeconds: requested } as never;
     const object = { apiVersion: 'v1', kind: kind.kind, metadata };

@@ -5,9 +5,9 @@ import type { ListRequest } from '../requests/registry.js';
 export type Freshness = LatestFreshness | { readonly kind: 'exact'; readonly revision: number };
 
 export type LatestFreshness =
-  /** Includes every write acknowledged before the read began. */
+  /** A read that sees every write acknowledged before it began. */
   | { readonly kind: 'consistent' }
-  /** Any cached state, however stale. */
+  /** A read that accepts any state of the watch cache, however old. */
   | { readonly kind: 'any' }
   | { readonly kind: 'notOlderThan'; readonly revision: number };
 
@@ -62,7 +62,10 @@ function listProblems(request: ListRequest): readonly FieldError[] {
   return errors;
 }
 
-/** @throws StatusError Invalid */
+/**
+ * Validates the ListOptions of a watch request.
+ * @throws StatusError Invalid
+ */
 export function checkWatchOptions(request: ListRequest): void {
   const { resourceVersionMatch: match, sendInitialEvents } = request;
   const errors: FieldError[] = [];

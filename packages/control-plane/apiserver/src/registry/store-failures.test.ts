@@ -38,7 +38,7 @@ describe('when the store fails', () => {
         () => client.delete(kinds.configMaps, 'a'),
       ];
       for (const call of calls) {
-        await client.list(kinds.configMaps); // waits for the cache to see the previous call
+        await client.list(kinds.configMaps); // A list waits until the watch cache has seen the previous write.
         failures.fail(lost);
         const before = failures.sent;
         assert.match(

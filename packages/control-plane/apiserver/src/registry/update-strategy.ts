@@ -24,7 +24,10 @@ export interface UpdateStrategy {
 const main: UpdateStrategy = { prepare: prepareForUpdate, check: checkUpdate };
 const status: UpdateStrategy = { prepare: prepareForStatusUpdate, check: checkStatusUpdate };
 
-/** @throws StatusError NotFound if the subresource does not update a part of the object */
+/**
+ * Returns the update strategy of the main resource or of a subresource.
+ * @throws StatusError NotFound if the subresource does not update a part of the object
+ */
 export function updateStrategy(definition: Definition, subresource: string | undefined): UpdateStrategy {
   if (subresource === undefined) return main;
   const found = definition.subresources.find(({ name }) => name === subresource);

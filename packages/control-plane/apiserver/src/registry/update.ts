@@ -37,7 +37,7 @@ export async function updateObject(
   dropDuplicateOwners(sent, request.notes, 'request');
   const update = async () => {
     const written = await writeLoop(context, definition, request, options.dryRun, (old) => {
-      const draft = cloneJson(sent) as Draft<KubernetesObject>; // a copy has the type of its original
+      const draft = cloneJson(sent) as Draft<KubernetesObject>; // The cast is safe, because cloning preserves the type.
       return updateStep(context, definition, request, draft, old, { subresource: subresource ?? '' });
     });
     return answer(200, written);
@@ -48,23 +48,23 @@ export async function updateObject(
     const creates = definition.allowCreateOnUpdate && subresource === undefined && isMissing(error, definition, request.name);
     if (!creates) throw error;
   }
-  // A UID in the request refers to the deleted object, so the update must not recreate it.
+  // The object does not exist. If the request has a UID, it refers to a deleted object, so fail instead of recreating it.
   checkUid(context, definition, request, sent, '');
   await request.mayCreate?.();
   try {
     return await createObject(context, definition, { ...request, body: sent });
   } catch (error) {
     if (!hasReason(error, 'AlreadyExists')) throw error;
-    return update(); // lost a race with another create
+    return update(); // Another request created the object first, so update it.
   }
 }
 
 /**
- * Runs one update attempt (preconditions, defaulting, admission, validation) and decides whether to
- * write, remove or keep the object.
- * @param request `admitted` skips admission, which the caller has already run for another kind
- * @param draft mutated by this attempt; has the final managedFields if `owners` is `decided`,
- *   otherwise those that the client sent
+ * Runs one update attempt (preconditions, defaulting, admission, validation) and decides whether to write,
+ * remove or keep the object.
+ * @param request `admitted` skips admission, because the caller has already run it, as for a Scale
+ * @param draft the new object, which this function mutates; has the final managedFields if `owners` is
+ * `decided`, otherwise those that the client sent
  * @throws StatusError Conflict if the resourceVersion or UID differs; Invalid; Forbidden
  */
 export async function updateStep(
@@ -101,7 +101,7 @@ export async function updateStep(
   if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft, old);
   if (request.subresource === undefined) warnOfObject(definition, request, draft, old);
   if (request.admitted !== true) await context.admission.validate(admitted);
-  const object = draft as KubernetesObject; // validated above
+  const object = draft as KubernetesObject; // The cast is safe, because the draft was validated above.
   if (isReadyForRemoval(object)) return { remove: object, companion: removal(context, definition, old) };
   const needsOwners = owners === 'decided';
   if (companion !== undefined && companion.operations.length > 0) return { write: object, companion, needsOwners };
@@ -112,7 +112,10 @@ export function removal(context: RegistryContext, definition: Definition, object
   return context.hooks.get(definition.storagePath)?.delete(object) ?? { compare: [], operations: [] };
 }
 
-/** @param storedUid empty if the object does not exist */
+/**
+ * Throws Conflict if the request's object has a UID that differs from the stored one.
+ * @param storedUid empty if the object does not exist
+ */
 function checkUid(
   { keys }: RegistryContext,
   definition: Definition,
@@ -128,7 +131,10 @@ function checkUid(
   throw statusErrors.conflict(resourceOf(definition), name, error);
 }
 
-/** An unconditional update gets the stored resourceVersion, which validating admission then sees. */
+/**
+ * Checks an update's resourceVersion against the stored one. An unconditional update is given the stored
+ * resourceVersion, so that validating admission sees it.
+ */
 function checkVersion(definition: Definition, draft: Draft<KubernetesObject>, old: KubernetesObject): void {
   const { resourceVersion = '' } = draft.metadata ?? {};
   const name = old.metadata.name ?? '';

@@ -38,7 +38,7 @@ describe('events', () => {
       ['of-two'],
     );
     assert.deepEqual(seen(await take(await client.watch(kinds.events, { fieldSelector }), 1)), ['ADDED of-two']);
-    const definition = kinds.events as unknown as Definition; // the cast widens the kind's type
+    const definition = kinds.events as unknown as Definition; // The cast only widens the type to a generic Definition.
     assert.equal(client.registry.cacheCounts(definition), undefined);
     assert.equal(client.registry.objectCount(definition), 0, 'not counted yet');
     await new Promise(setImmediate);
@@ -209,7 +209,7 @@ describe('verbs', () => {
     assert.deepEqual([afterSpec.spec.replicas, afterSpec.status.replicas, afterSpec.metadata.generation], [3, 2, 2]);
   });
 
-  test('scale reads and writes replicas', async () => {
+  test('the scale subresource reads and updates the replica count', async () => {
     await client.create(kinds.deployments, deployment('scaled'));
     const scale = await client.get(kinds.deployments, 'scaled', { subresource: 'scale' });
     assert.deepEqual(
@@ -231,7 +231,7 @@ describe('verbs', () => {
     );
   });
 
-  test('dryRun does everything but the write', async () => {
+  test('a dry run processes the request but stores nothing', async () => {
     const options = { options: { ...writeOptions, dryRun: true } };
     const created = await client.create(kinds.pods, pod('dry'), options);
     assert.equal(created.spec.restartPolicy, 'Always');

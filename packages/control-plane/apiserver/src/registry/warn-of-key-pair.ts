@@ -2,8 +2,8 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import type { Draft, Secret } from '@flotilla/api';
 
 /**
- * Returns Go's error for an unusable key pair in a TLS Secret as a warning. The Secret is still
- * stored.
+ * Returns a warning, worded like Go's error, if a TLS Secret's certificate and key are not a usable pair. The
+ * Secret is still stored.
  */
 export function warnOfKeyPair({ type, data = {} }: Draft<Secret>): string[] {
   if (type !== 'kubernetes.io/tls') return [];
@@ -64,7 +64,7 @@ function certificateOf({ text }: Block): X509Certificate | undefined {
   try {
     return new X509Certificate(text);
   } catch {
-    // Not a certificate.
+    // The PEM block cannot be parsed as a certificate.
     return undefined;
   }
 }
@@ -73,7 +73,7 @@ function keyOf({ text }: Block): KeyObject | undefined {
   try {
     return createPrivateKey(text);
   } catch {
-    // Not a private key.
+    // The PEM block cannot be parsed as a private key.
     return undefined;
   }
 }

@@ -4,8 +4,8 @@ import type { RequestContext } from '../requests/registry.js';
 import { warnOfKeyPair } from './warn-of-key-pair.js';
 
 /**
- * Adds the kind's warnings to the response, plus the TLS key pair check, which needs crypto that
- * kind definitions lack.
+ * Adds warnings about the object to the response. The key pair of a TLS Secret is checked here, because kind
+ * definitions cannot use `node:crypto`.
  * @param old the previous object in an update of the main resource
  */
 export function warnOfObject(

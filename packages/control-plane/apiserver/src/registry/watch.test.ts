@@ -120,7 +120,7 @@ for (const [way, open] of Registries.configurations)
       await registries.store.deleteRange({ key: Buffer.from('/registry/configmaps/default/garbage') });
     });
 
-    test('ends when the client leaves', async () => {
+    test('ends when the client disconnects', async () => {
       const leave = new AbortController();
       const watch = await client.watch(kinds.configMaps, { resourceVersion: '0', signal: leave.signal });
       const reading = take(watch, Number.POSITIVE_INFINITY);
@@ -169,7 +169,7 @@ describe('watch and the store’s history', () => {
       await registries.close();
     });
 
-  test('a compacted store watch ends client watches with 410 and refills the cache', async () => {
+  test("if compaction cancels the watch cache's store watch, client watches end with 410 and the cache is refilled", async () => {
     const broken = breakableWatches();
     const registries = new Registries(1, undefined, broken.wrap);
     const client = registries.at();

@@ -45,7 +45,7 @@ async function startWatch(context: RegistryContext, definition: Definition, requ
   if (!(view instanceof RemoteView)) return watchWith(context, definition, view, request);
   const { prepare } = selectionOf(definition, view, '', request);
   if (prepare === undefined) return new ConvertedWatch(await watchWith(context, definition, asStored, request), view);
-  // The field selector can only be evaluated after conversion.
+  // The field selector needs the output of the conversion webhook, so watch without it and filter the converted events.
   const { matches } = selectorsOf(definition, { ...request, labelSelector: '' });
   const stored = await watchWith(context, definition, asStored, { ...request, fieldSelector: '' });
   return new ConvertedWatch(stored, view, matches);

@@ -8,11 +8,14 @@ import type { EncodedObject } from '../storage/watch-event.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { writeWithinLimit } from './size-limit.js';
 
-/** The outcome that one attempt requests for the current object. */
+/** What `writeLoop` should do with the stored object: replace it, remove it or keep it unchanged. */
 export type Step =
-  /** `needsOwners`: fail rather than drop managedFields from an object that is too large. */
+  /**
+   * Replaces the object with `write`. If `needsOwners` is true, an object that is too large for the store
+   * fails instead of being stored without managedFields.
+   */
   | { readonly write: KubernetesObject; readonly companion?: Companion; readonly needsOwners?: boolean }
-  /** `remove` is the object's final state, as returned to the client. */
+  /** Removes the object. `remove` is its final state, which is returned to the client. */
   | { readonly remove: KubernetesObject; readonly companion?: Companion }
   | { readonly keep: true };
 
@@ -73,7 +76,10 @@ export async function writeLoop(
   throw statusErrors.serverTimeout(resourceOf(definition), 'update', 1);
 }
 
-/** A result that is valid only if the store still has the revision that the attempt saw. */
+/**
+ * A result, such as an error or a no-op, that was computed from a cached object. It is valid only if the
+ * store still has that object's revision.
+ */
 interface Undecided {
   readonly decided: () => WriteOutcome;
 }
@@ -135,7 +141,10 @@ function isOutdated({ group, version, storageVersion }: Definition, current: Sto
   return current.object.apiVersion !== `${group}/${storageVersion}` || (version === storageVersion && shown !== current);
 }
 
-/** A cache that is still filling is empty, so a write reads the store instead of waiting for it. */
+/**
+ * Looks the object up in the watch cache. A cache that is still filling finds nothing, so the write reads the
+ * store instead of waiting.
+ */
 function fromCache({ caches }: RegistryContext, definition: Definition, key: string): StoredObject | undefined {
   return caches.existing(definition)?.current.objects.get(key);
 }

@@ -6,7 +6,7 @@ import { decodeBody } from './decode-body.js';
 test('a field of a disabled feature causes a warning, never an error', () => {
   for (const fieldValidation of ['Strict', 'Warn', 'Ignore'] as const) {
     const warnings: string[] = [];
-    const notes = { warn: (text: string) => warnings.push(text) } as never; // only warn() is called
+    const notes = { warn: (text: string) => warnings.push(text) } as never; // The cast is safe, because only warn() is called.
     decodeBody(
       kinds.pods,
       { spec: { containers: [{ lifecycle: { stopSignal: 'SIGUSR1' } }] } },

@@ -38,7 +38,8 @@ export function decodeBody(
   for (const warning of decoded.disabledFields ?? []) notes?.warn(warning);
   if (fieldValidation === 'Ignore') return decoded.object;
   const all = [...bodyProblems, ...decoded.warnings];
-  // Kubernetes decodes a built-in kind in one pass. A custom resource is pruned afterwards, so its duplicates come first.
+  // Order the problems as Kubernetes does: by position in the body for a built-in kind, and duplicate fields
+  // first for a custom resource, whose unknown fields are pruned after parsing.
   const found = bodyFields === undefined || definition.schema !== undefined ? all : inBodyOrder(all, bodyFields);
   if (fieldValidation === 'Strict' && found.length > 0) {
     const why = `strict decoding error: ${found.join(', ')}`;

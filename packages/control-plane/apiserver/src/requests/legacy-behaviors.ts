@@ -6,7 +6,7 @@ import type { CachedReader } from './registry.js';
  * until its owner opts in to the strict one; a new cluster never has it.
  */
 export interface LegacyBehavior {
-  /** Part of an annotation and of a store key, so it never changes. */
+  /** The behavior's identifier. It must never change, because it is part of an annotation and of a store key. */
   readonly name: string;
   /** Describes the behavior that stays allowed, for warnings. */
   readonly effect: string;
@@ -58,7 +58,10 @@ export const coarseClaimStatus: LegacyBehavior = {
     'access to resourceclaims/status is enough to allocate a claim or report its devices, without resourceclaims/binding or resourceclaims/driver',
 };
 
-/** To make a behavior stricter, list it here and in "Stricter defaults" of docs/backup.md. */
+/**
+ * All lenient behaviors that an upgraded cluster can keep. When you make a default stricter, add the old
+ * behavior here and to "Stricter defaults" in docs/backup.md.
+ */
 export const legacyBehaviors: readonly LegacyBehavior[] = [
   execWithGet,
   looseDateTimes,
@@ -71,7 +74,10 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   coarseClaimStatus,
 ];
 
-/** The Namespace whose annotations list the behaviors that a cluster keeps. It cannot be deleted. */
+/**
+ * The Namespace whose annotations list the legacy behaviors that are enabled in a cluster. This Namespace
+ * cannot be deleted.
+ */
 export const legacyNamespace = 'kube-system';
 
 export function legacyAnnotation({ name }: LegacyBehavior): string {
@@ -82,9 +88,9 @@ interface NamespaceSource {
   cached(definition: Definition): CachedReader | Promise<CachedReader>;
 }
 
-/** Whether the cluster keeps the behavior now. Only the annotation value `true` keeps it. */
+/** Whether the legacy behavior is enabled, which requires its annotation on the kube-system Namespace to be `true`. */
 export async function keepsLegacy(registry: NamespaceSource, behavior: LegacyBehavior): Promise<boolean> {
-  // The cast widens the kind's type.
+  // The cast only widens the type to a generic Definition.
   const namespaces = await registry.cached(kinds.namespaces as unknown as Definition);
   return namespaces.get('', legacyNamespace)?.metadata.annotations?.[legacyAnnotation(behavior)] === 'true';
 }

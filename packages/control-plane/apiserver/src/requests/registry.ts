@@ -29,11 +29,11 @@ export interface RequestNotes {
   uidFor?(object: Draft<KubernetesObject>): string | undefined;
 }
 
-/** One object, or the collection when there is no name. */
+/** The target of a request: one object, or the collection if the request has no name. */
 export interface Target extends RequestContext {
   /** Absent for a cluster-scoped resource, or for a list or watch across all namespaces. */
   readonly namespace?: string | undefined;
-  /** `status`, `scale`, `binding`, `eviction`, `finalize`; absent: the object itself. */
+  /** The subresource, such as `status`, `scale`, `binding`, `eviction` or `finalize`. Absent for the main resource. */
   readonly subresource?: string | undefined;
 }
 
@@ -50,8 +50,8 @@ export interface WriteOptions {
   readonly fieldValidation: FieldValidation;
   readonly fieldManager: string;
   /**
-   * The values that the client set explicitly, which webhooks and policies see. If absent, they see
-   * `fieldValidation` and `fieldManager` above.
+   * The options that the client set explicitly, which admission webhooks and policies see. If absent, they
+   * see the effective `fieldValidation` and `fieldManager`.
    */
   readonly stated?: { readonly fieldValidation?: FieldValidation; readonly fieldManager?: string };
 }
@@ -94,7 +94,7 @@ export interface ListRequest extends Target {
   readonly resourceVersion: string;
   /** `Exact`, `NotOlderThan` or empty; anything else is rejected. */
   readonly resourceVersionMatch: string;
-  /** 0: no limit. */
+  /** The maximum number of objects per page, or 0 for no limit. */
   readonly limit: number;
   /** The token of the previous page; empty on the first. */
   readonly continue: string;
@@ -142,12 +142,12 @@ export interface DeleteRequest extends NamedTarget {
  * such as a token.
  */
 export interface ConnectRequest extends NamedTarget {
-  /** By default CONNECT. */
+  /** The operation that admission sees. Defaults to CONNECT. */
   readonly operation?: 'CONNECT' | 'CREATE';
   /** The kind of `options`, such as PodExecOptions. */
   readonly kind: GroupVersionKind;
   readonly options: KubernetesObject;
-  /** The query parameters of a CREATE. */
+  /** The request's CreateOptions, if `operation` is CREATE. */
   readonly writeOptions?: WriteOptions;
   /** Completes and validates the object, between mutating and validating admission. */
   prepare?(object: Draft<KubernetesObject>): Promise<void>;
@@ -209,20 +209,20 @@ export interface Registry {
   cached(definition: Definition): CachedReader | Promise<CachedReader>;
   /** The number of objects in the resource's cache; 0 if it has no cache yet. */
   objectCount(definition: Definition): number;
-  /** Undefined if the resource has no cache yet. */
+  /** Returns the counters of the resource's watch cache, or undefined if it has no cache yet. */
   cacheCounts(definition: Definition): CacheCounts | undefined;
   close(): Promise<void>;
 }
 
 /** A watch cache's counters since its creation. */
 export interface CacheCounts {
-  /** Lists from the store: the initial one, and one for each relist. */
+  /** How often the watch cache was filled from the store: once initially, and once per relist. */
   readonly initializations: number;
   /** Events received from the store. */
   readonly received: number;
   /** Watches that were terminated because their client was too slow. */
   readonly terminated: number;
-  /** The maximum number of events in the history window. */
+  /** The maximum number of events in the watch cache's history. */
   readonly capacity: number;
 }
 

@@ -20,7 +20,7 @@ test('a range allocates every address except the first and last', () => {
   for (const [address, inside] of cases) assert.equal(range.contains(address), inside, address);
 });
 
-test('reserves a static band at the start of the range', () => {
+test('reserves the first addresses of a Service CIDR for static allocation, depending on its size', () => {
   const cases = [
     ['10.96.0.0/16', 256],
     ['10.96.0.0/24', 16],

@@ -5,7 +5,7 @@ export class AddressRange {
   readonly #range: Ipv4Range;
   readonly cidr: string;
 
-  /** @param cidr `10.96.0.0/16` */
+  /** @param cidr the range in CIDR notation, such as `10.96.0.0/16` */
   constructor(cidr: string) {
     this.cidr = cidr;
     this.#range = ipv4Range(cidr);
@@ -17,7 +17,7 @@ export class AddressRange {
     return this.#range.size - 2;
   }
 
-  /** @param index in [0, size) */
+  /** Returns the allocatable address at `index`, which must be in [0, size). */
   at(index: number): string {
     return addressAt(this.#range, index + 1);
   }

@@ -23,7 +23,7 @@ export class Allocator {
     this.#random = random;
   }
 
-  /** Returns the name's current owner, or undefined if it is free. */
+  /** Returns the owner of a cluster IP or node port, or undefined if it is free. */
   async owner(name: string): Promise<string | undefined> {
     const { kvs } = await throughStore(this.#store.range({ key: this.#key(name) }));
     const kv = kvs[0];
@@ -31,8 +31,8 @@ export class Allocator {
   }
 
   /**
-   * Picks a free name, preferring `at(from) … at(size - 1)`. Does not reserve it.
-   * @param except names that the caller has already picked
+   * Picks a free cluster IP or node port without reserving it, preferring `at(from) … at(size - 1)`.
+   * @param except values that the caller has already picked
    * @returns undefined if the range is full
    */
   async choose(

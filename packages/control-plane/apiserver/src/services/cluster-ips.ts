@@ -36,7 +36,7 @@ export class ClusterIps {
     spec.clusterIP ||= spec.clusterIPs?.[0];
     checkFamilies(service, old);
     const wanted = spec.clusterIP ?? '';
-    // Validation rejects a change of the cluster IP, so only a first one is checked here.
+    // Check a requested cluster IP only if the Service had none, because validation rejects changing it.
     if (wanted !== '' && wanted !== 'None' && addressOf(old).length === 0) await this.#check(service, wanted);
     const address = wanted || (await this.#free());
     spec.clusterIP = address;

@@ -13,7 +13,7 @@ import type { Allocator } from './allocator.js';
 export interface NodePortRange {
   readonly from: number;
   readonly to: number;
-  /** Allocated first, such as the ports that Docker publishes. */
+  /** The node ports to allocate first, such as those that Docker publishes on the host. */
   readonly preferred?: { readonly from: number; readonly to: number };
 }
 
@@ -92,7 +92,7 @@ export class NodePorts {
     if (this.#preferred !== undefined) {
       const { from, to } = this.#preferred;
       const count = to - from + 1;
-      // The lower half is used last, because manifests tend to request those ports.
+      // Allocate from the upper half of the preferred range first, because manifests tend to request ports in the lower half.
       const preferred = await this.#taken.choose(count, Math.floor(count / 2), (index) => String(from + index), chosen);
       if (preferred !== undefined) return preferred;
     }
@@ -128,7 +128,7 @@ function portsOf(service: Draft<Service> | Service | undefined): string[] {
   // Validation rejects node ports on other Service types, so none are allocated.
   if (type !== 'NodePort' && type !== 'LoadBalancer') return [];
   const numbers = [...ports.map(({ nodePort = 0 }) => nodePort), healthCheckNodePort].filter((port) => port !== 0);
-  // One number may serve several protocols of one Service.
+  // Remove duplicates, because a Service may use one node port for several protocols.
   return [...new Set(numbers.map(String))];
 }
 

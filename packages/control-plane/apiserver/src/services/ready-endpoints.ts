@@ -7,7 +7,7 @@ export interface Endpoint {
   readonly targetRef?: ObjectReference | undefined;
 }
 
-const definition = kinds.endpointSlices as unknown as Definition; // the cast widens the kind's type
+const definition = kinds.endpointSlices as unknown as Definition; // The cast only widens the type to a generic Definition.
 
 /** Returns a Service's ready endpoints for a named port; undefined if it has no EndpointSlices. */
 export async function readyEndpoints(
@@ -20,7 +20,7 @@ export async function readyEndpoints(
   const found: Endpoint[] = [];
   let any = false;
   for (const object of slices.list(namespace)) {
-    const slice = object as unknown as EndpointSlice; // the resource determines the type
+    const slice = object as unknown as EndpointSlice; // The cast is safe, because the cache holds only EndpointSlices.
     if (slice.metadata?.labels?.['kubernetes.io/service-name'] !== service) continue;
     any = true;
     const port = slice.ports?.find((item) => (item.name ?? '') === portName)?.port;
@@ -33,16 +33,18 @@ export async function readyEndpoints(
   return any ? found : undefined;
 }
 
-/** Returns the endpoints whose `targetRef` names a pod of the namespace that has their address. */
+/** Returns the endpoints whose `targetRef` names a pod in the namespace and whose address is an IP of that pod. */
 export async function endpointsOfPods(
   registry: Registry,
   namespace: string,
   endpoints: readonly Endpoint[],
 ): Promise<readonly Endpoint[]> {
-  const pods = await registry.cached(kinds.pods as unknown as Definition); // the cast widens the kind's type
+  // The cast only widens the type to a generic Definition.
+  const pods = await registry.cached(kinds.pods as unknown as Definition);
   return endpoints.filter(({ address, targetRef }) => {
     if (targetRef?.namespace !== namespace) return false;
-    const pod = pods.get(namespace, targetRef.name ?? '') as Pod | undefined; // the resource determines the type
+    // The cast is safe, because the cache holds only pods.
+    const pod = pods.get(namespace, targetRef.name ?? '') as Pod | undefined;
     return pod?.status?.podIPs?.some(({ ip }) => ip === address) === true;
   });
 }

@@ -14,11 +14,11 @@ export interface ServiceHookOptions {
   readonly random: Random;
   readonly clusterIpRange: string;
   /**
-   * Lists the ServiceCIDRs, whose IPv4 ranges are used once `clusterIpRange` is full, or on
-   * request.
+   * Lists the ServiceCIDRs. Their IPv4 ranges are used once `clusterIpRange` is full, or if a Service
+   * requests an address in them.
    */
   serviceCidrs(): Promise<readonly ServiceCIDR[]>;
-  /** Inclusive at both ends. */
+  /** The range from which node ports are allocated, inclusive at both ends. */
   readonly nodePorts: NodePortRange;
 }
 

@@ -66,7 +66,7 @@ describe('Service cluster IPs and node ports', () => {
     const metadata = { name: 'more', finalizers: ['example.com/keep'] };
     const spec = { cidrs: ['10.98.0.0/28', 'fd00::/112'] };
     await client.create(kinds.serviceCidrs, { apiVersion: 'networking.k8s.io/v1', kind: 'ServiceCIDR', metadata, spec });
-    await client.list(kinds.serviceCidrs); // a list waits for the watch cache
+    await client.list(kinds.serviceCidrs); // A list waits until the watch cache has the new ServiceCIDR.
     assert.equal((await create()).spec.clusterIP, '10.98.0.9');
     await client.delete(kinds.services, 'added');
     await client.delete(kinds.serviceCidrs, 'more');
@@ -221,7 +221,7 @@ describe('Service cluster IPs and node ports', () => {
     );
   });
 
-  test('releases the stored node port when the update that removes the Service also changes it', async () => {
+  test('releases the node port when one update removes the last finalizer and changes the type to ClusterIP', async () => {
     const before = await taken();
     const metadata = { name: 'last', finalizers: ['example.com/keep'] };
     await client.create(kinds.services, { ...service('last', { type: 'NodePort' }), metadata });

@@ -9,8 +9,9 @@ export interface SessionOptions {
   readonly authorizer: Authorizer;
   readonly registry: Registry;
   /**
-   * The feature gate AuthorizePodWebsocketUpgradeCreatePermission. If unset, the cluster's
-   * `execWithGet` legacy behavior decides.
+   * Whether exec, attach and port-forward require the `create` verb (feature gate
+   * AuthorizePodWebsocketUpgradeCreatePermission). If undefined, they do unless the cluster keeps the
+   * `exec-with-get` legacy behavior.
    */
   readonly sessionsNeedCreate: boolean | undefined;
   readonly log: Logger;
@@ -47,7 +48,7 @@ export async function authorizeSession(exchange: Exchange, options: SessionOptio
     exchange.audit?.decided(decision);
     throw notAllowedError(attributes, decision);
   }
-  // Few WebSocket clients show warnings, so the log and the audit log name the user too.
+  // Few WebSocket clients show warnings, so also record the use of this legacy behavior in the server log and the audit log.
   const warning = legacyWarning(execWithGet);
   exchange.warn(warning);
   exchange.annotate(legacyAnnotation(execWithGet), 'true');

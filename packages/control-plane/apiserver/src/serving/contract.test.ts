@@ -17,10 +17,10 @@ interface Operation {
   readonly action: string;
 }
 
-/** One resource of one version, with all its paths. */
+/** One resource in one API version, with all its documented operations. */
 interface Walk {
   readonly apiVersion: string;
-  /** `group/plural` */
+  /** Identifies the resource as `group/plural`. */
   readonly id: string;
   readonly namespaced: boolean;
   readonly operations: readonly Operation[];
@@ -29,7 +29,7 @@ interface Walk {
 const server = await TestServer.start();
 after(() => server.close());
 
-/** The deprecated `/watch/` paths; `reads` has the non-resource paths. */
+/** The documented paths to test: deprecated `/watch/` paths in `watches`, and non-resource paths in `reads`. */
 const watches: string[] = [];
 const reads: string[] = [];
 const walks = await readWalks();
@@ -143,7 +143,7 @@ describe('every endpoint of the OpenAPI documents', () => {
       const paths = new Map<string, Set<string>>();
       for (const { path, method } of walk.operations) paths.set(path, (paths.get(path) ?? new Set()).add(method));
       for (const [path, methods] of paths) {
-        if (/\/proxy(\/|$)/.test(path)) continue; // proxies forward every method
+        if (/\/proxy(\/|$)/.test(path)) continue; // Skip proxy subresources, which accept every method.
         const url = path.replace('{namespace}', namespace).replace('{name}', 'walked').replace('{path}', 'x');
         for (const method of ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']) {
           if (methods.has(method)) continue;
@@ -165,7 +165,7 @@ function callInLife(walk: Walk, { path, method, action }: Operation, url: string
   if (action === 'post') return server.call(url, { method, body: bodyToPost(walk, subresource, name) });
   if (action === 'put') return putBack(url);
   if (action === 'patch') return server.call(url, { method, headers: merge, body: { metadata: { labels: { walked: 'yes' } } } });
-  // Some kinds have built-in objects that cannot be deleted.
+  // Limit deletecollection to the test's object, because some kinds have built-in objects that cannot be deleted.
   return server.call(action === 'deletecollection' ? `${url}?fieldSelector=metadata.name=${name}` : url, { method });
 }
 

@@ -32,7 +32,7 @@ test('an invalid timeout parameter gets 400, except on a watch', async () => {
   assert.equal((await server.call(`${maps}?watch=1&timeoutSeconds=1&timeout=soon`)).code, 200);
 });
 
-test('a stalled HTTP/2 body gets 504 at the timeout parameter, and frees its seat', async (t) => {
+test('a stalled HTTP/2 request body gets 504 when the timeout parameter expires, and frees its flow control seat', async (t) => {
   const [headers] = await once(stall(t, server, `${maps}?timeout=50ms`), 'response');
   assert.equal(headers[':status'], 504);
   assert.match((await server.call('/metrics')).text, /^apiserver_current_inflight_requests\{request_kind="mutating"\} 0$/m);
@@ -46,7 +46,7 @@ test('a stalled HTTP/1.1 body gets 504, and its connection is closed', async () 
   await once(response.resume().socket, 'close');
 });
 
-test('--request-timeout bounds a stalled body despite a longer parameter, and through a proxy', async (t) => {
+test('--request-timeout ends a request with a stalled body, even if it has a longer timeout parameter or goes to the node proxy', async (t) => {
   const short = await TestServer.start('--request-timeout=2s');
   t.after(() => short.close());
   const backend = createServer((request) => request.resume());

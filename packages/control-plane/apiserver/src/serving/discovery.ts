@@ -159,7 +159,8 @@ function storageVersionHash({ group, version, kind }: GroupVersionKind): string 
 
 function aggregatedResource(resource: Discoverable): object {
   const { kind, plural, singular, shortNames, categories, namespaced, verbs } = resource;
-  // Empty means the enclosing group version. Kubernetes spells it out only for custom resources.
+  // An empty group and version in `responseKind` mean those of the enclosing discovery entry. Kubernetes
+  // fills them in only for custom resources.
   const own = resource.isCustom === true ? { group: resource.group, version: resource.version } : { group: '', version: '' };
   return {
     resource: plural,

@@ -26,7 +26,7 @@ test('discovery lists the served groups, versions and resources', async () => {
   const pods = core.json.resources.find((resource: Loose) => resource.name === 'pods');
   assert.deepEqual([pods.kind, pods.namespaced, pods.shortNames, pods.categories], ['Pod', true, ['po'], ['all']]);
   assert.equal(core.json.apiVersion, undefined, 'as in Kubernetes, of this one list');
-  // The hashes that kube-apiserver publishes.
+  // The expected storageVersionHash values are those that kube-apiserver publishes.
   for (const [path, name, hash] of [
     ['/api/v1', 'configmaps', 'qFsyl6wFWjQ='],
     ['/api/v1', 'pods/status', undefined],

@@ -58,14 +58,14 @@ async function ask(session: ClientHttp2Session, method: string, path: string, { 
 async function answerOf(stream: ClientHttp2Stream): Promise<Answer> {
   const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders & { readonly ':status'?: number }];
   const pieces: Buffer[] = [];
-  // An async iterator would wait for the request side of the stream to end too.
+  // Use event listeners, because an async iterator would also wait for the request side of the stream to end.
   stream.on('data', (piece: Buffer) => pieces.push(piece));
   await once(stream, 'end');
   return { code: headers[':status'], headers, body: Buffer.concat(pieces) };
 }
 
 function jsonOf({ body }: Answer) {
-  return JSON.parse(body.toString()) as Record<string, never>; // the shape depends on the test
+  return JSON.parse(body.toString()) as Record<string, never>; // Loosely typed, because each test reads different fields.
 }
 
 async function watch(session: ClientHttp2Session, query = ''): Promise<{ stream: ClientHttp2Stream; next(): Promise<string> }> {
@@ -87,7 +87,7 @@ async function watch(session: ClientHttp2Session, query = ''): Promise<{ stream:
   };
 }
 
-test('unknown paths and methods are authenticated before they get 404 or 405, except non-HTTP methods', async () => {
+test('a request with an unknown path or method is authenticated before it gets 404 or 405, unless its method is not an HTTP method', async () => {
   const codes = async (pair: KeyPair | null) => {
     const found = [];
     for (const [method, path] of [
@@ -170,7 +170,7 @@ test('large responses arrive complete, for a slow reader and with gzip', async (
 test('the connection survives an oversized body, an aborted body and oversized headers', async () => {
   const session = await open();
   const large = session.request({ ':method': 'POST', ':path': maps, 'content-type': 'application/json' });
-  large.on('error', () => {}); // data written after the rejection causes an error
+  large.on('error', () => {}); // Ignore the error from writing after the server has rejected the body.
   large.write(Buffer.alloc(bodyBytesMax + 1, ' '));
   const refused = await answerOf(large);
   assert.deepEqual([refused.code, jsonOf(refused)['reason']], [413, 'RequestEntityTooLarge']);
@@ -263,7 +263,7 @@ test('proxies a body without Content-Length to a node', async () => {
   });
   node.listen(0, '127.22.7.4');
   await once(node, 'listening');
-  const { port } = node.address() as AddressInfo; // always an AddressInfo for TCP
+  const { port } = node.address() as AddressInfo; // The cast is safe, because this is a TCP server.
   const body = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'h2' } };
   assert.equal((await ask(session, 'POST', '/api/v1/nodes', { body })).code, 201);
   const status = { addresses: [{ type: 'InternalIP', address: '127.22.7.4' }] };
@@ -322,7 +322,7 @@ test('resets the stream of an aborted response, and closes the connection if the
   });
   front.listen(0, '127.22.7.5');
   await once(front, 'listening');
-  const { port } = front.address() as AddressInfo; // always an AddressInfo for TCP
+  const { port } = front.address() as AddressInfo; // The cast is safe, because this is a TCP server.
   const relay = createTcpServer((near) => {
     const far = connectTcp(port, '127.22.7.5');
     near.on('error', () => {}).pipe(far);
@@ -333,7 +333,8 @@ test('resets the stream of an aborted response, and closes the connection if the
   await once(relay, 'listening');
   const settings = { initialWindowSize: 2 ** 30 };
   const at = (to: number) => `https://127.22.7.5:${to}`;
-  const session = connect(at((relay.address() as AddressInfo).port), { rejectUnauthorized: false, settings }); // always an AddressInfo for TCP
+  // The cast is safe for a TCP server.
+  const session = connect(at((relay.address() as AddressInfo).port), { rejectUnauthorized: false, settings });
   session.on('error', () => {});
   await once(session, 'remoteSettings');
   session.setLocalWindowSize(2 ** 30);
@@ -372,7 +373,7 @@ test('closes an idle connection only when it has no open streams', async () => {
   );
   front.listen(0, '127.22.7.5');
   await once(front, 'listening');
-  const { port } = front.address() as AddressInfo; // always an AddressInfo for TCP
+  const { port } = front.address() as AddressInfo; // The cast is safe, because this is a TCP server.
   const session = connect(`https://127.22.7.5:${port}`, { rejectUnauthorized: false });
   const closed = once(session, 'close');
   const stream = session.request({ ':path': '/silent' });

@@ -22,7 +22,7 @@ test('limits reads and writes in flight separately, and frees a slot when a requ
   assert.deepEqual([inFlight.reads, inFlight.writes], [2, 1]);
 });
 
-test('watches and log streams are long-running', () => {
+test('classifies watches and log streams as long-running requests, but not a plain get', () => {
   assert.equal(isLongRunning(get), false);
   assert.equal(isLongRunning(info('GET', '/api/v1/pods', 'watch=1')), true);
   assert.equal(isLongRunning(info('GET', '/api/v1/namespaces/a/pods/b/log')), true);

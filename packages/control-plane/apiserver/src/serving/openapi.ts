@@ -8,7 +8,10 @@ import { jsonType, parseAccept } from '../http/negotiation.js';
 import { respondText, sendBytes } from '../http/respond.js';
 import { versionInfo } from '../version.js';
 
-/** The protobuf response's Content-Type. Clients request a form with `@` but cannot parse it. */
+/**
+ * The Content-Type of the OpenAPI v2 protobuf response. Clients send a variant with `@` in their Accept
+ * header, but cannot parse that variant as a Content-Type.
+ */
 const protobufType = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
 
 interface Document {
@@ -81,14 +84,14 @@ export class OpenApi {
   }
 
   /**
-   * Shared model names derive from the built-in kinds only, so CRDs in other group versions do not
-   * affect the document.
+   * Returns the OpenAPI v3 document of a group version. Shared model names derive only from the built-in
+   * kinds, so CRDs in other group versions do not affect it.
    */
   #v3(groupVersion: GroupVersion): Promise<Document> {
     const definitions = this.#definitions;
     const own = definitions.filter(({ group, version }) => group === groupVersion.group && version === groupVersion.version);
     return this.#remember(pathOf(groupVersion), own, async () => {
-      const { openApiV3 } = await import('@flotilla/api/openapi'); // a large module that few clients need
+      const { openApiV3 } = await import('@flotilla/api/openapi'); // Loaded lazily, because it is large and rarely needed.
       const builtIn = definitions.filter(({ schema }) => schema === undefined);
       return encode(openApiV3(groupVersion, [...builtIn, ...own.filter(({ schema }) => schema !== undefined)], info));
     });
@@ -121,7 +124,10 @@ export class OpenApi {
     return groupVersion === undefined ? (await this.#roots()).get(path) : this.#v3(groupVersion);
   }
 
-  /** The root documents describe only built-in kinds, so they are built once. */
+  /**
+   * Returns the OpenAPI v3 documents that belong to no group version, by path. They depend only on the
+   * built-in kinds, so they are built once.
+   */
   #roots(): Promise<ReadonlyMap<string, Document>> {
     this.#rootDocuments ??= import('@flotilla/api/openapi').then(({ openApiV3Roots }) => {
       const builtIn = this.#definitions.filter(({ schema }) => schema === undefined);
@@ -147,7 +153,7 @@ function hashed(bytes: Uint8Array): Document {
   return { bytes, hash: createHash('sha256').update(bytes).digest('hex').toUpperCase() };
 }
 
-/** Merges in the last known documents of extension API servers, even of unavailable ones. */
+/** Builds the OpenAPI v2 document, including the last known documents of extension API servers, even unavailable ones. */
 async function v2Of(definitions: readonly Documented[], extensions: readonly ExtensionVersion[]) {
   const { mergeOpenApiV2, openApiV2 } = await import('@flotilla/api/openapi');
   const published = extensions.map(({ group, version, documents }) => ({

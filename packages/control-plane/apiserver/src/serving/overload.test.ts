@@ -24,7 +24,7 @@ test('queued connections are accepted before further requests are served', async
   });
   const get = () => once(session.request({ ':path': '/version' }).resume(), 'close');
   await get();
-  await loadKoffi(); // an idle server would serve many requests during the import
+  await loadKoffi(); // Preload the FFI module, because the server would otherwise serve many requests while it loads.
   const { hostname, port } = new URL(server.url);
   const connections = 400;
   let queued = connections;
@@ -39,7 +39,7 @@ test('queued connections are accepted before further requests are served', async
   assert.ok(served < connections / 10, `${served} requests were served while ${connections} connections waited`);
 });
 
-test('a health check overtakes a backlog of requests', async (context) => {
+test('a health check is served ahead of a backlog of other requests', async (context) => {
   const server = await TestServer.start();
   const session = connectHttp2(server.url, tlsOf(adminPair));
   context.after(() => {
@@ -99,7 +99,7 @@ rules: [{ level: Metadata, resources: [{ resources: [configmaps] }] }]
     hook.reset(async ({ items: [event] }) => {
       if (event.auditID === auditId && event.stage === 'RequestReceived') {
         client.destroy();
-        await server.call('/version'); // by now, the server has seen the disconnect
+        await server.call('/version'); // After this round trip, the server has seen the disconnect.
       }
       return '200 {}';
     });
