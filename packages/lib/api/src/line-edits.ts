@@ -2,7 +2,7 @@ import { diffArrays } from 'diff';
 
 export type LineEdit = readonly [mark: ' ' | '-' | '+', line: string];
 
-/** Myers' algorithm takes up to lines × edits steps. This bounds the cost of one call. */
+/** Bounds the cost of one diff, because Myers' algorithm takes up to lines × edits steps. */
 const stepsMax = 2_000_000;
 
 /**

@@ -52,10 +52,10 @@ export type Draft<T> = T extends readonly (infer Item)[]
   : T extends object
     ? { -readonly [K in keyof T]?: Draft<T[K]> | undefined }
     : T extends string
-      ? T | '' // an unset enum has Go's zero value
+      ? T | '' // An unset enum field may be '', Go's zero value.
       : T;
 
-/** `v1` or `apps/v1`, as in an object's apiVersion. */
+/** Formats a group and version as an `apiVersion`, such as `v1` or `apps/v1`. */
 export function apiVersionOf({ group, version }: GroupVersion): string {
   return group === '' ? version : `${group}/${version}`;
 }
@@ -67,17 +67,17 @@ export function parseApiVersion(apiVersion: string): GroupVersion {
     : { group: apiVersion.slice(0, slash), version: apiVersion.slice(slash + 1) };
 }
 
-/** `pods` or `deployments.apps`: how messages name a resource. */
+/** Formats a resource for error messages, such as `pods` or `deployments.apps`. */
 export function groupResourceText({ group, resource }: GroupResource): string {
   return group === '' ? resource : `${resource}.${group}`;
 }
 
-/** `Pod` or `Deployment.apps`: how messages name a kind. */
+/** Formats a kind for error messages, such as `Pod` or `Deployment.apps`. */
 export function groupKindText({ group, kind }: GroupKind): string {
   return group === '' ? kind : `${kind}.${group}`;
 }
 
-/** `apps/v1, Kind=Deployment`: how Go prints a kind. */
+/** Formats a GVK as Kubernetes prints it, such as `apps/v1, Kind=Deployment`. */
 export function groupVersionKindText({ group, version, kind }: GroupVersionKind): string {
   return `${group}/${version}, Kind=${kind}`;
 }

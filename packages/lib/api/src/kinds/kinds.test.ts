@@ -37,7 +37,7 @@ for (const definition of definitions) {
     assert.equal(definition.columns[0]?.format === 'name' || definition.columns.some(({ format }) => format === 'name'), true);
   });
 
-  test(`${plural}.${group}: defaulting is idempotent, and hooks do not throw on an empty object`, () => {
+  test(`${plural}.${group}: defaulting is idempotent, and the prepare and validate functions do not throw on an empty object`, () => {
     const draft = decodeObject(definition, { metadata: { name: 'x', namespace: 'default' } }).object;
     applyDefaults(definition, draft);
     const once = cloneJson(draft);
@@ -51,7 +51,7 @@ for (const definition of definitions) {
   });
 }
 
-test('every list rule refers to an existing field of the right type', () => {
+test('every patch strategy and list type in listRules refers to an existing field of the right type', () => {
   for (const [model, members] of Object.entries(listRules)) {
     assert.ok(models.has(model), model);
     for (const [field, rule] of Object.entries(members)) {
@@ -111,7 +111,7 @@ test('an Event round-trips between core and events.k8s.io and prints the same ro
   assert.deepEqual(tableOf(kinds.eventsV1, [view], 0).rows[0]?.cells, tableOf(kinds.events, [stored], 0).rows[0]?.cells);
 });
 
-test('each kind validates names by its own rule', () => {
+test('metadata.name is validated against the name format of each kind, such as a DNS label for Services', () => {
   const cases: readonly [keyof typeof kinds, string, boolean][] = [
     ['pods', 'web-1.example', true],
     ['pods', 'Web', false],

@@ -9,7 +9,7 @@ function cell(definition: Definition, column: string, body: object, status?: obj
   return definition.columns.find(({ name }) => name === column)?.cell(object, 0);
 }
 
-test('tables mark the default IngressClass, and show the architecture of a node', () => {
+test('table rows mark the default IngressClass and show the CPU architecture of a Node', () => {
   const metadata = { annotations: { 'ingressclass.kubernetes.io/is-default-class': 'true' } };
   assert.equal(cell(kinds.ingressClasses, 'Name', { metadata, spec: { controller: 'a.example/b' } }), 'x (default)');
   assert.equal(

@@ -75,7 +75,10 @@ export interface ResourceNames {
   readonly namespaced: boolean;
 }
 
-/** Resource names together with the TypeScript type of the objects. Every `Definition` is one. */
+/**
+ * The group, version, kind and plural of a resource, together with the TypeScript type of its objects. Every
+ * `Definition` is a `ResourceType`.
+ */
 export interface ResourceType<T extends KubernetesObject = KubernetesObject> extends ResourceNames {
   /** Never read. It lets TypeScript infer `T` from a `Definition`. */
   readonly selectableFields?: Readonly<Record<string, (object: T) => string>>;

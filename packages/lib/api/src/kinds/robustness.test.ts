@@ -105,7 +105,7 @@ for (const definition of definitions) {
         assert.deepEqual(object, once, 'defaults are idempotent');
         assert.deepEqual(decodeModel(definition.model, object).value, object, 'what is stored is read back as it was');
         accepts(() => checkCreate(definition, cloneJson(object)));
-        // Random metadata is always invalid, which would leave the later steps untested.
+        // Replace the random metadata, which is always invalid and would leave the later steps untested.
         object.metadata = { name: 'x', ...(definition.namespaced ? { namespace: 'default' } : {}) };
         prepareForCreate(definition, object);
         const stored = accepts(() => checkCreate(definition, object));
@@ -117,7 +117,9 @@ for (const definition of definitions) {
         prepareForStatusUpdate(definition, status, old, now);
         if (!stored) return;
         const fits = accepts(() => checkStatusUpdate(definition, status, old));
-        const printed = (fits ? status : object) as KubernetesObject; // any stored object must be printable
+        // Print the object that would be stored: the status update if it is valid, or else the created
+        // object.
+        const printed = (fits ? status : object) as KubernetesObject;
         tableOf(definition, [printed], 0);
         for (const read of Object.values(definition.selectableFields)) assert.equal(typeof read(printed), 'string');
         definition.scale?.selector(printed);

@@ -27,7 +27,7 @@ const rows: readonly [string, Definition, object, string][] = [
     },
     'x Ready,SchedulingDisabled control-plane,worker 60m v1 | 10.0.0.1 <none> Debian 6 process://1',
   ],
-  ['an unknown node', kinds.nodes, { spec: {} }, 'x Unknown <none> 60m  | <none> <none> <unknown> <unknown> <unknown>'],
+  ['a node without a status', kinds.nodes, { spec: {} }, 'x Unknown <none> 60m  | <none> <none> <unknown> <unknown> <unknown>'],
   [
     'a deployment',
     kinds.deployments,

@@ -1,4 +1,4 @@
-/** On a kubelet's serving CSR: the certificate that it renews, in PEM. */
+/** Annotation on a kubelet's serving CSR. It holds the certificate that is being renewed, in PEM. */
 export const currentCertificateAnnotation = 'flotilla.local/current-certificate';
 
 /**

@@ -369,7 +369,8 @@ const cases: readonly [Definition, string, object, string][] = [
 ];
 
 for (const [definition, name, body, message] of cases) {
-  test(`validates ${definition.kind} with ${name}`, () => assert.equal(refusal(definition, body), message));
+  test(`${message === '' ? 'accepts' : 'rejects'} ${definition.kind} with ${name}`, () =>
+    assert.equal(refusal(definition, body), message));
 }
 
 const statuses: readonly [Definition, string, object, object, string][] = [
@@ -397,7 +398,7 @@ const statuses: readonly [Definition, string, object, object, string][] = [
 ];
 
 for (const [definition, name, body, status, message] of statuses) {
-  test(`validates the status of a ${definition.kind} with ${name}`, () => {
+  test(`${message === '' ? 'accepts' : 'rejects'} the status of a ${definition.kind} with ${name}`, () => {
     assert.equal(validationMessage(definition, body, { status }, 'status'), message);
   });
 }
@@ -443,5 +444,6 @@ const updates: readonly [Definition, string, object, object, string][] = [
 ];
 
 for (const [definition, name, body, change, message] of updates) {
-  test(`validates an update of ${name} of a ${definition.kind}`, () => assert.equal(refusal(definition, body, change), message));
+  test(`${message === '' ? 'accepts' : 'rejects'} changing ${name} of a ${definition.kind}`, () =>
+    assert.equal(refusal(definition, body, change), message));
 }

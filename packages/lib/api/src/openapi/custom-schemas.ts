@@ -25,8 +25,7 @@ export function customSchemas(
   const gvk = (of: string) => ({ 'x-kubernetes-group-version-kind': [{ group, version, kind: of }] });
   const text = (field: string) => ({ type: 'string', description: descriptions[field] ?? '' });
   const typeMeta: TypeMeta = { apiVersion: text('apiVersion'), kind: text('kind') };
-  // In OpenAPI 2, list no properties if unknown fields are preserved: kubectl would reject all
-  // others.
+  // In OpenAPI 2, list no properties if unknown fields are preserved, because kubectl would reject every unlisted field.
   const open = context.dialect === 2 && schema['x-kubernetes-preserve-unknown-fields'] === true;
   const own = open ? { type: 'object' } : completed(shown(schema, context), typeMeta, context);
   const items = reference(model, context.dialect);
@@ -49,7 +48,8 @@ export function customSchemas(
 
 /** Adds apiVersion, kind and metadata to an object's schema. */
 function completed(schema: SchemaObject, typeMeta: TypeMeta, context: SchemaContext): SchemaObject {
-  const properties = schema['properties'] as SchemaObject | undefined; // as built by `shown`
+  // The cast is safe, because `shown` builds `properties` as an object.
+  const properties = schema['properties'] as SchemaObject | undefined;
   const metadata = meta('ObjectMeta', `Standard object's metadata. ${conventions}#metadata`, context);
   return { ...schema, properties: { ...properties, ...typeMeta, metadata } };
 }

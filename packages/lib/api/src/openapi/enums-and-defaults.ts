@@ -22,7 +22,10 @@ const defaultsByMember: Readonly<Record<string, string | number>> = {
   'ServicePort.protocol': 'TCP',
 };
 
-/** @param member such as `ServiceSpec.type`; for a list or map, the enum applies to its items */
+/**
+ * Returns the `enum` keyword of a field's schema, if it has one. For a list or map, it applies to the items.
+ * @param member the field, such as `ServiceSpec.type`
+ */
 export function enumOf(member: string): { readonly enum?: readonly string[] } {
   const values = enumValues[member];
   return values === undefined ? {} : { enum: values };

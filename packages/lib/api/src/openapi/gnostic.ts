@@ -94,7 +94,8 @@ function parameterMessage(value: Record<string, unknown>): Encoder {
     );
   }
   const place = text(value['in']) ?? '';
-  // Query and form parameters have an extra field, allow_empty_value, before their type.
+  // In query and form parameters, the protobuf field numbers from `type` on are one higher, because
+  // `allow_empty_value` precedes them.
   const shift = place === 'query' || place === 'formData' ? 1 : 0;
   const fields = message(
     boolField(1, value['required'] === true),

@@ -62,7 +62,7 @@ test('renames a definition that conflicts with an existing one, and rewrites its
   });
 });
 
-test('equal definitions of two extension servers share a name, and a different third one gets _v3', () => {
+test('equal conflicting definitions from two extension API servers are both renamed to NAME_v2, and a different one to NAME_v3', () => {
   const extension = (version: string, description: string) => ({
     group: gv.group,
     version,
@@ -103,7 +103,7 @@ test('renames conflicting shared parameters', () => {
   assert.deepEqual((second['paths'] as Record<string, unknown>)['/apis/b/v1/x'], { parameters: [shared('limit_v2')] });
 });
 
-test('the first document wins a duplicate path, and malformed documents add no definitions', () => {
+test('the merge keeps a duplicate path from the first document, and takes no definitions from malformed documents', () => {
   const document = { paths: { [path]: get('Pod') }, definitions: { Pod: {} } };
   const first = mergeOpenApiV2(own, [{ ...gv, document }]);
   assert.deepEqual(mergeOpenApiV2(first, [{ ...gv, document: { paths: { [path]: {} } } }]), first);

@@ -125,7 +125,7 @@ function redirect(value: unknown, names: Readonly<Record<Shared, NewNames>>): un
   );
 }
 
-/** Merges definitions. One that is in both keeps the existing schema, with the GVKs of both. */
+/** Merges OpenAPI definitions. One that is in both `known` and `added` keeps the known schema and gains the added GVKs. */
 function mergeDefinitions(known: Named, added: Named): Named {
   const merged = Object.entries(added).map(([name, value]) => {
     const before = Object.hasOwn(known, name) ? known[name] : undefined;

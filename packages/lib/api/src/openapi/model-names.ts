@@ -35,7 +35,7 @@ const coreModels = ['TopologySelectorLabelRequirement', 'TopologySelectorTerm'];
 /** Subresource kinds that belong to a different API group than their parent resource. */
 const foreignModels: ReadonlySet<string> = new Set(['Scale', 'Eviction', 'TokenRequest']);
 
-/** Scalars that Kubernetes publishes as types of their own. */
+/** The OpenAPI definition names of the scalar types that Kubernetes publishes as separate definitions. */
 export const scalarNames = {
   quantity: 'io.k8s.apimachinery.pkg.api.resource.Quantity',
   'int-or-string': 'io.k8s.apimachinery.pkg.util.intstr.IntOrString',
@@ -44,7 +44,7 @@ export const scalarNames = {
   patch: `${meta}.Patch`,
 } as const;
 
-/** Published names of models: `Pod` is `io.k8s.api.core.v1.Pod`. */
+/** Maps a generated type's name to its OpenAPI definition name, such as `Pod` to `io.k8s.api.core.v1.Pod`. */
 export type ModelNames = ReadonlyMap<string, string>;
 
 /**
@@ -116,8 +116,8 @@ function packageOf(group: string, version: string): string {
 }
 
 /**
- * Strips the group or version prefix that disambiguates a generated name. A published name has it
- * in its package instead.
+ * Strips the group or version prefix, such as `V2`, from a generated type name. An OpenAPI definition name
+ * has the group and version in its package instead.
  */
 function plainName(model: string): string {
   if (model === 'ContainerResourceClaim') return 'ResourceClaim';

@@ -110,7 +110,7 @@ test('operationIds match those that client generators expect', () => {
   assert.equal(id('/api/v1/nodes/{name}', 'get'), 'readCoreV1Node');
 });
 
-test('schemas carry merge keys, kinds and published names', () => {
+test('schemas have patch merge keys, GVK extensions and the definition names that Kubernetes uses', () => {
   const schema = (name: string) => at(core, 'components', 'schemas', name);
   const { containers } = schema('io.k8s.api.core.v1.PodSpec').properties;
   assert.equal(containers['x-kubernetes-patch-merge-key'], 'name');
@@ -125,7 +125,7 @@ test('schemas carry merge keys, kinds and published names', () => {
   assert.deepEqual(schema('io.k8s.apimachinery.pkg.api.resource.Quantity').oneOf, [{ type: 'string' }, { type: 'number' }]);
 });
 
-/** Just enough protobuf to read back what was written: the contents of the fields of one number. */
+/** A minimal protobuf decoder. Returns the payloads of a message's fields that have the field number `wanted`. */
 function contents(bytes: Uint8Array, wanted: number): Uint8Array[] {
   const found: Uint8Array[] = [];
   let position = 0;

@@ -12,7 +12,7 @@ import { validateConditions } from './conditions.js';
 import { mandatoryPriorityLevels } from './mandatory.js';
 
 const queuesMax = 10_000_000;
-/** How many bits of a 64-bit hash shuffle sharding may use to deal a hand. */
+/** How many bits of a flow's 64-bit hash may be used for shuffle sharding, which picks `handSize` queues for the flow. */
 const hashBits = 60;
 
 export function validatePriorityLevel({ metadata, spec = {}, status }: Draft<PriorityLevelConfiguration>): FieldError[] {

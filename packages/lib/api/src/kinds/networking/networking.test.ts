@@ -185,7 +185,7 @@ const ranges: readonly [readonly string[], string][] = [
   ],
 ];
 for (const [cidrs, wanted] of ranges) {
-  test(`validates the ServiceCIDR [${cidrs.join()}]`, () =>
+  test(`${wanted === '' ? 'accepts' : 'rejects'} a ServiceCIDR with the CIDRs [${cidrs.join()}]`, () =>
     assert.equal(validationMessage(kinds.serviceCidrs, { spec: { cidrs } }), wanted));
 }
 
@@ -198,7 +198,7 @@ const changes: readonly [before: readonly string[], after: readonly string[], wa
   [[v4, v6], [v4], `spec.cidrs: Invalid value: ["${v4}"]: field is immutable`],
 ];
 for (const [before, after, wanted] of changes) {
-  test(`validates a ServiceCIDR update from [${before.join()}] to [${after.join()}]`, () =>
+  test(`${wanted === '' ? 'accepts' : 'rejects'} a ServiceCIDR update from [${before.join()}] to [${after.join()}]`, () =>
     assert.equal(validationMessage(kinds.serviceCidrs, { spec: { cidrs: before } }, { spec: { cidrs: after } }), wanted));
 }
 
@@ -216,7 +216,7 @@ const parents: readonly [object, string][] = [
   [{ resource: 'r', name: 'n', namespace: '..' }, 'PARENT.namespace: Invalid value: "..": may not be \'..\''],
 ];
 for (const [parentRef, wanted] of parents) {
-  test(`validates an IPAddress with the parentRef ${JSON.stringify(parentRef)}`, () => {
+  test(`${wanted === '' ? 'accepts' : 'rejects'} an IPAddress with the parentRef ${JSON.stringify(parentRef)}`, () => {
     const metadata = { name: '10.0.0.1' };
     const said = validationMessage(kinds.ipAddresses, { metadata, spec: { parentRef } });
     assert.equal(said, wanted.replaceAll('PARENT', 'spec.parentRef'));

@@ -7,7 +7,7 @@ import { validateStrictCidr } from '../../validation/strict-ip.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
-/** One CIDR per IP family. */
+/** A ServiceCIDR has at most one CIDR per IP family. */
 const cidrsMax = 2;
 
 export const serviceCidrs = define<ServiceCIDR>({

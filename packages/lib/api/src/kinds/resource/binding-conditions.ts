@@ -9,7 +9,10 @@ interface Bindable {
   readonly bindingFailureConditions?: readonly string[] | undefined;
 }
 
-/** Validates the conditions that delay and fail a pod's binding. Each list needs the other. */
+/**
+ * Validates a device's `bindingConditions`, which delay a pod's binding, and `bindingFailureConditions`,
+ * which fail it. If one list is set, both must be.
+ */
 export function validateBindingConditions(device: Bindable, at: string): FieldError[] {
   const { bindingConditions: awaited = [], bindingFailureConditions: fatal = [] } = device;
   const awaitedAt = `${at}.bindingConditions`;

@@ -35,7 +35,7 @@ interface DeviceId {
   readonly driver?: string | undefined;
   readonly pool?: string | undefined;
   readonly device?: string | undefined;
-  /** Tells apart the allocations of a device that allows several. */
+  /** Distinguishes the allocations of a device that has `allowMultipleAllocations`. */
   readonly shareID?: string | undefined;
 }
 
@@ -109,7 +109,7 @@ function validateAllocation(
       ...validateDeviceId(device, field),
       ...validateBindingConditions(device, field),
     ]),
-    // The limit is doubled because the list combines the class's and the claim's configuration.
+    // The limit is doubled, because the list combines the configuration of the DeviceClass and of the ResourceClaim.
     ...validateItems(config, `${at}.devices.config`, 2 * configurationsMax, (configuration, field) => [
       ...oneOf(`${field}.source`, configuration.source, ['FromClaim', 'FromClass']),
       ...validateReferences(configuration.requests, `${field}.requests`, names),

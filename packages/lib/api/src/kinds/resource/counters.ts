@@ -3,7 +3,8 @@ import { validateLabelName } from './device-names.js';
 import { countersPerSetMax } from './limits.js';
 
 /**
- * Validates a set of counters that a slice offers or a device consumes.
+ * Validates a set of counters that a ResourceSlice offers (`sharedCounters`) or a device consumes
+ * (`consumesCounters`).
  * @param nameField the field that holds the set's name
  */
 export function validateCounterSet(

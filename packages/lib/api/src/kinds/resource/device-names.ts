@@ -25,7 +25,7 @@ export function validatePoolName(name = '', field: string): FieldError[] {
 export function validateQualifiedName(name: string, field: string): FieldError[] {
   const [first = '', second, ...rest] = name.split('/');
   if (second === undefined) return validateIdentifier(first, field);
-  if (rest.length > 0) return []; // Kubernetes does not validate names with more parts
+  if (rest.length > 0) return []; // As in Kubernetes, a name with more than one slash is accepted unchecked.
   return [
     ...(first === '' ? [invalid(field, '', 'the domain must not be empty')] : validateDriverName(first, field)),
     ...(second === '' ? [invalid(field, '', 'the name must not be empty')] : validateIdentifier(second, field)),

@@ -9,7 +9,7 @@ const shared = (requestPolicy: object) =>
   withDevice({ allowMultipleAllocations: true, capacity: { memory: { value: '8', requestPolicy } } });
 const counters = { slots: { value: '1' } };
 
-test('a ResourceSlice keeps taints, counters, binding conditions and request policies', () => {
+test('creating a ResourceSlice keeps the taints, counters, binding conditions and request policies of its devices', () => {
   const device = {
     name: 'gpu',
     nodeName: 'n',
@@ -66,13 +66,13 @@ const invalidSlices: readonly (readonly [string, object, RegExp])[] = [
     /not a multiple/,
   ],
   ['a requestPolicy step of zero', shared({ default: '2', validRange: { min: '2', step: '0' } }), /step: .*greater than zero/],
-  ['an attribute that is only a list', withDevice({ attributes: { a: { ints: [1] } } }), /exactly one value/],
+  ['a device attribute whose only value is a list (ints)', withDevice({ attributes: { a: { ints: [1] } } }), /exactly one value/],
 ];
 for (const [name, body, expected] of invalidSlices) {
   test(`rejects a ResourceSlice with ${name}`, () => assert.match(validationMessage(kinds.resourceSlices, body), expected));
 }
 
-test('a DeviceClass keeps a valid extendedResourceName', () => {
+test('creating a DeviceClass keeps a valid extendedResourceName and rejects an invalid one', () => {
   const spec = { extendedResourceName: 'example.com/gpu' };
   assert.deepEqual(Reflect.get(created(kinds.deviceClasses, { spec }), 'spec'), spec);
   assert.match(
@@ -81,7 +81,7 @@ test('a DeviceClass keeps a valid extendedResourceName', () => {
   );
 });
 
-test('a ResourceClaim keeps its capacity requests, and distinguishes the shares of one device', () => {
+test('a ResourceClaim stores its capacity requests, and its status distinguishes allocations of one device by shareID', () => {
   const exactly = { deviceClassName: 'gpu', capacity: { requests: { memory: '1' } }, tolerations: [{ key: 'a' }] };
   const claim = created(kinds.resourceClaims, { spec: { devices: { requests: [{ name: 'r', exactly }] } } });
   const stored = Reflect.get(claim, 'spec').devices.requests[0].exactly;

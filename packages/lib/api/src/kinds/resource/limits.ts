@@ -3,7 +3,7 @@
  * scheduler to cache thousands. Source: k8s.io/api/resource/v1.
  */
 
-/** Limits both the requests of a claim and the devices of an allocation. */
+/** The maximum number of device requests in a ResourceClaim, and of devices in its allocation. */
 export const requestsMax = 32;
 export const constraintsMax = 32;
 export const configurationsMax = 32;
@@ -13,7 +13,7 @@ export const consumersMax = 256;
 export const devicesPerSliceMax = 128;
 /** The device limit of a ResourceSlice in which a device has taints or consumes counters. */
 export const advancedDevicesPerSliceMax = 64;
-/** Limits the sum of a device's attributes and capacities. */
+/** The maximum number of a device's attributes and capacities combined. */
 export const propertiesPerDeviceMax = 32;
 export const attributeBytesMax = 64;
 export const identifierBytesMax = 32;

@@ -5,7 +5,7 @@ import { validateNodeSelector } from '../../pods/validate-scheduling.js';
 import { problemsOf } from '../../validation/check.js';
 import { dns1123SubdomainProblems } from '../../validation/names.js';
 
-/** The fields that say which nodes can reach a slice's devices, or one device. */
+/** The fields that select the nodes with access to the devices of a ResourceSlice, or to a single device. */
 type Selection = Pick<Draft<ResourceSliceSpec>, 'nodeName' | 'nodeSelector' | 'allNodes' | 'perDeviceNodeSelection'>;
 
 const alternatives = ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'] as const;
@@ -20,7 +20,10 @@ export function validateSliceNodes(spec: Selection, at: string): FieldError[] {
   return [...errors, ...requireOne(spec, at, rule, `${rule}, but multiple fields are set`)];
 }
 
-/** @param perDevice the slice's `perDeviceNodeSelection` */
+/**
+ * Validates a device's `nodeName`, `nodeSelector` and `allNodes`.
+ * @param perDevice the ResourceSlice's `perDeviceNodeSelection`
+ */
 export function validateDeviceNodes(device: Draft<Device>, perDevice: boolean, at: string): FieldError[] {
   const condition = '`perDeviceNodeSelection` is set to true in the ResourceSlice spec';
   if (perDevice) {

@@ -7,7 +7,7 @@ import { immutable } from '../../validation/object-meta.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
-/** Higher values are reserved for the system classes, whose names start with `system-`. */
+/** The highest value of a user-defined PriorityClass. Higher ones are reserved for the `system-` classes. */
 const userPriorityMax = 1_000_000_000;
 const systemPrefix = 'system-';
 /** The classes that every cluster has, with their values. */

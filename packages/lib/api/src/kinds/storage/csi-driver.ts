@@ -106,13 +106,13 @@ export const csiDrivers = define<CSIDriver>({
   },
 
   validateUpdate: ({ spec }, old) => [
-    // misspelled as in Kubernetes
+    // The field path `attachedRequired` is misspelled on purpose, to match Kubernetes' error.
     ...immutable('spec.attachedRequired', spec?.attachRequired, old.spec.attachRequired),
     ...immutable('spec.volumeLifecycleModes', spec?.volumeLifecycleModes, old.spec.volumeLifecycleModes),
   ],
 });
 
-/** The VolumeLimitScaling feature gate is disabled by default in Kubernetes. */
+/** Drops `preventPodSchedulingIfMissing`, because Kubernetes disables the VolumeLimitScaling feature gate by default. */
 function dropDisabledFields({ spec }: Draft<CSIDriver>): void {
   delete spec?.preventPodSchedulingIfMissing;
 }

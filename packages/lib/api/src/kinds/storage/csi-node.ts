@@ -62,7 +62,7 @@ function validateDriver({ name, nodeID = '', allocatable }: Draft<CSINodeDriver>
   ];
 }
 
-/** Errors use the driver's field path, not that of the key. */
+/** Validates a driver's `topologyKeys`. Errors are reported at the driver's field path, not at that of the key. */
 function validateTopologyKeys(keys: readonly string[], at: string): FieldError[] {
   const repeats = repeated(keys);
   return keys.flatMap((key, index) => [

@@ -4,7 +4,7 @@ import { utf8Length } from '../../values/utf8.js';
 const countMax = 512;
 export const parametersBytesMax = 256 * 1024;
 
-/** Validates a class's driver parameters, which are arbitrary strings limited in count and size. */
+/** Validates the `parameters` of a StorageClass or VolumeAttributesClass: arbitrary strings, limited in count and size. */
 export function validateParameters(
   parameters: Readonly<Record<string, string | undefined>> | undefined,
   field: string,

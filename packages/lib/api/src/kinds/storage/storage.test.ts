@@ -32,30 +32,30 @@ const cases: readonly [string, Definition, object, string, object?][] = [
     'spec.tokenRequests[0].expirationSeconds: Invalid value: 5: may not specify a duration less than 10 minutes',
   ],
   [
-    'attachRequired is immutable',
+    'changing attachRequired',
     kinds.csiDrivers,
     { spec: {} },
     'spec.attachedRequired: Invalid value: false: field is immutable',
     { spec: { attachRequired: false } },
   ],
-  ['fsGroupPolicy is mutable', kinds.csiDrivers, { spec: {} }, '', { spec: { fsGroupPolicy: 'File' } }],
+  ['changing fsGroupPolicy', kinds.csiDrivers, { spec: {} }, '', { spec: { fsGroupPolicy: 'File' } }],
   ['a valid CSINode', kinds.csiNodes, drivers(driver), ''],
   [
-    'a duplicate driver in a CSINode',
+    'a duplicate driver',
     kinds.csiNodes,
     drivers(driver, { ...driver, nodeID: '', topologyKeys: ['a', 'a'] }),
     '[spec.drivers[1].nodeID: Required value, spec.drivers[1].name: Duplicate value: "csi.example.com", spec.drivers[1]: Duplicate value: "a"]',
   ],
   [
-    'the allocatable count of a CSINode is mutable',
+    'changing the allocatable count of a driver',
     kinds.csiNodes,
     drivers(driver),
     '',
     drivers({ ...driver, allocatable: { count: 5 } }),
   ],
-  ['a driver may be removed from a CSINode', kinds.csiNodes, drivers(driver), '', drivers()],
+  ['removing a driver', kinds.csiNodes, drivers(driver), '', drivers()],
   [
-    'the nodeID of a CSINode is immutable',
+    'changing the nodeID of a driver',
     kinds.csiNodes,
     drivers(driver),
     'spec.drivers: Invalid value: {"Name":"csi.example.com","NodeID":"j","TopologyKeys":null,"Allocatable":null}: field is immutable',
@@ -69,7 +69,7 @@ const cases: readonly [string, Definition, object, string, object?][] = [
     'spec.source: Required value: must specify exactly one of inlineVolumeSpec and persistentVolumeName',
   ],
   [
-    'the nodeName of a VolumeAttachment is immutable',
+    'changing nodeName',
     kinds.volumeAttachments,
     attachment({}),
     'spec: Invalid value: {"Attacher":"csi.example.com","Source":{"PersistentVolumeName":"v","InlineVolumeSpec":null},"NodeName":"m"}: field is immutable',
@@ -77,13 +77,13 @@ const cases: readonly [string, Definition, object, string, object?][] = [
   ],
   ['a valid CSIStorageCapacity', kinds.csiStorageCapacities, { storageClassName: 's', capacity: '1Gi' }, ''],
   [
-    'a negative CSIStorageCapacity',
+    'a negative capacity',
     kinds.csiStorageCapacities,
     { storageClassName: 's', capacity: '-1' },
     'capacity: Invalid value: "-1": must be greater than or equal to 0',
   ],
   [
-    'the class of a CSIStorageCapacity is immutable',
+    'changing storageClassName',
     kinds.csiStorageCapacities,
     { storageClassName: 's' },
     'storageClassName: Invalid value: "t": field is immutable',
@@ -109,7 +109,7 @@ const cases: readonly [string, Definition, object, string, object?][] = [
     '[driverName: Required value, parameters: Required value: must contain at least one key/value pair]',
   ],
   [
-    'VolumeAttributesClass parameters are immutable',
+    'changing parameters',
     kinds.volumeAttributesClasses,
     { driverName: 'd', parameters: { a: 'b' } },
     'parameters: Forbidden: updates to parameters are forbidden.',
@@ -118,7 +118,8 @@ const cases: readonly [string, Definition, object, string, object?][] = [
 ];
 
 for (const [name, definition, body, wanted, change] of cases) {
-  test(`storage validation: ${name}`, () => assert.equal(validationMessage(definition, body, change), wanted));
+  test(`${definition.kind} validation ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(validationMessage(definition, body, change), wanted));
 }
 
 test('create applies the Kubernetes defaults to a CSIDriver and resets the status of a VolumeAttachment', () => {
@@ -135,7 +136,7 @@ test('create applies the Kubernetes defaults to a CSIDriver and resets the statu
   assert.deepEqual(Reflect.get(created(kinds.volumeAttachments, attached), 'status'), { attached: false });
 });
 
-test('serviceAccountTokenInSecrets needs tokenRequests, which warn without it', () => {
+test('rejects a CSIDriver with serviceAccountTokenInSecrets but no tokenRequests, and warns about tokenRequests alone', () => {
   const tokenRequests = [{ audience: 'vault' }];
   assert.match(
     validationMessage(kinds.csiDrivers, { spec: { serviceAccountTokenInSecrets: false } }),

@@ -62,7 +62,7 @@ export const volumeAttachments = define<VolumeAttachment>({
 
 function validateVolumeError({ message = '', errorCode }: Draft<VolumeError> = {}, field: string): FieldError[] {
   return [
-    // As in Kubernetes, the error quotes another field's limit instead of the enforced one.
+    // As in Kubernetes, the error states `parametersBytesMax`, although the enforced limit is `messageBytesMax`.
     ...(utf8Length(message) > messageBytesMax ? [tooLong(`${field}.message`, parametersBytesMax)] : []),
     ...between(`${field}.errorCode`, errorCode, 0, 2_147_483_647),
   ];
