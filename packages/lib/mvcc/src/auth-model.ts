@@ -39,8 +39,8 @@ export type AuthRequest =
   | { readonly kind: 'enable' }
   | { readonly kind: 'disable' }
   /**
-   * The password was verified at `authRevision`. The token will be `tokenPrefix.index`, where
-   * `index` is the command's log index.
+   * A login whose password was verified at `authRevision`. Its token will be `<tokenPrefix>.<index>`, where
+   * `index` is the command's Raft log index.
    */
   | { readonly kind: 'authenticate'; readonly user: string; readonly tokenPrefix: string; readonly authRevision: number }
   | { readonly kind: 'userAdd'; readonly user: string; readonly passwordHash?: Uint8Array }
@@ -72,6 +72,6 @@ export interface AuthObserver {
   tokenAssigned(user: string, token: string): void;
   /** The user was deleted or its password changed. */
   userChanged(user: string): void;
-  /** All tokens issued so far are invalid. */
+  /** Called when all auth tokens issued so far become invalid, such as when auth is disabled. */
   reset(): void;
 }

@@ -1,4 +1,4 @@
-const chunkLength = 4096; // arguments per fromCharCode call; engines allow about 65,000
+const chunkLength = 4096; // The number of arguments per `String.fromCharCode` call. JavaScript engines allow about 65,000.
 
 /**
  * Converts bytes to a string of char codes 0–255: a compact map key that sorts in byte order.
@@ -38,7 +38,8 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
   for (let i = prefix.length - 1; i >= 0; i--) {
     const byte = prefix[i] ?? 0xff;
     if (byte < 0xff) {
-      const end = Uint8Array.from(prefix.subarray(0, i + 1)); // a Buffer's own slice would share memory
+      // Copy with `Uint8Array.from`, because `Buffer.slice` would share memory with `prefix`.
+      const end = Uint8Array.from(prefix.subarray(0, i + 1));
       end[i] = byte + 1;
       return end;
     }

@@ -80,8 +80,8 @@ export class CommandExecutor {
   }
 
   /**
-   * Writes a command's changes in one batch with the applied index and the next removals of
-   * compacted history.
+   * Writes a command's changes and the applied index in one backend batch. The batch also deletes the next
+   * part of any compacted history.
    */
   write(writes: BackendChange[]): void {
     const state = this.#state;

@@ -5,7 +5,10 @@ import type { State } from './state.js';
 /** A point-in-time snapshot of the backend, for copying while the store keeps serving. */
 export interface StoredContents {
   readonly revision: number;
-  /** In key order. Iterate once, from the start: the snapshot is held until the iteration ends. */
+  /**
+   * The backend's entries in key order. Iterate once, from the start, because the snapshot is held until the
+   * iteration ends.
+   */
   readonly pages: AsyncIterable<BackendPage>;
   /** Returns the number of entries and the total size of their keys and values. */
   size(): Promise<{ readonly entries: number; readonly bytes: number }>;
@@ -14,8 +17,8 @@ export interface StoredContents {
 export function contentsOf(state: State): StoredContents {
   const { revision, bytes: changeBytes, changes } = state;
   const pages = state.backend.pages(stateStart, stateEnd);
-  // To compute the size, read the few non-history entries a second time. `state` tracks the size of
-  // the history.
+  // `size()` needs a second iterator only over the few auth, lease, alarm and meta records, because `state`
+  // already tracks the size of the revision records.
   const rest = state.backend.pages(stateStart, revisionStart);
   return {
     revision,

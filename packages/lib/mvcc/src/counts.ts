@@ -12,13 +12,13 @@ export class StoreCounts {
   txns = 0;
   /** Total size of the keys and values that were put. */
   putBytes = 0;
-  /** Changes that were removed after compactions. */
+  /** The number of key revisions that were deleted from the backend after compactions. */
   scrubbed = 0;
   /** Events delivered to watchers. */
   events = 0;
   leasesGranted = 0;
   leasesRenewed = 0;
-  /** Includes expired leases. */
+  /** The number of revoked leases, including those that expired. */
   leasesRevoked = 0;
   leasesExpired = 0;
 

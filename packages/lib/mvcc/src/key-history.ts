@@ -30,7 +30,7 @@ export class KeyHistory {
     return found === undefined || found.version === 0 ? undefined : found;
   }
 
-  /** @returns the state that the change at `main` replaced */
+  /** Returns the key's state just before revision `main`, or undefined if it did not exist then. */
   before(main: number): KeyRevision | undefined {
     return this.at(main - 1);
   }

@@ -4,7 +4,8 @@ import type { KeySpan } from './bytes.js';
 import { KeyHistory } from './key-history.js';
 import type { KeyRevision } from './record.js';
 
-const { default: BTree } = sortedBtree; // a CommonJS module: its default export is a property
+// sorted-btree is a CommonJS module, so its class is in the `default` property of the import.
+const { default: BTree } = sortedBtree;
 
 /**
  * The in-memory index of keys in byte order, each with its revisions. Values stay in the backend.

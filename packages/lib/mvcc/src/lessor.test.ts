@@ -22,7 +22,7 @@ const checkpoint = (id: bigint, remainingSeconds: number, renewals = 0): Command
   leaseCheckpoint: { checkpoints: [{ id, remainingSeconds, renewals }] },
 });
 
-test('only the leader proposes an expiry, and it retries until the expiry is applied', () => {
+test("only the leader proposes a lease's expiry, and it retries until the expiry is applied", () => {
   const { clock, apply, proposed, lessor } = setUp();
   apply({ leaseGrant: { id: 1n, ttlSeconds: 10 } });
   clock.advance(60_000);
@@ -67,7 +67,7 @@ test('a leader that steps down proposes no more commands', () => {
   assert.equal(clock.pending, 0);
 });
 
-test('the leader checkpoints leases longer than the interval, and a renewal clears the checkpoint', () => {
+test('the leader checkpoints leases whose TTL exceeds the checkpoint interval, and a renewal clears the checkpoint', () => {
   const { clock, store, apply, proposed, lessor } = setUp();
   lessor.setLeading(true);
   apply({ leaseGrant: { id: 1n, ttlSeconds: 60 } });
@@ -186,7 +186,7 @@ class Members {
   }
 }
 
-test('two leader changes extend a long lease only by the promotion margins', () => {
+test('each of two leader changes extends a lease by at most promotionMarginMs, instead of resetting its TTL', () => {
   const members = new Members(3);
   members.lead(0);
   members.propose({ leaseGrant: { id: 1n, ttlSeconds: 3_600 } });
@@ -200,7 +200,7 @@ test('two leader changes extend a long lease only by the promotion margins', () 
   assert.deepEqual([members.leases(0), members.leases(1), members.leases(2)], [0, 0, 0]);
 });
 
-test('after a full restart, a lease resumes from its checkpoint and expires at most one interval late', async () => {
+test('after all members restart, a lease resumes from its checkpointed TTL and expires at most one checkpoint interval late', async () => {
   const members = new Members(3);
   members.lead(0);
   members.propose({ leaseGrant: { id: 1n, ttlSeconds: 3_600 } });

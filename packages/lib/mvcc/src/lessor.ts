@@ -24,7 +24,7 @@ export interface LessorOptions {
    * uses the election timeout.
    */
   readonly promotionMarginMs: number;
-  /** Default: etcd's 5 minutes. */
+  /** How often the leader replicates the remaining TTLs of long leases. Defaults to 5 minutes, as in etcd. */
   readonly checkpointIntervalMs?: number;
 }
 
@@ -49,7 +49,7 @@ export class Lessor implements LeaseObserver {
   readonly #byDue = new DeadlineHeap<Countdown>();
   #leading = false;
   #timer: { readonly dueMs: number; readonly cancel: Cancel } | undefined;
-  /** The leases that remain in the current round of checkpoints. */
+  /** The IDs of the leases that the current periodic checkpoint has yet to propose, in batches. */
   #toCheckpoint: bigint[] = [];
   #cancelCheckpoint: Cancel | undefined;
 
@@ -89,7 +89,7 @@ export class Lessor implements LeaseObserver {
     const countdown = this.#countdowns.get(lease.id);
     if (countdown === undefined) return;
     countdown.renewals = lease.renewals;
-    // The timer may now fire early, in which case it reschedules itself.
+    // The expiry timer needs no reset: if it now fires too early, it reschedules itself.
     this.#setDeadline(countdown, this.#clock.monotonicMs() + countdown.ttlMs);
   }
 

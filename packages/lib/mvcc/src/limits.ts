@@ -3,19 +3,22 @@
  */
 export const txnOpsMax = 128;
 
-/** Seconds; etcd's MaxLeaseTTL. */
+/** The maximum lease TTL, equal to etcd's MaxLeaseTTL. */
 export const leaseTtlSecondsMax = 9_000_000_000;
 
 /**
- * Seconds. A lease must outlast an election (1.5 × 1 s, rounded up), or every leader change would
- * expire it.
+ * The minimum lease TTL. A lease must outlast a Raft election (1.5 × 1 s, rounded up), or every leader change
+ * would expire it.
  */
 export const leaseTtlSecondsMin = 2;
 
-/** Keys whose history one apply may trim after a compaction: a few milliseconds of work. */
+/** The number of keys whose compacted history is removed with each applied command. This takes a few milliseconds. */
 export const scrubKeysPerApply = 2_000;
 
-/** Revisions that one watch catch-up slice reads before it yields: a few milliseconds of work. */
+/**
+ * The number of revisions that are replayed to lagging watches before yielding to the event loop. This takes
+ * a few milliseconds.
+ */
 export const catchUpRevisionsPerSlice = 500;
 
 /** The delay before the leader proposes an expiry again, in case the proposal was lost. */
@@ -40,5 +43,5 @@ export const leaseCheckpointsMax = 1_000;
 export const putOverheadBytes = 256;
 export const leaseOverheadBytes = 64;
 
-/** Keys that one hash slice reads before it yields: a few milliseconds of work. */
+/** The number of keys that are hashed before yielding to the event loop. This takes a few milliseconds. */
 export const hashKeysPerSlice = 1_000;

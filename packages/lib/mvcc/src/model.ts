@@ -22,11 +22,11 @@ export interface KeyValue {
 export interface RangeRequest {
   readonly key: Uint8Array;
   /**
-   * Exclusive. If absent, the range is just `key`. A single zero byte means all keys from `key` on.
-   * See `prefixEnd`.
+   * The exclusive end of the key range. If absent, the range is just `key`. A single zero byte means all keys
+   * from `key` on. See `prefixEnd`.
    */
   readonly rangeEnd?: Uint8Array;
-  /** 0 or absent: no limit. */
+  /** The maximum number of keys to return. 0 or absent means no limit. */
   readonly limit?: number;
   /** The revision to read at. 0 or absent means the current revision. */
   readonly revision?: number;
@@ -172,7 +172,7 @@ export interface CompactRequest {
 
 export interface LeaseGrantRequest {
   readonly ttlSeconds: number;
-  /** Chosen before the command is proposed, because applying it must be deterministic. */
+  /** The lease ID. It is chosen before the command is proposed, because applying a command must be deterministic. */
   readonly id: bigint;
 }
 
@@ -193,9 +193,9 @@ export interface LeaseCheckpointRequest {
   readonly checkpoints: readonly LeaseCheckpoint[];
 }
 
-/** Ignored if the lease is gone or was renewed in the meantime. */
+/** One lease's remaining TTL. It is ignored if the lease was revoked or renewed after the leader proposed it. */
 export interface LeaseCheckpoint extends LeaseExpireRequest {
-  /** Rounded up; at least 1. */
+  /** The lease's remaining TTL, rounded up to at least 1. */
   readonly remainingSeconds: number;
 }
 

@@ -86,8 +86,8 @@ const valid = (txn: TxnRequest) => {
 };
 
 /**
- * The model keeps one state per revision, so it cannot represent a key that changes twice in one
- * revision, which etcd allows in some cases.
+ * Whether the transaction changes each key at most once. etcd allows two changes in some cases, but the
+ * reference model keeps only one state per revision.
  */
 const changesOnce = ({ success, failure }: TxnRequest) =>
   [success, failure].every((branch) => !putMeetsDelete(flattenOps(branch)));
@@ -159,7 +159,9 @@ test('a watch from any revision sees every change once, in order, however slow i
         seen.push([response.revision, response.events]);
         return pauses[turn++ % Math.max(1, pauses.length)] !== true;
       };
-      const at = Math.floor(steps.length / 2); // the watch starts in the middle: history first, then live
+      // Start the watch halfway through the writes, so that it replays history before it receives live
+      // events.
+      const at = Math.floor(steps.length / 2);
       let watcher: ReturnType<MvccStore['watch']> | undefined;
       for (const [i, txn] of steps.entries()) {
         if (i === at) watcher = store.watch({ ...span, startRevision: from, prevKv: true }, { deliver, cancelled: assert.fail });
@@ -250,7 +252,7 @@ test('members have the same hash at a common revision, and different hashes afte
   assert.equal(await digest(early, 4), await digest(late, 4));
 });
 
-test('hashing runs in slices, is unaffected by concurrent writes, and restarts after a compaction', async () => {
+test('hashing yields between batches of keys, is unaffected by concurrent writes, and restarts after a compaction', async () => {
   const deferred: (() => void)[] = [];
   const store = MvccStore.empty(new MemoryBackend(), { defer: (work) => deferred.push(work) });
   const apply = (command: Command) => store.apply(store.appliedIndex + 1, encodeCommand(command));
@@ -345,7 +347,7 @@ test('a truncated command returns an error and only advances the applied index',
   assert.equal(store.appliedIndex, command.length);
 });
 
-test('after a snapshot is loaded, the store resumes, and watches continue unless they are compacted', async () => {
+test('after a snapshot is loaded, the store accepts writes, and watches resume unless their next revision is compacted', async () => {
   const leader = openStore();
   const follower = openStore();
   const put = ({ store }: ReturnType<typeof openStore>, value: string) =>
@@ -364,7 +366,7 @@ test('after a snapshot is loaded, the store resumes, and watches continue unless
   watch('live', 0);
   const slow = watch('slow', 3, 1);
   follower.settle();
-  watch('lagging', 4); // has received nothing when the snapshot arrives
+  watch('lagging', 4); // This watch has not received any events yet when the snapshot arrives.
 
   leader.store.apply(leader.store.appliedIndex + 1, encodeCommand({ compact: { revision: 5 } }));
   const old: { key: Uint8Array; value: undefined }[] = [];
@@ -375,7 +377,7 @@ test('after a snapshot is loaded, the store resumes, and watches continue unless
     for (const [key, value] of page) follower.backend.write([{ key, value }]);
   const reloaded = follower.store.reload();
   assert.throws(() => follower.store.range({ key: Buffer.from('k') }), { code: 'unavailable' });
-  // A catch-up slice that runs during the reload must not treat the history as empty.
+  // Run the deferred watch catch-up during the reload, to check that it does not treat the history as empty.
   follower.settle();
   await reloaded;
 

@@ -107,7 +107,7 @@ export class MvccStore {
     return this.#state.bytes;
   }
 
-  /** Watches, by state: for metrics. */
+  /** The numbers of synced, lagging and blocked watches, for metrics. */
   get watchCounts(): ReturnType<WatchHub['counts']> {
     return this.#watches.counts();
   }
@@ -138,7 +138,7 @@ export class MvccStore {
       if (error instanceof StoreError) return { error };
       if (error instanceof CodecError)
         return { error: new StoreError('invalid', `etcdserver: malformed command: ${error.message}`) };
-      throw error; // a bug, which terminates the process
+      throw error; // Any other error is a bug, so let it terminate the process.
     }
   }
 
@@ -162,7 +162,10 @@ export class MvccStore {
     return txn;
   }
 
-  /** Events are delivered inside `apply`, or later from history. Nothing is delivered before this returns. */
+  /**
+   * Starts a watch. The sink receives events during `apply`, or asynchronously from history, but never before
+   * this method returns.
+   */
   watch(request: WatchRequest, sink: WatchSink): Watcher {
     return this.#watches.watch(request, sink);
   }

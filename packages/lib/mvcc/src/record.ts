@@ -10,7 +10,7 @@ const leasePrefix = 0x6c; // ASCII 'l'
 const alarmPrefix = 0x6e; // ASCII 'n'
 const revisionPrefix = 0x72; // ASCII 'r'
 
-/** All state machine keys are in [a, s), starting with users and roles. */
+/** The start of the state machine's backend keys. Their first bytes range from 'a' (users and roles) to 'r' (revisions). */
 export const stateStart = Uint8Array.of(authPrefix);
 export const stateEnd = Uint8Array.of(revisionPrefix + 1);
 /** The revision records extend from this key to `stateEnd`. */
@@ -19,11 +19,11 @@ export const revisionStart = Uint8Array.of(revisionPrefix);
 /** The index entry for one change of a key. A `version` of 0 is a tombstone. */
 export interface KeyRevision {
   readonly main: number;
-  /** Position among the changes of that revision. */
+  /** The position of this change among all changes of revision `main`. */
   readonly sub: number;
   readonly createRevision: number;
   readonly version: number;
-  /** Size of the record. */
+  /** The size of this change's record in the backend. */
   readonly bytes: number;
   /** Absent if the key has no lease. */
   readonly lease?: bigint;
@@ -79,7 +79,7 @@ export function leaseKey(id: bigint): Uint8Array {
   return writer.u8(leasePrefix).i64(id).finish();
 }
 
-/** The key encodes the whole alarm, and its value is empty. */
+/** Returns an alarm's backend key. The key encodes the whole alarm, so the stored value is empty. */
 export function alarmKey(alarm: Alarm): Uint8Array {
   return writeAlarm(writer.u8(alarmPrefix), alarm).finish();
 }
@@ -93,7 +93,7 @@ export function revisionKey(main: number, sub: number): Uint8Array {
 
 export function encodeMeta(meta: Meta): Uint8Array {
   const { revision, compactRevision, scrubbedRevision, appliedIndex } = meta;
-  // The compacted and scrubbed revisions start at -1, so they are stored plus one.
+  // Store `compactRevision` and `scrubbedRevision` plus one, because they start at -1 and the fields are unsigned.
   return writer
     .u53(revision)
     .u53(compactRevision + 1)
@@ -154,7 +154,7 @@ export function decodeRecord(key: Uint8Array, value: Uint8Array): StateRecord | 
   }
   if (prefix === leasePrefix) {
     const lease = { id: reader.i64(), ttlSeconds: fields.u53(), renewals: fields.u53() };
-    // Records written by versions without lease checkpoints end here.
+    // `remainingSeconds` is missing from records written by versions without lease checkpoints.
     return { kind: 'lease', lease: { ...lease, remainingSeconds: fields.remaining > 0 ? fields.u53() : 0 } };
   }
   if (prefix === alarmPrefix) return { kind: 'alarm', alarm: readAlarm(reader) };

@@ -20,7 +20,10 @@ export class Scrubber {
     this.#counts = counts;
   }
 
-  /** @returns the removals of this slice, for the batch of the command being applied */
+  /**
+   * Trims the compacted history of the next batch of keys.
+   * @returns the backend deletions, to be written with the command being applied
+   */
   slice(): BackendChange[] {
     const state = this.#state;
     if (state.scrubbedRevision >= state.compactRevision) return [];

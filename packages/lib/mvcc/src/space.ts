@@ -11,7 +11,7 @@ export function spaceNeeded(command: PlainCommand): number {
   return 'leaseGrant' in command ? leaseOverheadBytes : 0;
 }
 
-/** Only one branch runs, so the larger one counts. */
+/** Estimates the space that a transaction needs as that of its larger branch, because only one branch runs. */
 function ofTxn({ success, failure }: TxnRequest): number {
   const ofBranch = (branch: readonly RequestOp[]) => branch.reduce((bytes, op) => bytes + ofOp(op), 0);
   return Math.max(ofBranch(success), ofBranch(failure));

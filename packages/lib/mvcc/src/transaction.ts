@@ -144,7 +144,9 @@ export class Transaction implements ReadView {
     const ops = [...opsOf(path)];
     for (const op of ops) {
       if (!('put' in op)) continue;
-      this.#checkPresent(op.put); // a standalone put checks the lease first, as in etcd
+      // As in etcd, a put in a transaction checks the key before the lease, while a standalone put checks the
+      // lease first.
+      this.#checkPresent(op.put);
       this.#checkLease(op.put);
     }
     for (const op of ops) if ('range' in op) checkReadable(this.#base, op.range.revision ?? 0);

@@ -25,7 +25,7 @@ export class WatchGroup<Watch> {
   readonly span: KeySpan;
   /** The watches that receive each change as it is applied. */
   readonly synced = new Set<Watch>();
-  /** The number of watches, in any state. */
+  /** The number of watches in this group, whether synced, lagging or blocked. */
   size = 0;
   readonly #request: WatchRequest;
   readonly #history: History;

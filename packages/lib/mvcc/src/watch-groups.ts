@@ -66,6 +66,7 @@ export class WatchGroups<Watch> {
 /** Returns the group key, which is equal for requests that receive the same events. */
 function nameOf({ key, rangeEnd, prevKv = false, filters = [] }: WatchRequest): string {
   const without = ['noput', 'nodelete'].map((filter) => filters.some((each) => each === filter));
-  const end = rangeEnd === undefined ? '' : binaryString(rangeEnd); // no end, or an empty one: a single key
+  // A missing and an empty `rangeEnd` both mean a single key, so they share a group.
+  const end = rangeEnd === undefined ? '' : binaryString(rangeEnd);
   return `${[prevKv, ...without, key.length]}:${binaryString(key)}${end}`;
 }

@@ -39,7 +39,7 @@ class Watched {
 
 const prefix = { key: bytes('a/'), rangeEnd: bytes('a0') };
 
-test('equivalent watches share one response object, and other watches get their own', () => {
+test('watches with the same key range and options share one response object, and other watches get their own', () => {
   const watched = new Watched();
   const requests: WatchRequest[] = [
     prefix,

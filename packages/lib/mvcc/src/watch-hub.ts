@@ -66,7 +66,7 @@ export class WatchHub {
     this.#delivered = delivered;
   }
 
-  /** Watches, by state: for metrics. */
+  /** Returns the number of watches in each state, for metrics. */
   counts(): { readonly synced: number; readonly lagging: number; readonly blocked: number } {
     let synced = 0;
     for (const group of this.#groups) synced += group.synced.size;
@@ -164,7 +164,7 @@ export class WatchHub {
   }
 
   #replay(entry: Entry, revision: number, response: WatchResponse | undefined): void {
-    if (entry.state !== 'lagging') return; // an earlier delivery in this slice ended the catch-up
+    if (entry.state !== 'lagging') return; // Skip a watch that was paused or cancelled during an earlier delivery.
     if (response !== undefined) this.#deliver(entry, response);
     else entry.next = revision + 1;
   }

@@ -58,7 +58,10 @@ function enable(state: AuthState): BackendChange[] {
   return [authMetaChange(state)];
 }
 
-/** The password was verified before the proposal, so the auth revision must still be the same. */
+/**
+ * Applies a login. The password was verified before the Raft proposal, so the login is rejected if users or
+ * roles have changed since.
+ */
 function authenticate(state: AuthState, { user, authRevision }: Request<'authenticate'>): BackendChange[] {
   if (!state.enabled) throw authErrors.notEnabled();
   if (authRevision !== state.revision) throw authErrors.oldRevision();

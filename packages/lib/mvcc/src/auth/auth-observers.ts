@@ -8,7 +8,10 @@ export class AuthObservers {
     this.#observers.add(observer);
   }
 
-  /** @param token the token issued by an `authenticate` request */
+  /**
+   * Notifies the observers of an applied auth request.
+   * @param token the token issued by an `authenticate` request
+   */
   applied(request: AuthRequest, token: string | undefined): void {
     for (const observer of this.#observers) {
       if (request.kind === 'authenticate' && token !== undefined) observer.tokenAssigned(request.user, token);

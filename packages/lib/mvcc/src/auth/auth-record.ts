@@ -26,7 +26,7 @@ export function authMetaChange({ enabled, revision }: AuthState): BackendChange 
   };
 }
 
-/** @param user undefined deletes the user */
+/** Returns the backend change that stores a user, or deletes it if `user` is undefined. */
 export function userChange(name: string, user: User | undefined): BackendChange {
   const key = keyOf(userKind, name);
   if (user === undefined) return { key, value: undefined };
@@ -37,7 +37,7 @@ export function userChange(name: string, user: User | undefined): BackendChange 
   return { key, value: writer.finish() };
 }
 
-/** @param role undefined deletes the role */
+/** Returns the backend change that stores a role, or deletes it if `role` is undefined. */
 export function roleChange(name: string, role: Role | undefined): BackendChange {
   const key = keyOf(roleKind, name);
   if (role === undefined) return { key, value: undefined };

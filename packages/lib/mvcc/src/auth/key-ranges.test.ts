@@ -26,7 +26,7 @@ const cases: readonly { granted: readonly Range[]; covered: readonly Range[]; no
   },
   { granted: [['b', '\0']], covered: [['b'], ['z', '\0'], ['b', 'c']], not: [['a'], ['a', 'c'], everything] },
   { granted: [everything], covered: [['a'], ['\xff'], everything], not: [] },
-  // Adjacent, overlapping, nested and unsorted ranges.
+  // The following cases grant adjacent, overlapping, nested and unsorted key ranges.
   {
     granted: [
       ['c', 'd'],
@@ -60,7 +60,7 @@ const cases: readonly { granted: readonly Range[]; covered: readonly Range[]; no
     not: [everything],
   },
   { granted: [['a'], ['a\0', 'c']], covered: [['a', 'c']], not: [['a', 'd']] },
-  // A gap of one key.
+  // The two granted ranges exclude only the key 'b', so they must not be merged.
   {
     granted: [
       ['a', 'b'],

@@ -3,7 +3,7 @@ import { type KeySpan, keySpan } from '../bytes.js';
 
 interface Interval {
   readonly start: string;
-  /** Exclusive. Undefined means unbounded. */
+  /** The exclusive end of the key interval, or undefined if it is unbounded. */
   end: string | undefined;
 }
 

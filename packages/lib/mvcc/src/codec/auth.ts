@@ -21,7 +21,7 @@ const kinds: readonly AuthRequest['kind'][] = [
   'roleRevokePermission',
 ];
 
-/** A binary string, as bytes. */
+/** Writes a binary string (one character per byte) with a length prefix. */
 export function writeText(w: ByteWriter, text: string): void {
   w.bytes(binaryBytes(text));
 }
@@ -70,7 +70,7 @@ function ownBytes(r: ByteReader): Uint8Array {
   return Uint8Array.from(r.bytes());
 }
 
-/** Optional fields come last, and are absent if the input ends before them. */
+/** Decodes an auth request. Optional fields come last, and are absent if the input ends before them. */
 export function readAuthRequest(r: ByteReader): AuthRequest {
   const kind = kinds[r.u8()];
   switch (kind) {

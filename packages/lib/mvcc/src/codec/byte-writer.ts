@@ -42,7 +42,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** A safe non-negative integer, in 8 bytes. */
+  /** Writes a non-negative safe integer as 8 bytes. */
   u53(value: number): this {
     this.#reserve(8);
     this.#write32(Math.floor(value / two32));

@@ -65,7 +65,7 @@ function writeAuthorized(w: ByteWriter, { user, authRevision, command }: Authori
 }
 
 /**
- * Byte strings of the result are views on `bytes`.
+ * Decodes a command from the Raft log. Its byte strings share memory with `bytes`.
  * @throws CodecError
  */
 export function decodeCommand(bytes: Uint8Array): Command {

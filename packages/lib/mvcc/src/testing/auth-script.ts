@@ -41,7 +41,7 @@ function parsePermission(type: string, range: string): Permission {
   return { type: type as Permission['type'], ...parseRange(named(range)) };
 }
 
-/** `key`, `prefix*`, `from..` or `from..end` */
+/** Parses a key range written as `key`, `prefix*`, `from..` or `from..end`. */
 function parseRange(word: string): { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array } {
   if (word.endsWith('*')) {
     const key = binaryBytes(word.slice(0, -1));

@@ -18,7 +18,7 @@ const text = (bytes: Uint8Array) => Buffer.from(bytes).toString('latin1');
  * cover leases, ignore flags and errors.
  */
 export class NaiveModel {
-  /** Index = revision. Revisions 0 and 1 are empty. */
+  /** The store's contents, indexed by revision. Revisions 0 and 1 are empty. */
   readonly snapshots: Snapshot[] = [new Map(), new Map()];
 
   get revision(): number {
@@ -45,7 +45,7 @@ export class NaiveModel {
     };
     const filtered = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision];
     const cut = sortOrder === 'none' && request.limit && !filtered.some(Boolean);
-    // etcd's behavior for a sort target without a sort order.
+    // Without a sort order, etcd sorts only the first `limit + 1` keys, so the model does the same.
     if (cut) kept.splice(request.limit + 1);
     kept.sort((a, b) => (sortOrder === 'descend' ? compare(b, a) : compare(a, b)));
     if (request.countOnly) return { kvs: [], more: false, count: inRange.length };

@@ -85,7 +85,8 @@ export class ScriptRunner {
   }
 
   /**
-   * Runs `as alice put a 1`. With `as alice@5 …`, the user was authenticated at auth revision 5.
+   * Runs a script command as a user, such as `as alice put a 1`. With `as alice@5 …`, the user was
+   * authenticated at auth revision 5.
    */
   #applyAs([who = '', name = '', ...words]: string[]): string {
     const [user = '', authRevision = this.#store.auth.revision] = who.split('@');
@@ -98,7 +99,7 @@ export class ScriptRunner {
     return this.#apply({ authorized: { user, authRevision: Number(authRevision), command } });
   }
 
-  /** `alarm`, `alarm raise no-space 7`, `alarm disarm corrupt 0` */
+  /** Runs a script's alarm command, such as `alarm`, `alarm raise no-space 7` or `alarm disarm corrupt 0`. */
   #alarm([verb, type, memberId]: string[]): string {
     if (verb === undefined) return `${describeAlarms(this.#store.alarms())}\n`;
     const action = verb === 'raise' ? 'activate' : 'deactivate';
@@ -163,7 +164,7 @@ function options(words: readonly string[]): Map<string, string> {
   );
 }
 
-/** `key`, `prefix*`, `from..` or `from..end` */
+/** Parses a key range written as `key`, `prefix*`, `from..` or `from..end`. */
 function parseSpan(word: string): { key: Uint8Array; rangeEnd?: Uint8Array } {
   if (word.endsWith('*')) {
     const prefix = bytes(word.slice(0, -1));
@@ -245,7 +246,7 @@ function toCommand(name: string, words: readonly string[]): PlainCommand {
   }
 }
 
-/** `if version(a) = 0, value(b) != x then put a 1; get b else del c` */
+/** Parses a script's transaction, such as `if version(a) = 0, value(b) != x then put a 1; get b else del c`. */
 function parseTxn(text: string) {
   const [, compares = '', success = '', failure = ''] = /^(?:if (.*?) )?then(?: (.*?))?(?: ?else ?(.*))?$/.exec(text)!;
   const ops = (branch: string) =>
