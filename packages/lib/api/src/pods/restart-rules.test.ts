@@ -8,7 +8,7 @@ const container = { name: 'c', image: 'i:1' };
 const rule = (action: string, operator: string, ...values: number[]) => ({ action, exitCodes: { operator, values } });
 const withRules = (...restartPolicyRules: object[]) => ({ ...container, restartPolicy: 'Never', restartPolicyRules });
 
-test("the first matching rule decides, then the container's policy, then the pod's", () => {
+test("restartAction applies the first matching restart rule, then the container's restartPolicy, then the pod's", () => {
   const restartPolicyRules = [rule('RestartAllContainers', 'In', 42), rule('Restart', 'NotIn', 0, 1)];
   const ruled = { ...container, restartPolicy: 'Never', restartPolicyRules };
   assert.deepEqual(
@@ -64,7 +64,7 @@ test('an ephemeral container cannot have a restart policy', () => {
   );
 });
 
-test('a status leaves the state terminated only if a rule or a policy restarts the container', () => {
+test('a status update may move a container out of terminated only if a restart rule or restartPolicy restarts it', () => {
   const restart = (restartPolicy: string, containers: object[], exitCode: number) => () => {
     const status = (state: object) => ({
       status: { containerStatuses: [{ name: 'c', ready: false, restartCount: 0, image: '', imageID: '', state }] },

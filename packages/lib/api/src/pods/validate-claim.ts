@@ -66,8 +66,8 @@ function sameSource(a: Source, b: Source): boolean {
 }
 
 /**
- * Metadata fields that a claim template may not set, in Go's order, with the names used in
- * Kubernetes' errors (`uID`).
+ * Maps each metadata field that a volume claim template may not set to its spelling in Kubernetes' errors
+ * (`uID`). The order is that of the Go struct.
  */
 const foreignMembers = {
   name: 'name',

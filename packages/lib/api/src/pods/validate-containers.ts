@@ -27,7 +27,10 @@ export interface ContainerContext {
   readonly hostUsers: boolean;
 }
 
-/** @param field the path of the pod's spec */
+/**
+ * Validates a pod's regular and init containers.
+ * @param field the path of the pod's spec
+ */
 export function validateContainers(spec: Draft<PodSpec>, field: string, context: ContainerContext): FieldError[] {
   const { containers = [], initContainers = [] } = spec;
   return [
@@ -64,7 +67,7 @@ function validateInit(
     else if (name !== '') names.add(name);
     errors.push(...hostPortConflicts([container], field));
     if (restartPolicy === 'Always') return [...errors, ...validateRunning(container, at, context)];
-    // Lifecycle hooks and probes are allowed only in sidecars.
+    // An init container may have lifecycle hooks and probes only if it is a sidecar.
     const foreign = (['lifecycle', ...probes] as const).filter((member) => container[member] !== undefined);
     const why = 'may not be set for init containers without restartPolicy=Always';
     return [...errors, ...foreign.map((member) => forbidden(`${at}.${member}`, why))];
@@ -90,7 +93,7 @@ export function validateCommon(container: Draft<Container>, at: string, context:
   ];
 }
 
-/** Most error paths omit the list index, as in Kubernetes. */
+/** Validates a container's `resizePolicy` list. Most error paths omit the list index, as in Kubernetes. */
 function validateResizePolicies(
   policies: readonly Draft<ContainerResizePolicy>[],
   field: string,

@@ -5,7 +5,7 @@ import { isEmpty, problemsOf } from '../validation/check.js';
 import { validateIp } from '../validation/ip.js';
 import { dns1123SubdomainProblems, searchDomainProblems } from '../validation/names.js';
 
-/** Limits of the libc resolver. */
+/** The libc resolver's limits on nameservers and search domains, which `dnsConfig` may not exceed. */
 const nameserversMax = 3;
 const searchesMax = 32;
 const searchCharactersMax = 2048;

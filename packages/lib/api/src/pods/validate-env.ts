@@ -113,6 +113,7 @@ function validateKeyReference(
 }
 
 /**
+ * Validates a downward API `fieldRef`.
  * @param supported the field paths allowed here, in addition to individual labels and annotations
  */
 export function validateFieldRef(
@@ -149,7 +150,10 @@ const resources = [
 ];
 const sizes = ['1', '1k', '1M', '1G', '1T', '1P', '1E', '1Ki', '1Mi', '1Gi', '1Ti', '1Pi', '1Ei'];
 
-/** @param volume whether the reference is in a volume, where containerName is required */
+/**
+ * Validates a downward API `resourceFieldRef`.
+ * @param volume whether the reference is in a volume, where containerName is required
+ */
 export function validateResourceFieldRef(
   { containerName = '', resource = '', divisor = '0' }: Draft<ResourceFieldSelector>,
   field: string,

@@ -25,7 +25,7 @@ const hostnameBytesMax = 64;
 const int32Max = 2_147_483_647;
 const goClaim = { Name: '', ResourceClaimName: null, ResourceClaimTemplateName: null } as const;
 
-/** The information that spec validation needs about a pod, as opposed to a template. */
+/** The pod metadata that PodSpec validation depends on. It is not passed for pod templates. */
 interface PodContext {
   readonly name: string;
   /** Whether this is a mirror pod. */

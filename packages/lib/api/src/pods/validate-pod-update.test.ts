@@ -17,7 +17,7 @@ test('a pod update may add or omit fields that have zero values', () => {
   assert.equal(validationMessage(kinds.pods, { spec }, { spec: silent }), '');
 });
 
-test('a pod update may not omit a pointer field that was explicitly false', () => {
+test('a pod update may not remove privileged: false, because false differs from unset for Go pointer fields', () => {
   const no = { containers: [{ ...container, securityContext: { privileged: false } }] };
   assert.match(
     validationMessage(kinds.pods, { spec: no }, { spec: { containers: [container] } }),
@@ -25,7 +25,7 @@ test('a pod update may not omit a pointer field that was explicitly false', () =
   );
 });
 
-test('rejects widening the node selection of a gated pod, with Go field names in the error', () => {
+test('rejects an update that relaxes the nodeSelector or node affinity of a pod with scheduling gates', () => {
   const gated = { containers: [container], schedulingGates: [{ name: 'a.b/c' }] };
   const affinity = (...matchExpressions: object[]) => ({
     nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] } },

@@ -43,7 +43,8 @@ export function validatePodUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
   }
   errors.push(...validateSchedulingGates(spec.schedulingGates ?? [], old.spec.schedulingGates ?? []));
   if ((old.spec.schedulingGates ?? []).length > 0) errors.push(...validateGatedUpdate(spec, old.spec));
-  // A pod stored before a default was introduced lacks it, so compare again with defaults applied.
+  // The stored pod may lack defaults that were introduced after it was written. If the specs differ, apply
+  // the defaults to the stored spec and compare again.
   if (immutableChanges(spec, old.spec) !== undefined) {
     const changes = immutableChanges(spec, withPodDefaults(old.spec));
     if (changes !== undefined) errors.push(forbidden('spec', `${mutable}\n${changes}`));

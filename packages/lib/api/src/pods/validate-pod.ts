@@ -49,8 +49,8 @@ export function validatePodAnnotations(metadata: Draft<ObjectMeta>, spec: Draft<
 }
 
 /**
- * Follows Kubernetes' parsing of the deletion cost: no plus sign, and leading zeros only after a
- * minus sign.
+ * Whether a pod-deletion-cost annotation is an int32 in the syntax that Kubernetes accepts: no plus sign, and
+ * leading zeros only after a minus sign.
  */
 function isInt32(text: string): boolean {
   return /^(0|[1-9]\d*|-\d+)$/.test(text) && Math.abs(Number(text)) <= 2 ** 31 - (text.startsWith('-') ? 0 : 1);

@@ -58,7 +58,7 @@ export function hostPortConflicts(containers: readonly Draft<Container>[], field
   );
 }
 
-/** A port given by number or by name. */
+/** Validates a port that is given by number or by name. */
 export function validatePortReference(port: string | number | undefined, field: string): FieldError[] {
   if (typeof port === 'string') return problemsOf(field, port, portNameProblems(port));
   return portNumber(field, port ?? 0);

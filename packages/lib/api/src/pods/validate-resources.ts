@@ -15,7 +15,10 @@ import { containerAmounts, isPodLevelResource } from './pod-amounts.js';
 
 type Amounts = Readonly<Record<string, string | undefined>>;
 
-/** @param claims the names in the pod's `resourceClaims`, which containers may refer to */
+/**
+ * Validates resource requests, limits and claims.
+ * @param claims the names in the pod's `resourceClaims`, which containers may refer to
+ */
 export function validateResources(
   resources: Draft<ResourceRequirements> | undefined,
   field: string,
@@ -133,7 +136,7 @@ export function validatePodResources(spec: Draft<PodSpec>, field: string, claims
   ];
 }
 
-/** Checks that the container aggregate does not exceed the pod-level value. */
+/** Checks that the containers' aggregate requests or limits do not exceed those in the pod-level `spec.resources`. */
 function validateSums(
   spec: Draft<PodSpec>,
   kind: 'requests' | 'limits',

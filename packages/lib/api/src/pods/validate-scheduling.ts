@@ -67,7 +67,11 @@ export function validateNodeSelector({ nodeSelectorTerms: terms = [] }: Draft<No
 
 const nodeOperators = ['In', 'NotIn', 'Exists', 'DoesNotExist', 'Gt', 'Lt'];
 
-/** @param values whether values must be valid label values; preferred terms accept any */
+/**
+ * Validates a node selector term.
+ * @param values `labels` requires valid label values in `matchExpressions`; `any`, for preferred node
+ * affinity, accepts any string
+ */
 function validateNodeTerm(
   { matchExpressions = [], matchFields = [] }: Draft<NodeSelectorTerm>,
   field: string,
@@ -192,7 +196,7 @@ const inclusionPolicies = ['Honor', 'Ignore'];
 
 export function validateTopologySpread(constraints: readonly Draft<TopologySpreadConstraint>[], field: string): FieldError[] {
   const meanings = constraints.map(({ topologyKey = '', whenUnsatisfiable = '' }) => `${topologyKey}, ${whenUnsatisfiable}`);
-  // Reversed, because Kubernetes reports the first of two duplicates.
+  // Search the constraints in reverse order, because Kubernetes reports the error on the first of two duplicates.
   const repeats = repeated(meanings.reverse());
   return constraints.flatMap((constraint, index) => {
     const at = `${field}[${index}]`;

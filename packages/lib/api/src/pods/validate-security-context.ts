@@ -23,7 +23,10 @@ const sysctlSegment = '[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
 const sysctlName = `^(${sysctlSegment}[\\./])*${sysctlSegment}$`;
 const changePolicies = ['Always', 'OnRootMismatch'];
 const groupsPolicies = ['Merge', 'Strict'];
-/** MountOption needs a feature gate that is off by default. */
+/**
+ * The supported values of `seLinuxChangePolicy`. `MountOption` is omitted, because it needs a feature gate
+ * that is off by default.
+ */
 const seLinuxPolicies = ['Recursive'];
 const goProfile = { Type: '', LocalhostProfile: null } as const;
 const goContext: GoShape = {
@@ -160,8 +163,8 @@ export function validateAppArmor(profile: Draft<AppArmorProfile> | undefined, fi
 }
 
 /**
- * A pod with its own user namespace can use neither host namespaces nor volumeDevices, whose
- * ownership is in host IDs.
+ * With `hostUsers: false`, rejects hostNetwork, hostPID and hostIPC. Also rejects volumeDevices, because
+ * devices are owned by the host's user IDs.
  */
 export function validateHostUsers(spec: Draft<PodSpec>, field: string): FieldError[] {
   if (spec.hostUsers !== false) return [];

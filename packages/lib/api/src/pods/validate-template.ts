@@ -77,9 +77,12 @@ export function validateSelector(selector: Draft<LabelSelector> | undefined, own
   ];
 }
 
-/** The selector has been validated: its operators are known. */
+/**
+ * Whether the selector matches the labels. The caller must validate the selector first, because an unknown
+ * operator throws.
+ */
 function selects(selector: Draft<LabelSelector>, labels: Readonly<Record<string, string | undefined>>): boolean {
-  // Validation checked the keys and operators.
+  // The cast is safe, because validation checked the keys and operators.
   const requirements = labelSelectorRequirements(selector as LabelSelector);
-  return matchesRequirements(requirements, labels as Readonly<Record<string, string>>); // decoded JSON holds no undefined
+  return matchesRequirements(requirements, labels as Readonly<Record<string, string>>); // safe cast: JSON has no undefined
 }

@@ -27,7 +27,10 @@ const iscsiNameMax = 64;
 type SourceName = Exclude<keyof Volume, 'name'>;
 type Validate<K extends SourceName> = (source: Draft<NonNullable<Volume[K]>>, at: string) => FieldError[];
 
-/** In Kubernetes' order. The first source that is set is validated, and any others are errors. */
+/**
+ * The validator of each volume source type, in the order in which Kubernetes checks them. The first source
+ * that a volume sets is validated, and any others are errors.
+ */
 const validators: { readonly [K in SourceName]: Validate<K> } = {
   emptyDir: ({ sizeLimit }, at) =>
     sizeLimit !== undefined && compareQuantities(sizeLimit, 0) < 0
@@ -91,7 +94,7 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
   image: ({ pullPolicy }, at) => oneOf(`${at}.pullPolicy`, pullPolicy, ['Always', 'IfNotPresent', 'Never']),
 };
 
-const sourceNames = Object.keys(validators) as SourceName[]; // the table has no other keys
+const sourceNames = Object.keys(validators) as SourceName[]; // safe cast: `validators` has no other keys
 
 /** Kubernetes' spelling of these sources in the path of the "more than 1 volume type" error. */
 const misspelt: Partial<Record<SourceName, string>> = { cephfs: 'cephFS', downwardAPI: 'downwarAPI' };
@@ -148,6 +151,6 @@ function validateClaimName(name: string, pod: string, field: string): FieldError
 }
 
 function validateOne<K extends SourceName>(name: K, volume: Draft<Volume>, at: string): FieldError[] {
-  const source = volume[name] as Draft<NonNullable<Volume[K]>>; // the caller checked that it is set
+  const source = volume[name] as Draft<NonNullable<Volume[K]>>; // safe cast: the caller checked that this source is set
   return validators[name](source, `${at}.${name}`);
 }

@@ -40,7 +40,10 @@ export function validateHostPath({ path = '', type }: Draft<HostPathVolumeSource
   ];
 }
 
-/** @param name the field that identifies the disk */
+/**
+ * Validates a cloud disk volume source: the disk must be identified and `partition` must be in range.
+ * @param name the field that identifies the disk, such as `volumeID`
+ */
 export function validatePartition<T extends Draft<Pick<AWSElasticBlockStoreVolumeSource, 'partition'>>>(
   source: T,
   at: string,

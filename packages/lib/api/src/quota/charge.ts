@@ -52,7 +52,7 @@ function matchingResourceNames({ spec = {}, status }: ResourceQuota, { resource,
  */
 function incomplete({ metadata, status }: ResourceQuota, names: readonly string[], request: QuotaRequest): string | undefined {
   const { resource, object } = request;
-  // The resource determines the object's type.
+  // The cast is safe, because a request for the `pods` resource carries a Pod.
   const unspecified = groupResourceText(resource) === 'pods' ? unspecifiedOf(names, object as Draft<Pod>) : '';
   if (unspecified !== '') return `failed quota: ${metadata.name}: ${unspecified}`;
   const unknown = names.some((name) => status?.used?.[name] === undefined);
@@ -64,7 +64,7 @@ function negative(usage: Usage): string | undefined {
   return names.length === 0 ? undefined : `quota usage is negative for resource(s): ${names.sort().join(',')}`;
 }
 
-/** Returns the increase in this quota's usage over the old object's usage. */
+/** Returns the amounts to charge to a quota: the new object's usage minus the old object's. Only increases are included. */
 function added(
   { spec = {} }: ResourceQuota,
   names: readonly string[],
@@ -73,7 +73,7 @@ function added(
   nowMs: number,
 ): Usage {
   const before = old !== undefined && inQuotaScopes(spec, resource, old as Draft<KubernetesObject>);
-  // A stored object is a valid draft.
+  // The cast is safe, because `Draft` only loosens the type of a stored object.
   const previous = before ? quotaUsageOf(resource, old as Draft<KubernetesObject>, nowMs) : {};
   return Object.fromEntries(
     names.flatMap((name) => {

@@ -19,7 +19,12 @@ describe('quota usage of one object', () => {
     ...more,
   });
   const rows: readonly (readonly [string, string, Loose, Loose])[] = [
-    ['a pod without requests is only counted', 'pods', { spec: { containers: [{}] } }, { 'count/pods': '1', pods: '1' }],
+    [
+      'a pod without requests is charged only to pods and count/pods',
+      'pods',
+      { spec: { containers: [{}] } },
+      { 'count/pods': '1', pods: '1' },
+    ],
     [
       'pod usage is the sum of its containers and its overhead',
       'pods',
@@ -111,7 +116,7 @@ describe('quota usage of one object', () => {
   });
 });
 
-test('quotaNamesOf selects the quota resource names that apply to a resource', () => {
+test('quotaNamesOf selects the quota entries, such as limits.cpu, that apply to an API resource, such as pods', () => {
   const names = [
     ...['pods', 'limits.cpu', 'requests.nvidia.com/gpu', 'hugepages-2Mi', 'count/pods', 'requests.storage', 'services.nodeports'],
     ...['gold.storageclass.storage.k8s.io/requests.storage', 'secrets', 'count/deployments.apps', 'persistentvolumeclaims'],
@@ -185,7 +190,7 @@ test('an update that lowers usage does not release quota at admission', () => {
   assert.deepEqual(result, { quotas: [quota] });
 });
 
-test('a recount keeps the old usage of resources that were not counted', () => {
+test('recountQuota keeps the previous status.used value of a resource whose objects were not passed in', () => {
   const spec = { hard: { pods: '5', 'count/widgets.example.com': '3' } };
   const quota: Loose = { metadata: { name: 'q' }, spec, status: { used: { pods: '4', 'count/widgets.example.com': '1' } } };
   const objects = [{ spec: { containers: [] } }] as Loose;

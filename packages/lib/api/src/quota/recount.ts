@@ -29,7 +29,7 @@ export function recountQuota(
     if (tracked.length === 0) continue;
     sum = addAmounts(sum, Object.fromEntries(tracked.map((name) => [name, '0'])));
     for (const object of objects) {
-      const draft = object as Draft<KubernetesObject>; // a stored object is a valid draft
+      const draft = object as Draft<KubernetesObject>; // safe cast: `Draft` only loosens the type
       if (!inQuotaScopes(spec, resource, draft)) continue;
       const usage = Object.entries(quotaUsageOf(resource, draft, nowMs));
       sum = addAmounts(sum, Object.fromEntries(usage.filter(([name]) => tracked.includes(name))));

@@ -20,7 +20,7 @@ export function inQuotaScopes(
     ...scopes.map((scopeName) => ({ scopeName, operator: 'Exists' as const })),
     ...(scopeSelector?.matchExpressions ?? []),
   ];
-  // Only pods and PVCs can match a scope. The resource determines the object's type.
+  // Only pods and PVCs can match a scope. The casts are safe, because `resource` identifies the object's kind.
   const matches = (requirement: Requirement): boolean => {
     if (group !== '') return false;
     if (resource === 'pods') return podMatches(requirement, object as Draft<Pod>);

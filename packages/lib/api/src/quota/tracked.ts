@@ -16,12 +16,12 @@ const countedByName: ReadonlySet<string> = new Set(['configmaps', 'resourcequota
  */
 export const storageClassSuffix = '.storageclass.storage.k8s.io/';
 
-/** `count/deployments.apps` */
+/** Returns the name of a resource's object count quota, such as `count/deployments.apps`. */
 export function countName(resource: GroupResource): string {
   return `count/${groupResourceText(resource)}`;
 }
 
-/** Returns those of a quota's resource names that apply to objects of this resource. */
+/** Filters a quota's entry names, such as `limits.cpu`, to those that objects of the given API resource are charged to. */
 export function quotaNamesOf(resource: GroupResource, names: readonly string[]): readonly string[] {
   const count = countName(resource);
   const tracks = resource.group === '' ? coreTracks(resource.resource) : undefined;
@@ -36,7 +36,8 @@ function coreTracks(plural: string): ((name: string) => boolean) | undefined {
 }
 
 /**
- * Extended resources and hugepages cannot be overcommitted, so quotas track only their requests.
+ * Whether a quota entry limits the requests for hugepages or an extended resource. These cannot be
+ * overcommitted, so quotas do not track their limits.
  */
 function isRequestOfPods(name: string): boolean {
   return name.startsWith('requests.hugepages-') || (name.startsWith('requests.') && !isNative(name));

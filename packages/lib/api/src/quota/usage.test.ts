@@ -10,7 +10,7 @@ for (const [what, wanted, reason, charged] of [
   ['a decrease is charged only once it is applied', '1', 'Deferred', '2'],
   ['an infeasible increase is not charged', '64', 'Infeasible', '2'],
 ] as const) {
-  test(`resize: ${what}`, () => {
+  test(`quota usage during an in-place pod resize: ${what}`, () => {
     const usage = usageOf('pods', {
       spec: { containers: [{ name: 'c', resources: cpu(wanted) }] },
       status: { conditions: [{ type: 'PodResizePending', reason }], containerStatuses: [{ name: 'c', resources: cpu('2') }] },
@@ -19,12 +19,12 @@ for (const [what, wanted, reason, charged] of [
   });
 }
 
-test('overhead is not added to a limit of zero, which means no limit', () => {
+test('quota usage does not add pod overhead to a limit of zero, which means no limit', () => {
   const usage = usageOf('pods', { spec: { overhead: { cpu: '1' }, containers: [{ name: 'c', resources: cpu('0') }] } });
   assert.deepEqual([usage['requests.cpu'], usage['limits.cpu']], ['1', '0']);
 });
 
-test('storage is charged in whole bytes', () => {
+test("the quota usage of a PVC's storage request is rounded up to whole bytes", () => {
   const claim = { spec: { resources: { requests: { storage: '1181116006400m' } } } };
   assert.equal(usageOf('persistentvolumeclaims', claim)['requests.storage'], '1181116007');
 });

@@ -13,7 +13,7 @@ type Usage = Readonly<Record<string, string>>;
 export function quotaUsageOf(resource: GroupResource, object: Draft<KubernetesObject>, nowMs: number): Usage {
   const count = { [countName(resource)]: '1' };
   if (resource.group !== '') return count;
-  // The resource determines the object's type.
+  // The casts are safe, because `resource` identifies the object's kind.
   if (resource.resource === 'pods') return { ...count, ...podUsage(object as Draft<Pod>, nowMs) };
   if (resource.resource === 'services') return { ...count, ...serviceUsage(object as Draft<Service>) };
   if (resource.resource === 'persistentvolumeclaims') return { ...count, ...claimUsage(object as Draft<PersistentVolumeClaim>) };
@@ -26,7 +26,7 @@ export function quotaUsageOf(resource: GroupResource, object: Draft<KubernetesOb
 function podUsage(pod: Draft<Pod>, nowMs: number): Usage {
   if (!isCharged(pod, nowMs)) return {};
   const spec = effectiveSpec(pod);
-  const overhead = (spec.overhead ?? {}) as Amounts; // decoding validated the quantities
+  const overhead = (spec.overhead ?? {}) as Amounts; // safe cast: decoding validated the quantities
   const limits = podAmounts(spec, 'limits');
   const limited = Object.entries(overhead).filter(([name]) => compareQuantities(limits[name] ?? '0', 0) !== 0);
   return {
@@ -43,7 +43,8 @@ function effectiveSpec({ spec = {}, status = {} }: Draft<Pod>): Draft<PodSpec> {
   const statuses = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
   const isInfeasible = status.conditions?.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Infeasible');
   const largest = (...lists: readonly (object | undefined)[]) =>
-    lists.reduce<Amounts>((result, list) => largerAmounts(result, (list ?? {}) as Amounts), {}); // decoding validated the quantities
+    // safe cast: decoding validated them as quantities
+    lists.reduce<Amounts>((result, list) => largerAmounts(result, (list ?? {}) as Amounts), {});
   const effective = (container: Draft<Container>): Draft<Container> => {
     const { resources: held, allocatedResources } = statuses.find(({ name }) => name === container.name) ?? {};
     if (held === undefined) return container;
@@ -83,10 +84,7 @@ function computeUsage(requests: Amounts, limits: Amounts): Usage {
   return usage;
 }
 
-/**
- * Resources that every container must specify if a quota tracks them. This rule predates QoS
- * classes.
- */
+/** Requests and limits that every container must specify if a quota tracks them. */
 const required: ReadonlySet<string> = new Set([
   'cpu',
   'memory',
@@ -112,7 +110,7 @@ export function unspecifiedOf(names: readonly string[], { spec = {} }: Draft<Pod
     .sort()
     .flatMap((name) => {
       const without = containers.filter(({ resources }) => {
-        // Decoding validated the quantities.
+        // The casts are safe, because decoding validated the quantities.
         const usage = computeUsage((resources?.requests ?? {}) as Amounts, (resources?.limits ?? {}) as Amounts);
         return !Object.hasOwn(usage, name);
       });

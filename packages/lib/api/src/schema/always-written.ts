@@ -1,7 +1,7 @@
 /**
- * By model: fields that Go serializes even when unset, because they are structs or lack
- * `omitempty`. Required fields and the top-level metadata, spec and status are implied. The
- * published models lack this information.
+ * Maps each API type to the fields that Go serializes even when unset, because they are structs or lack
+ * `omitempty`. Required fields and the top-level metadata, spec and status are implied. Kubernetes' published
+ * API models lack this information.
  */
 export const alwaysWritten: Readonly<Record<string, string>> = {
   APIGroup: 'preferredVersion',
@@ -56,7 +56,7 @@ export const alwaysWritten: Readonly<Record<string, string>> = {
   V2HorizontalPodAutoscalerStatus: 'currentMetrics',
 };
 
-/** By model: required fields that are pointers in Go, and so are absent until they are set. */
+/** Maps each API type to its required fields that are pointers in Go, and so are absent until they are set. */
 export const requiredPointers: Readonly<Record<string, string>> = {
   CapacityRequestPolicyRange: 'min',
   DaemonSetSpec: 'selector',
@@ -71,7 +71,7 @@ export const requiredPointers: Readonly<Record<string, string>> = {
   ValidatingWebhook: 'sideEffects',
 };
 
-/** By model: required fields that have `omitempty` in Go, and so are absent if they are zero. */
+/** Maps each API type to its required fields that have `omitempty` in Go, and so are absent if they are zero. */
 export const requiredOmitempty: Readonly<Record<string, string>> = {
   ContainerRestartRule: 'action',
   ContainerRestartRuleOnExitCodes: 'operator',

@@ -7,7 +7,7 @@ import { DecodeError, decodeModel } from './decode.js';
 import { keptZeros } from './kept-zeros.js';
 import { modelSchema } from './schema.js';
 
-test('decoding prunes what is unknown, drops nulls and writes values in their canonical form', () => {
+test('decoding prunes unknown fields, drops nulls, and canonicalizes quantities and timestamps', () => {
   const { value, unknownFields } = decodeModel('Pod', {
     metadata: { name: 'p', creationTimestamp: null, deletionTimestamp: '2024-01-01T01:00:00+01:00', labels: { a: null } },
     spec: {

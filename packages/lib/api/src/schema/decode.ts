@@ -38,11 +38,17 @@ interface Walk {
   readonly unknown: string[];
   /** The field names, map keys and list indexes that lead to the current value. */
   readonly path: (string | number)[];
-  /** Only the field names, which is the path that Go's error messages show. */
+  /**
+   * The field names that lead to the current value, without map keys and list indexes. Go's error messages
+   * show this form of the path.
+   */
   readonly names: string[];
 }
 
-/** @param struct the innermost model that contains the value */
+/**
+ * Decodes a value of any schema type.
+ * @param struct the name of the innermost API type that contains the value, for error messages
+ */
 function decodeValue(schema: Schema, input: unknown, struct: string, walk: Walk): unknown {
   switch (schema.type) {
     case 'ref':
@@ -86,7 +92,7 @@ function isZero(value: unknown): boolean {
   return true;
 }
 
-/** Sorts the keys, as Go does when it serializes a map. */
+/** Decodes a map and sorts its keys, as Go does when it serializes one. */
 function decodeMap(of: Schema, input: Record<string, unknown>, struct: string, walk: Walk): Record<string, unknown> {
   const result: Record<string, unknown> = {};
   for (const key of Object.keys(input).sort()) setMember(result, key, decodeMember(of, input[key], key, struct, walk));
@@ -123,7 +129,7 @@ function decodeScalar(type: Scalar, input: unknown, struct: string, walk: Walk):
     default:
       if (!isPlain(type, input)) throw wrongType(input, { type }, struct, walk);
       if (type === 'double') return Number(input);
-      return type === 'bytes' ? decodeBytes(input as string) : input; // isPlain checked the type
+      return type === 'bytes' ? decodeBytes(input as string) : input; // safe cast: isPlain checked for a string
   }
 }
 
@@ -174,7 +180,8 @@ function quantityTypeProblem(input: unknown): string {
 function decodeBytes(input: string): string {
   const text = input.replace(/[\r\n]/g, '');
   const bad = /^[A-Za-z0-9+/]*={0,2}$/.test(text) ? -1 : input.search(/[^A-Za-z0-9+/\r\n]/);
-  // Truncated input is reported at the start of its last group, or at its end if it is padded.
+  // For truncated base64, the error's offset is the start of the last four-character group, or the end of the
+  // input if it is padded.
   const cut = text.endsWith('=') ? text.length : text.length - (text.length % 4);
   if (bad >= 0 || text.length % 4 !== 0) throw new DecodeError(`illegal base64 data at input byte ${bad >= 0 ? bad : cut}`);
   return text;

@@ -1,7 +1,7 @@
 /**
- * By model: optional fields whose zero value (empty string or list, 0, false) differs from unset,
- * because they are pointers in Go or because Kubernetes checks for their presence. The published
- * models lack this information.
+ * Maps each API type to its optional fields whose zero value (empty string or list, 0, false) differs from
+ * unset, because they are pointers in Go or because Kubernetes checks for their presence. Kubernetes'
+ * published API models lack this information.
  */
 export const keptZeros: Readonly<Record<string, string>> = {
   AdmissionregistrationV1ServiceReference: 'path port',

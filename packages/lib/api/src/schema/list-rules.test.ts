@@ -7,7 +7,7 @@ import { modelNames, modelSchema, type Schema } from './schema.js';
 const fieldOf = (model: string, field: string): Schema | undefined =>
   modelNames().includes(model) ? modelSchema(model).fields.get(field) : undefined;
 
-test('every list rule names an existing list or struct, and its keys are fields of the items', () => {
+test('every listRules entry refers to an existing field, and its merge keys are fields of the list items', () => {
   for (const [model, fields] of Object.entries(listRules)) {
     for (const [field, { listType, listMapKeys = [], patchMergeKey }] of Object.entries(fields)) {
       const schema = fieldOf(model, field);
@@ -24,7 +24,7 @@ test('every list rule names an existing list or struct, and its keys are fields 
   }
 });
 
-test('the other schema tables name only existing models and fields', () => {
+test('the hand-written schema tables, such as atomicMaps and alwaysWritten, refer only to existing types and fields', () => {
   for (const model of [...atomicStructs, ...Object.keys(keyDefaults)]) assert.ok(modelNames().includes(model), model);
   for (const path of atomicMaps) {
     const [model = '', field = ''] = path.split('.');

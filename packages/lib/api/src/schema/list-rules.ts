@@ -15,7 +15,7 @@ const byKey = (key: string, ...listMapKeys: readonly string[]): ListRule => ({
   listType: 'map',
   listMapKeys: listMapKeys.length > 0 ? listMapKeys : [key],
 });
-/** Merged by strategic merge patch, but not a map list for server-side apply. */
+/** The rule for a list that strategic merge patch merges by `key`, but that is not `listType=map` for server-side apply. */
 const patchedByKey = (key: string): ListRule => ({ patchStrategy: 'merge', patchMergeKey: key });
 const appliedByKey = (...keys: readonly string[]): ListRule => ({ listType: 'map', listMapKeys: keys });
 const scalarSet: ListRule = { patchStrategy: 'merge', listType: 'set' };
@@ -26,7 +26,7 @@ const retained = (key: string): ListRule => ({
   listMapKeys: [key],
 });
 const atomic: ListRule = { listType: 'atomic' };
-/** A set for server-side apply, which strategic merge patch replaces as a whole. */
+/** The rule for a list that server-side apply merges as a set, but that strategic merge patch replaces as a whole. */
 const appliedSet: ListRule = { listType: 'set' };
 
 const containerLists = {
@@ -163,10 +163,10 @@ export const atomicMaps: ReadonlySet<string> = new Set([
   'ServiceSpec.selector',
 ]);
 
-/** Fields that override an atomic struct type as granular. */
+/** Struct fields whose ownership server-side apply tracks per subfield, although their type is in `atomicStructs`. */
 export const granularStructs: ReadonlySet<string> = new Set(['PersistentVolumeSpec.claimRef']);
 
-/** Default values of list map keys, by the items' model. */
+/** The defaults of `listMapKeys` fields that a list item may omit, by the item's API type. */
 export const keyDefaults: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   ContainerPort: { protocol: 'TCP' },
   ServicePort: { protocol: 'TCP' },

@@ -50,7 +50,10 @@ export interface ModelSchema {
   readonly nulls: ReadonlySet<string>;
 }
 
-/** `[]#Container`, `{}quantity`, `int32`: the notation of the generated schemas. */
+/**
+ * A field type in the notation of the generated schemas. `[]` marks a list, `{}` a map and `#` a model name,
+ * as in `[]#Container`, `{}quantity` or `int32`.
+ */
 type TypeText = string;
 
 interface ModelText {
@@ -117,7 +120,7 @@ export function modelNames(): readonly string[] {
 }
 
 function modelTexts(): Readonly<Record<string, ModelText>> {
-  // Written by the type generator.
+  // The cast is safe, because the type generator writes `schemasJson` in this shape.
   texts ??= JSON.parse(schemasJson) as Readonly<Record<string, ModelText>>;
   return texts;
 }
@@ -151,5 +154,5 @@ const scalars: ReadonlySet<string> = new Set<Scalar>([
 
 function scalarOf(text: string): Scalar {
   assert(scalars.has(text), `${text} is a scalar type of the generated schemas`);
-  return text as Scalar; // the set contains only Scalar values
+  return text as Scalar; // safe cast: `scalars` contains only Scalar values
 }

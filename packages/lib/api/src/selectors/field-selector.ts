@@ -9,8 +9,9 @@ export interface FieldRequirement {
 }
 
 /**
- * The fieldSelector of a URL: `spec.nodeName=node-1,status.phase!=Running`. In a value, `\`, `,` and `=` are escaped by a `\`.
- * @throws SelectorError with Kubernetes' text
+ * Parses a `fieldSelector` query parameter, such as `spec.nodeName=node-1,status.phase!=Running`. In a value,
+ * `\`, `,` and `=` are escaped by a `\`.
+ * @throws SelectorError with Kubernetes' error message
  */
 export function parseFieldSelector(text: string): readonly FieldRequirement[] {
   return splitTerms(text)
@@ -38,7 +39,7 @@ export function fieldMatcher<T>(
     if (read === undefined) throw new SelectorError(notSupported(field, Object.keys(fields)));
     return { read, equal: operator === '=', value };
   });
-  // The object is of the definition's kind.
+  // The cast is safe, because callers pass objects of the kind that the field getters belong to.
   return (object) => checks.every(({ read, equal, value }) => (read(object as never) === value) === equal);
 }
 
@@ -48,7 +49,10 @@ function notSupported(field: string, supported: readonly string[]): string {
     : `field label not supported: ${field}`;
 }
 
-/** The value that an exact-match requirement pins a field to, such as the node of a kubelet's watch. */
+/**
+ * Returns the value that the selector requires `field` to equal, if any, such as `spec.nodeName` in a
+ * kubelet's pod watch.
+ */
 export function requiredFieldValue(requirements: readonly FieldRequirement[], field: string): string | undefined {
   return requirements.find((requirement) => requirement.field === field && requirement.operator === '=')?.value;
 }

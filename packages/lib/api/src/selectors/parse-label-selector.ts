@@ -25,7 +25,8 @@ const operators: ReadonlyMap<string, Requirement['operator']> = new Map([
 const operatorNames = ['in', 'notin', '=', '==', '!=', 'gt', 'lt'].join(', ');
 
 /**
- * The labelSelector of a URL: `app=web,tier in (front, back),!canary`. Empty text selects everything.
+ * Parses a `labelSelector` query parameter, such as `app=web,tier in (front, back),!canary`. Empty text
+ * selects everything.
  * @returns requirements sorted by key
  * @throws SelectorError
  */

@@ -77,7 +77,7 @@ test('the label selector parser throws only SelectorError, for any input', () =>
   );
 });
 
-test('a selector is the conjunction of its requirements', () => {
+test('a label selector matches if and only if each of its requirements matches', () => {
   const value = fc.constantFrom('x', 'y', 'z');
   const operator = fc.constantFrom('=' as const, '!=' as const, 'in' as const, 'notin' as const, 'exists' as const, '!' as const);
   const requirement = fc
