@@ -21,7 +21,7 @@ function row(directory: string): string {
   return `| [\`${directory}\`](../${directory}) | ${description} | ${allowed[basename(directory)]?.join(', ')} |\n`;
 }
 
-test('every package has an import rule', () => {
+test('every package has a rule that lists the packages it may import', () => {
   assert.deepEqual(directories.map((directory) => basename(directory)).sort(), Object.keys(allowed).sort());
 });
 

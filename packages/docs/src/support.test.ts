@@ -45,7 +45,7 @@ function resources(): string {
 }
 
 function admission(): string {
-  // The plugins are only constructed, so they use none of their other dependencies.
+  // The cast is safe, because the admission plugins are only constructed here and do not use the omitted options.
   const options = { clock: new ManualClock(), random: seededRandom(1), log: silentLogger } as unknown as PluginOptions;
   const names = allPlugins(options).map(({ name }) => name);
   return table(
@@ -94,7 +94,10 @@ function schedulerPlugins(): string {
   return table(['Plugin', 'Extension points', 'Weight', 'Arguments in `pluginConfig`'], rows);
 }
 
-/** As in `addFlagTable`, a flag that the daemon declares wins, and then the first rule that names it. */
+/**
+ * Renders the table of a daemon's ignored and rejected flags. As in `addFlagTable`, a flag that the daemon
+ * declares counts as implemented; otherwise the first rule that names it applies.
+ */
 function flags(daemon: Daemon): string {
   const outcomes = new Map(daemonCommand({ ...daemon, flagTable: [] }).options.map((option) => [option.name(), 'implemented']));
   for (const { outcome, flags: names } of daemon.flagTable ?? [])
@@ -155,7 +158,7 @@ ${[store, apiserver, controllerManager, cloudControllerManager, scheduler, kubel
 `;
 }
 
-test('the support tables are current', () => {
+test('the generated tables in support.md are up to date', () => {
   const text = supportPage();
   if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(page, text);
   assert.equal(readFileSync(page, 'utf8'), text, `packages/docs/support.md is out of date; run: ${regenerate}`);

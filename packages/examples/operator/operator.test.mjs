@@ -3,7 +3,9 @@ import { setTimeout } from 'node:timers/promises';
 import { startCluster } from 'flotilla/testing';
 import { runOperator } from './operator.mjs';
 
-test('a Website survives a node failure and is garbage collected', { timeout: 120_000 }, async (t) => {
+test('a Website’s pods are replaced after a node failure, and garbage collected when the Website is deleted', {
+  timeout: 120_000,
+}, async (t) => {
   const cluster = await startCluster({ nodes: 2, manifests: [new URL('crd.yaml', import.meta.url)], tolerationSeconds: 0 });
   const stopping = new AbortController();
   const operator = runOperator(cluster.request, stopping.signal);

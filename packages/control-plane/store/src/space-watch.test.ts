@@ -56,13 +56,13 @@ test('checks periodically and raises NOSPACE once when free space falls below th
   assert.equal(looks, 3);
 });
 
-test('disarms a disk alarm once space is freed, even after a restart, but never a quota alarm', async (t) => {
+test('disarms a NOSPACE alarm caused by a full disk once space is freed, even after a restart, but never one caused by the quota', async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-space-'));
   t.after(() => rmSync(dataDir, { recursive: true }));
   const member = new LoneMember();
   const alarms = new Alarms(member, silentLogger);
   let free = freeBytesMin - 1;
-  /** Runs one process lifetime, with one check per free-space value in `looks`. */
+  /** Starts a new SpaceWatch, as after a process restart, and runs one check per free-space value in `looks`. */
   const live = async (looks: readonly number[]) => {
     const clock = new ManualClock();
     [free = 0] = looks;
@@ -114,7 +114,7 @@ test('reads free space from statfs by default, and raises no alarm when there is
   watch.stop();
 });
 
-test('checks early after enough WAL writes', async (t) => {
+test('checks free disk space before the next periodic check once enough bytes are written to the WAL', async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-space-'));
   t.after(() => rmSync(dataDir, { recursive: true }));
   const clock = new ManualClock();
@@ -154,7 +154,7 @@ test('checks early after enough WAL writes', async (t) => {
   watch.stop();
 });
 
-test('a member with low disk space raises NOSPACE only while the quorum needs it, and reports hasRoom', async (t) => {
+test('a member with low disk space raises NOSPACE only while the others have no quorum without it, and hasRoom reflects its free space', async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'flotilla-space-'));
   t.after(() => rmSync(dataDir, { recursive: true }));
   const clock = new ManualClock();

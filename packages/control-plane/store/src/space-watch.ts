@@ -36,17 +36,17 @@ export class SpaceWatch {
   #cancel: Cancel = () => {};
   #stopped = false;
   #checking = false;
-  /** The next check is due when `logBytesWritten` reaches this. */
+  /** Free disk space is checked again when `logBytesWritten` reaches this value. */
   #checkAtBytes = Number.POSITIVE_INFINITY;
-  /** Path of the marker file, which exists while the alarm is caused by the disk. */
+  /** The path of a marker file that exists while the NOSPACE alarm is caused by a full disk rather than by the quota. */
   readonly #mark: string;
   #raised: boolean;
   #low: boolean;
-  /** True while the other members continue without this one. */
+  /** True while this member's disk is nearly full and the other members have a quorum without it. */
   #aside = false;
   /**
-   * The alarm is no longer needed but not yet disarmed, for example because a member that has just
-   * started has no leader yet.
+   * True if the NOSPACE alarm is no longer needed but not yet disarmed, for example because a member that has
+   * just started has no leader yet.
    */
   #ending = false;
 
@@ -62,12 +62,15 @@ export class SpaceWatch {
     return !this.#low;
   }
 
-  /** Call after each WAL write. */
+  /** Call after each WAL write. Checks free disk space if enough bytes were written since the last check. */
   written(): void {
     if (!this.#checking && this.#options.logBytesWritten() >= this.#checkAtBytes) this.#checkSpace();
   }
 
-  /** Call when a write failed because the disk is full. Never rejects. */
+  /**
+   * Call when a write failed because the disk is full. Raises NOSPACE unless the other members have a quorum
+   * without this one. Never rejects.
+   */
   async full(): Promise<void> {
     this.#low = true;
     if (!this.#options.alarms.isUp('no-space') && !(await this.#stepAside())) await this.#raise();

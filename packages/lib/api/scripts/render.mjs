@@ -56,7 +56,10 @@ function present(model, field) {
   return presence.get(`${model.name}.${field.name}`) ?? (field.required || isTopLevel);
 }
 
-/** @param values the enum of the field, or of its items */
+/**
+ * Returns the TypeScript type for a field's type.
+ * @param values the enum values of the field, or of its items
+ */
 function typescript(type, values) {
   if (type.startsWith('[]')) {
     const item = typescript(type.slice(2), values);

@@ -31,7 +31,10 @@ export class OperatorPages {
     this.#log = log;
   }
 
-  /** @returns false, without touching the response, if the path is not one of these endpoints */
+  /**
+   * Serves a health, /version or /metrics request.
+   * @returns false, without touching the response, for any other path
+   */
   serve(request: IncomingMessage, response: ServerResponse): boolean {
     const [path = '', query = ''] = (request.url ?? '').split('?');
     const page = this.#page(path);
@@ -76,7 +79,10 @@ export class OperatorPages {
     return { status: 200, type: this.#metrics.registry.contentType, body: await metricsText(this.#metrics) };
   }
 
-  /** As in etcd 3.5.11, lists the individual checks on failure or with `?verbose`. */
+  /**
+   * Runs the /livez or /readyz checks. As in etcd 3.5.11, the response lists the individual checks on failure
+   * or with `?verbose`.
+   */
   async #run(endpoint: 'livez' | 'readyz', only: string | undefined, query: URLSearchParams): Promise<Page> {
     const excluded = new Set(only === undefined ? query.getAll('exclude') : []);
     const checks = Object.entries(this.#checks.of[endpoint]).filter(([name]) => !excluded.has(name));

@@ -10,12 +10,12 @@ import { clusterVersion, etcdVersion } from './limits.js';
 /** The metrics that request handlers update. All others are read at scrape time. */
 export interface ServerMetrics {
   readonly calls: CallMetrics;
-  /** Updated by the gRPC server. */
+  /** Total bytes that the gRPC server has sent and received. */
   readonly grpcTraffic: { sentBytes: number; receivedBytes: number };
   /** Counts of successful and failed `/health` checks. */
   readonly healthy: Counter;
   readonly unhealthy: Counter;
-  /** Operation durations, in seconds. */
+  /** Durations in seconds of the Hash, HashKV, Defragment and Snapshot operations. */
   readonly hash: Histogram;
   readonly hashKv: Histogram;
   readonly defragment: Histogram;

@@ -58,7 +58,8 @@ const kinds = {
 export type FaultKind = keyof typeof kinds;
 
 /**
- * Returns the faults for the nemesis, each repeated according to its weight.
+ * Returns the list from which faults are picked for injection. Each fault is repeated according to its
+ * weight.
  * @param only restricts the faults to these kinds, with equal weights
  */
 export function storeFaults(options: FaultOptions, only?: readonly FaultKind[]): readonly Fault[] {

@@ -1,7 +1,7 @@
 import { type Entry, type NodeId, RaftNode, type RaftOptions, type Ready, type Write } from '@flotilla/raft';
 import type { RaftChecker } from '@flotilla/sim';
 
-/** The real Raft core, with every Ready passed to the checker before the driver gets it. */
+/** The real Raft core, extended to pass every Ready to the Raft invariant checker before the member processes it. */
 export class ObservedRaft extends RaftNode {
   readonly #id: NodeId;
   readonly #checker: RaftChecker;

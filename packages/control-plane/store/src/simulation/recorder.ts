@@ -23,7 +23,7 @@ export class Recorder {
     this.#queue = queue;
   }
 
-  /** In log order. */
+  /** The commands that the cluster has applied, in Raft log order. */
   get commands(): readonly TimedCommand[] {
     return [...this.#commands.values()].sort((a, b) => a.index - b.index);
   }

@@ -25,7 +25,9 @@ function machine() {
   const bootstrap = { memberId: 1n, clusterId: 9n, name: 'n1', initialMembers: members };
   const openMachine = (backend: Backend) => MvccStore.open(backend, { defer: setImmediate });
   const run = async <T>(work: Promise<T>): Promise<T> => {
-    work.catch(() => {}); // the caller awaits the returned promise
+    // Prevent an unhandled rejection while simulated time advances. The caller gets the error from the
+    // returned promise.
+    work.catch(() => {});
     await queue.runSettled(queue.nowMs + 1_000);
     return work;
   };
@@ -43,7 +45,7 @@ test('a member that has voted and lost its WAL refuses to start as a new member'
   await assert.rejects(open(), { name: 'ConfigError', message: /has a database but no write-ahead log/ });
 });
 
-test('concurrent restores create the disk reserve only once', async () => {
+test('concurrent DiskReserve.restore calls create the ballast file only once', async () => {
   const { files, run } = machine();
   const reserve = await run(DiskReserve.open(files, 10));
   await run(reserve.release());

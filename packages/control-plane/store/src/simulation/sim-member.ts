@@ -38,7 +38,7 @@ export interface Life {
 
 const heartbeatMs = 50;
 const electionMs = 500;
-/** Small, so that logs are compacted and snapshots sent all the time. */
+/** The `--snapshot-count` of simulated members. It is small, so that logs are compacted and snapshots are sent often. */
 const snapshotCount = 40;
 const limits = {
   appendBytesMax: 2_000,
@@ -68,7 +68,7 @@ export class SimMember {
   readonly #options: SimMemberOptions;
   readonly #deathListeners = new Set<() => void>();
   #retired = false;
-  /** Whether bits were flipped on its disk. */
+  /** True if the simulation has corrupted this member's disk by flipping bits. */
   damaged = false;
   /** Whether the member exited with a ConfigError, after which it is not restarted. */
   refuses = false;
@@ -215,8 +215,8 @@ export class SimMember {
   }
 
   /**
-   * Runs `work` so that an uncaught exception kills the process, unless it is already dead: a
-   * corrupt value stops the member before the error is thrown.
+   * Runs `work` and treats an exception as a crash of the simulated process. The exception is ignored if the
+   * process has already stopped, as it does on reading a corrupt value.
    */
   #inProcess(work: () => void): void {
     const { life } = this.host;

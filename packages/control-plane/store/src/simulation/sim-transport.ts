@@ -13,7 +13,10 @@ export interface Packet {
   readonly kind: 'hello' | 'welcome' | 'removed' | 'message';
   readonly from: bigint;
   readonly fromLife: number;
-  /** Absent in a hello, which any incarnation may respond to. */
+  /**
+   * The incarnation of the receiving process that this packet is for. Absent in a `hello` packet, which any
+   * incarnation may respond to.
+   */
   readonly toLife?: number;
   readonly frame?: Uint8Array;
 }
@@ -178,6 +181,7 @@ export class SimTransport implements Transport {
   #transmit(to: bigint, packet: Omit<Packet, 'from' | 'fromLife'>, once: boolean): boolean {
     const { id: from, network } = this.#options;
     const sent = network.send(from, to, { ...packet, from, fromLife: this.#life }, once);
-    return sent || !network.reaches(from, to); // a sender cannot detect that a partition dropped its packet
+    // Report success during a network partition, because a sender cannot detect that its packet was dropped.
+    return sent || !network.reaches(from, to);
   }
 }

@@ -4,7 +4,10 @@ import { longRun, requires } from '@flotilla/testing';
 import { mutations } from './mutations/index.js';
 import { SimulationFailure, type SimulationOptions, simulate } from './simulation.js';
 
-/** `SEED=17 node --test dist/simulation/simulation.test.js` replays one history; `pnpm sim` does more. */
+/**
+ * If SEED is set, only that seed runs: `SEED=17 node --test dist/simulation/simulation.test.js`. `pnpm sim`
+ * offers more options.
+ */
 const only = process.env['SEED'];
 const seedsFrom = (first: number, count: number) =>
   only === undefined ? Array.from({ length: count }, (_, i) => first + i) : [Number(only)];

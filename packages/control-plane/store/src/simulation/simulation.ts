@@ -21,10 +21,10 @@ import { bytes, Client } from './workload.js';
 export interface SimulationOptions {
   readonly seed: number;
   readonly members: 3 | 5;
-  /** Virtual time under faults. A fault-free period follows. */
+  /** How long faults are injected, in simulated time. A fault-free period follows. */
   readonly durationMs?: number;
   readonly plant?: Plant;
-  /** Only these kinds of faults; all of them, when absent. */
+  /** The kinds of faults to inject. Defaults to all kinds. */
   readonly faults?: readonly FaultKind[];
 }
 

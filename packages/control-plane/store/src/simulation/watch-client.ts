@@ -12,7 +12,7 @@ interface OpenSession extends WatchSessionRecord {
   readonly responses: WatchResponseRecord[];
 }
 
-/** One of a stream's two watches, tracked across reconnects. */
+/** The state of one of the simulated client's two watches, kept across reconnects. */
 interface Watch {
   readonly record: {
     readonly client: string;
@@ -119,7 +119,10 @@ export class WatchClient {
     this.#connect();
   }
 
-  /** @returns false at random, to simulate a slow reader */
+  /**
+   * Sends a watch response to the simulated client.
+   * @returns false at random, to simulate backpressure from a slow reader
+   */
   #send(member: SimMember, message: Wire): boolean {
     const { queue, random } = this.#options;
     // Deferred, because the first message may be sent before `#stream` is set.
@@ -148,7 +151,8 @@ export class WatchClient {
     const id = idField(message, 'watch_id');
     const header = messageField(message, 'header') ?? {};
     const revision = countField(header, 'revision');
-    const events = rawListField(message, 'events').map((event) => watchEvent(event as Wire)); // built by WatchSession
+    // The cast is safe, because WatchSession built these events.
+    const events = rawListField(message, 'events').map((event) => watchEvent(event as Wire));
     for (const [watchId, each] of this.#watches) {
       const session = each.record.sessions.at(-1);
       if ((id !== watchId && id !== -1n) || session === undefined) continue;
@@ -168,8 +172,8 @@ export class WatchClient {
   #cancelled(watch: Watch, compactRevision: number): void {
     const { recorder } = this.#options;
     if (compactRevision <= watch.next) {
-      // If the last response was a bookmark, report that invariant: the bookmark claimed that all
-      // earlier events were delivered.
+      // If the last response was a progress notification, report a violation of `watch bookmarkable`, because
+      // the notification claimed that all earlier events were delivered.
       const bookmarked = watch.record.sessions.at(-1)?.responses.at(-1)?.events.length === 0;
       const broken = bookmarked ? 'watch bookmarkable' : 'watch';
       recorder.fail(new Error(`${broken}: cancelled at ${watch.next}, though only ${compactRevision} was compacted`));

@@ -76,7 +76,8 @@ export class Client {
       if ('txn' in response) return { response: { read: response.txn } };
       throw new Error('a transaction is answered as one');
     }).catch((error: unknown): KvOutcome => {
-      if (error instanceof DamagedValueError) return 'unknown'; // this error stops the member
+      // Reading a corrupt value stops the member, so the operation's outcome is unknown.
+      if (error instanceof DamagedValueError) return 'unknown';
       if (!isStoreError(error)) throw error;
       if (error.code === 'unknown-outcome') return 'unknown';
       return error.code === 'unavailable' || error.code === 'too-many-requests' ? 'refused' : { error: error.code };

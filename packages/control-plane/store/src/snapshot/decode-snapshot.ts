@@ -13,7 +13,7 @@ import {
 export interface DecodedSnapshot {
   readonly header: SnapshotHeader;
   /**
-   * In key order. Can be iterated only once.
+   * The snapshot's key-value entries, in key order. Can be iterated only once.
    * @throws SnapshotFormatError while iterating
    */
   readonly entries: AsyncIterable<readonly [key: Buffer, value: Buffer]>;
@@ -68,7 +68,7 @@ class ByteSource {
     return taken;
   }
 
-  /** Returns fewer than `bytes` only at the end of the stream. */
+  /** Reads up to `bytes` bytes. Returns fewer only at the end of the stream. */
   async atMost(bytes: number): Promise<Buffer> {
     if (this.#arrived.length < bytes) await this.#gather(bytes);
     const taken = this.#arrived.subarray(0, bytes);

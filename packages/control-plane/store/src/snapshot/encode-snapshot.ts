@@ -6,7 +6,7 @@ import type { Member } from '../member.js';
 import { aligned, contentBytes, encodePreamble, endMark, entryHeadBytes } from './snapshot-format.js';
 
 export interface EncodedSnapshot {
-  /** File size without the digest. */
+  /** The size of the snapshot file, excluding its trailing SHA-256 digest. */
   readonly contentBytes: number;
   /**
    * The file in chunks of at most `snapshotBlobBytes`, with the digest as a separate chunk. Can be

@@ -12,7 +12,7 @@ export interface EndpointFlags {
   readonly cert?: string;
   readonly key?: string;
   readonly insecureSkipTlsVerify: boolean;
-  /** `name` or `name:password`. */
+  /** The user to authenticate as, in the form `name` or `name:password`. */
   readonly user?: string;
   readonly password?: string;
 }
@@ -67,7 +67,8 @@ async function signIn(endpoint: Endpoint, { user = '', password }: EndpointFlags
   const response = await post(endpoint, '/v3/auth/authenticate', { name, password: password ?? rest.join(':') }, {});
   const text = await textOf(response);
   if (response.statusCode !== 200) throw new ConfigError(messageOf(text));
-  return (JSON.parse(text) as { token: string }).token; // the gateway's response
+  // The cast is safe, because a successful Authenticate response has a token.
+  return (JSON.parse(text) as { token: string }).token;
 }
 
 function post({ url, tls }: Endpoint, path: string, body: object, headers: Record<string, string>): Promise<IncomingMessage> {
@@ -100,9 +101,13 @@ async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
   if (text !== '') yield text;
 }
 
-/** @throws Error if the line is an error message */
+/**
+ * Returns the snapshot chunk in one line of the JSON gateway's stream.
+ * @throws Error if the line is an error message
+ */
 function blobOf(line: string): Buffer {
-  const { result } = JSON.parse(line) as { result?: { blob?: string } }; // each gateway line has `result` or `error`
+  // The cast is safe, because each line from the JSON gateway is an object with `result` or `error`.
+  const { result } = JSON.parse(line) as { result?: { blob?: string } };
   if (result === undefined) throw new Error(messageOf(line));
   return Buffer.from(result.blob ?? '', 'base64');
 }
@@ -112,7 +117,7 @@ function messageOf(text: string): string {
     const { error, message } = JSON.parse(text) as { error?: string | { message?: string }; message?: string };
     return message ?? (typeof error === 'object' ? error.message : error) ?? text;
   } catch {
-    // Not JSON.
+    // The response is not JSON, so use its text as the error message.
     return text.trim();
   }
 }

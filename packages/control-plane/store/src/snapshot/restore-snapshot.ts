@@ -12,7 +12,7 @@ import { readSnapshotFile, syncFolder, verifySnapshotFile } from './snapshot-fil
 import type { SnapshotHeader } from './snapshot-format.js';
 
 export interface RestoreOptions {
-  /** Must not exist, or be empty. */
+  /** The data directory to create. If it already exists, it must be empty. */
   readonly dataDir: string;
   /** The new member's identity. The snapshot's membership is discarded. */
   readonly bootstrap: Bootstrap;

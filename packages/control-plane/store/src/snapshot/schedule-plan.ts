@@ -1,8 +1,8 @@
 import { partSuffix } from './snapshot-file.js';
 
-/** The owner of the scheduled snapshots, their interval and their retention. */
+/** The cluster and member that scheduled snapshots are named after, how often they are taken, and how many are kept. */
 export interface SchedulePlanOptions {
-  /** Hexadecimal. */
+  /** The cluster ID, in hexadecimal. */
   readonly clusterId: string;
   readonly memberName: string;
   readonly intervalMs: number;
@@ -18,7 +18,7 @@ export interface SchedulePlan {
 
 const suffix = '.snapshot';
 
-/** `<cluster>-<time>-<member>.snapshot`; names of one cluster sort by time. */
+/** Returns the file name `<cluster>-<time>-<member>.snapshot`, so that one cluster's snapshots sort by time. */
 export function snapshotName({ clusterId, memberName }: SchedulePlanOptions, wallMs: number): string {
   const time = new Date(wallMs).toISOString().replace(/[-:]|\.\d+/g, '');
   return `${clusterId}-${time}-${memberName.replace(/[^A-Za-z0-9._-]/g, '_')}${suffix}`;
@@ -57,7 +57,7 @@ function parseName(name: string, { clusterId }: SchedulePlanOptions): ParsedName
     number,
     number,
     number,
-  ]; // the pattern captures six numbers
+  ]; // The cast is safe, because the timestamp pattern captures six numbers.
   const part = name.endsWith(suffix + partSuffix);
   if (!part && !name.endsWith(suffix)) return [];
   return [{ name, part, wallMs: Date.UTC(year, month - 1, day, hour, minute, second) }];

@@ -115,7 +115,7 @@ test('the digest detects corruption and truncation anywhere in the file', async 
   await assert.rejects(check(Buffer.alloc(0)), missing);
 });
 
-test('rejects foreign, unsupported, corrupt and truncated files with specific errors', async () => {
+test('decodeSnapshot reports specific errors for a non-snapshot file, an unsupported version, corruption and truncation', async () => {
   const file = await encoded(await filled());
   const read = async (damaged: Buffer) => all((await decodeSnapshot(pieces(damaged, 1_000))).entries);
   const later = Buffer.from(file);

@@ -103,7 +103,10 @@ async function printResult(work: () => Promise<string>): Promise<void> {
   }
 }
 
-/** `ENOENT: no such file or directory, open 'x'` → `open x: no such file or directory` */
+/**
+ * Rewrites a Node.js file error in Go's format: `ENOENT: no such file or directory, open 'x'` becomes `open
+ * x: no such file or directory`.
+ */
 function goErrorText(message: string): string {
   return message.replace(/^E[A-Z]+: (.*), (\w+) '(.*)'$/, '$2 $3: $1');
 }

@@ -33,7 +33,7 @@ async function writeAll(file: FileHandle, blobs: AsyncIterable<Uint8Array>): Pro
   const digest = new TrailingDigest();
   for await (const blob of blobs) {
     digest.update(blob);
-    await file.writeFile(blob); // unlike `write`, never writes partially
+    await file.writeFile(blob); // Use `writeFile`, because `write` may write only part of the chunk.
   }
   digest.verify();
   await file.sync();

@@ -29,9 +29,9 @@ export interface SnapshotHeader {
 
 export const magic: Uint8Array = Buffer.from('flotilla-store\n\0');
 export const version = 1;
-/** Ample for a header, which lists at most a few dozen members. */
+/** Maximum size of a snapshot header. It is ample, because a header lists at most a few dozen members. */
 export const headerBytesMax = 1_048_576;
-/** Far above the largest request, so a larger entry indicates corruption. */
+/** Maximum size of a snapshot entry. It is far above the largest request, so a larger entry indicates corruption. */
 export const entryBytesMax = 67_108_864;
 export const entryHeadBytes = 8;
 export const endMark = 0xffff_ffff;
@@ -52,7 +52,7 @@ interface StoredHeader {
   readonly members: readonly { id: string; name: string; peerUrls: string[]; clientUrls: string[]; isLearner: boolean }[];
 }
 
-/** Magic, version and header. */
+/** Encodes the start of a snapshot file: the magic bytes, the format version and the header. */
 export function encodePreamble({ clusterId, memberId, revision, applied, members }: SnapshotHeader): Buffer {
   const stored = {
     clusterId: formatId(clusterId),
@@ -72,7 +72,8 @@ export function encodePreamble({ clusterId, memberId, revision, applied, members
 /** @throws SnapshotFormatError */
 export function decodeHeader(bytes: Buffer): SnapshotHeader {
   try {
-    const stored = JSON.parse(bytes.toString()) as StoredHeader; // `encodePreamble` wrote it; the digest says whether it is intact
+    // The cast is safe, because `encodePreamble` wrote this JSON and the file's digest detects corruption.
+    const stored = JSON.parse(bytes.toString()) as StoredHeader;
     return {
       clusterId: parseId(stored.clusterId),
       memberId: parseId(stored.memberId),
@@ -85,7 +86,7 @@ export function decodeHeader(bytes: Buffer): SnapshotHeader {
   }
 }
 
-/** Returns the file size without the digest. */
+/** Returns the size of a snapshot file, excluding its trailing SHA-256 digest. */
 export function contentBytes(preambleBytes: number, entries: { readonly entries: number; readonly bytes: number }): number {
   return aligned(preambleBytes + entries.bytes + (entries.entries + 1) * entryHeadBytes);
 }

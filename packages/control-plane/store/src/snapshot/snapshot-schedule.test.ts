@@ -20,7 +20,7 @@ test('snapshot file names contain the cluster ID, time and member name', () => {
   assert.equal(snapshotName({ ...options, memberName: 'a/b c' }, now), 'c1-20260102T030405Z-a_b_c.snapshot');
 });
 
-test('plans the next snapshot and the files to delete from the directory listing', () => {
+test('planSnapshots uses the existing file names to decide when the next snapshot is due and which files to delete', () => {
   for (const [what, names, waitMs, remove] of [
     ['an empty folder', [], 0, []],
     ['the last one is old enough', [at(60_000)], 0, []],

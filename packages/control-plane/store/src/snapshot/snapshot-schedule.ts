@@ -9,7 +9,7 @@ import { encodeSnapshot } from './encode-snapshot.js';
 import { planSnapshots, type SchedulePlanOptions, snapshotName } from './schedule-plan.js';
 import { writeSnapshotFile } from './snapshot-file.js';
 
-/** `--snapshot-schedule-*` */
+/** The settings for periodic snapshots, from the `--snapshot-schedule-*` flags. */
 export interface SnapshotSchedule {
   readonly intervalMs: number;
   readonly dir: string;
@@ -42,7 +42,10 @@ export function startSnapshotSchedule(member: Member<MvccStore>, schedule: Snaps
   };
 }
 
-/** @returns the milliseconds until the next check */
+/**
+ * Deletes old snapshots and saves a new one if it is due.
+ * @returns the milliseconds until the next check
+ */
 async function saveIfDue(member: Member<MvccStore>, schedule: SnapshotSchedule, clock: Clock, log: Logger): Promise<number> {
   const { dir, intervalMs, retention } = schedule;
   const options = { clusterId: formatId(member.clusterId), memberName: member.name, intervalMs, retention };

@@ -10,7 +10,7 @@ export interface SnapshotStatus {
   readonly revision: number;
   /** Number of stored entries, counting every revision of a key, as etcd does. */
   readonly totalKey: number;
-  /** Bytes, without the digest. */
+  /** The size of the snapshot file in bytes, excluding its trailing SHA-256 digest. */
   readonly totalSize: number;
 }
 
@@ -31,7 +31,7 @@ export async function snapshotStatus(path: string): Promise<SnapshotStatus> {
 export const statusFormats = ['simple', 'table', 'json', 'fields'] as const;
 export type StatusFormat = (typeof statusFormats)[number];
 
-/** As `etcdctl snapshot status` prints it. */
+/** Formats a snapshot's status as `etcdctl snapshot status` prints it. */
 export function formatStatus(status: SnapshotStatus, format: StatusFormat): string {
   const { hash, revision, totalKey, totalSize } = status;
   if (format === 'json') return `${JSON.stringify({ hash, revision, totalKey, totalSize })}\n`;

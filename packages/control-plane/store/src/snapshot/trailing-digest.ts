@@ -17,7 +17,7 @@ export class TrailingDigest {
   }
 
   /**
-   * Call once, after the last chunk.
+   * Checks that the stream ended with the SHA-256 of its content. Call once, after the last chunk.
    * @throws SnapshotFormatError with etcdutl's error messages
    */
   verify(): void {
@@ -31,7 +31,7 @@ export class TrailingDigest {
   }
 }
 
-/** As Go prints a byte slice. */
+/** Formats bytes as Go prints a byte slice, such as `[1 2 3]`. */
 function asGo(bytes: Buffer): string {
   return `[${[...bytes].join(' ')}]`;
 }

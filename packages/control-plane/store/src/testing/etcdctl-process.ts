@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { program, requires } from '@flotilla/testing';
 
-/** For tests that drive the stock etcdctl. */
+/** The test options for tests that require the upstream etcdctl binary. */
 export const withEtcdctl = { timeout: 60_000, ...requires(program('etcdctl')) };
 
 /**

@@ -24,7 +24,10 @@ export class GrpcClient {
     this.#client = new Client(address, security, { 'grpc.max_receive_message_length': -1, ...options });
   }
 
-  /** @param name `package.Service/Method` */
+  /**
+   * Makes a unary call.
+   * @param name the full gRPC method name, in the form `package.Service/Method`
+   */
   call(name: string, request: Message): Promise<Message> {
     return this.cancellable(name, request).answer;
   }
@@ -64,7 +67,7 @@ export class TestStream {
 
   constructor(stream: ClientReadableStream<Message>) {
     this.#stream = stream;
-    this.#stream.on('error', () => {}); // tests cancel the stream at their end
+    this.#stream.on('error', () => {}); // Ignore the error that is emitted when a test cancels the stream.
     this.#iterator = stream[Symbol.asyncIterator]() as AsyncIterator<Message>;
   }
 

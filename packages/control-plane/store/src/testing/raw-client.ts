@@ -31,7 +31,7 @@ export class RawClient {
 
   constructor(url: string) {
     this.session = connect(url);
-    this.session.on('error', () => {}); // each request reports its own failure
+    this.session.on('error', () => {}); // Ignore session errors, because each request reports its own failure.
   }
 
   /** @param headers overrides for the headers of a valid call; undefined omits a header */
@@ -48,7 +48,7 @@ export class RawClient {
       found = { ...found, ...tail };
     });
     stream.on('data', (chunk: Buffer) => void chunks.push(chunk));
-    stream.on('error', () => {}); // reported as the reset code
+    stream.on('error', () => {}); // Ignore the error event, because the result reports the stream's RST_STREAM code in `reset`.
     stream.end(body);
     return new Promise((resolve) => {
       stream.on('close', () => {

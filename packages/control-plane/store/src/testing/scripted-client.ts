@@ -78,7 +78,9 @@ export class ScriptedClient {
 
   #onRequest(stream: Stream, head: RequestHead) {
     const request = { stream, head, body: '', events: [] as string[] };
-    let lacks: number | undefined; // a body that starts with "lacks N" sets the missing message bytes
+    // If the request body starts with "lacks N", the handler reports that its current message needs N more
+    // bytes.
+    let lacks: number | undefined;
     this.requests.push(request);
     return {
       data: (bytes: Buffer) => {

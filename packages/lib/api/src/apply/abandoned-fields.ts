@@ -4,7 +4,7 @@ import { byElement } from './compare.js';
 import { type FieldSet, isEmptySet, isMember, itself, leaf, nodeOf, noFields } from './field-set.js';
 import { appliedFields } from './fields-of.js';
 
-/** The state of the walk at one value. */
+/** One value of the object that is searched for fields to prune, with its schema and field ownership. */
 interface Place {
   readonly schema: ApplySchema;
   readonly value: unknown;
@@ -26,6 +26,7 @@ export function abandonedFields(schema: ApplySchema, merged: unknown, last: Fiel
 }
 
 /**
+ * Returns the fields to prune below one value.
  * @param covered whether the applier owned an ancestor of this value
  * @param gone whether an ancestor is being pruned
  */

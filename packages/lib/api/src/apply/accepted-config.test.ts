@@ -12,7 +12,7 @@ test('an applied item replaces all live items that share its key', () => {
   assert.deepEqual(mergeApplied(modelApplySchema('Container'), live, config), config);
 });
 
-test('the last-applied annotation is dropped when it exceeds the limit in bytes', () => {
+test('the last-applied-configuration annotation is dropped when its size in bytes exceeds the annotation size limit', () => {
   const object = { metadata: { annotations: { 'kubectl.kubernetes.io/last-applied-configuration': '{}' } } };
   const config = { data: { text: '€'.repeat(100_000) } };
   assert.deepEqual(withLastApplied(object, config, 'kubectl'), { metadata: { annotations: {} } });

@@ -59,8 +59,7 @@ const spec = fc.record(
     size: fc.integer({ min: 0, max: 2 }),
     labels: values,
     whole: values,
-    // An empty associative list has no owner in structured-merge-diff, so it can be applied but is
-    // never pruned.
+    // Generate only non-empty lists, because an empty associative list has no owner and so is never pruned.
     tags: fc.uniqueArray(name, { minLength: 1 }),
     list: fc.array(name, { maxLength: 2 }),
     ports: fc.uniqueArray(port, { minLength: 1, selector: (item) => `${item.port}/${item.protocol}` }),
@@ -110,7 +109,7 @@ test('after an apply, the object contains the configuration and the applier owns
   );
 });
 
-test('applying an empty configuration removes the fields that the manager added, and its entry', () => {
+test('applying an empty configuration removes the fields that the field manager added, and its managedFields entry', () => {
   fc.assert(
     fc.property(config, config, (base, extra) => {
       const before = apply(nothing, base, 'one');
@@ -210,7 +209,7 @@ test('pruning keeps the keys of a list item when the applier owned only its key 
   assert.deepEqual(unowned(apply(live, wanted, 'one')), { ...nothing, spec: { ports } });
 });
 
-test('the fields of a manager are sorted, list items by the values of their keys', () => {
+test('a managedFields entry has its fields sorted, with list items ordered by their key values', () => {
   const object = { metadata: {}, spec: { size: 1, ports: [{ port: 443, name: 'b' }, { port: 80 }] } };
   const applied = applyConfig(ownership, { metadata: {} } as KubernetesObject, object, { manager: 'a', force: false });
   for (const entries of [applied.managedFields, ownersAfterUpdate(ownership, ownership.nothing, object, 'a')]) {

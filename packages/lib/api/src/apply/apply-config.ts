@@ -15,7 +15,7 @@ import { ownersBeforeApply } from './update-owners.js';
 
 export interface ApplyOptions {
   readonly manager: string;
-  /** Takes ownership of conflicting fields from other managers. */
+  /** If true, the apply takes ownership of conflicting fields from other field managers instead of failing. */
   readonly force: boolean;
 }
 

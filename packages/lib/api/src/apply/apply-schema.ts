@@ -7,11 +7,11 @@ export type ApplySchema = ScalarSchema | MapSchema | ListSchema | UntypedSchema;
 
 export interface ScalarSchema {
   readonly kind: 'scalar';
-  /** `untyped`: any scalar, such as an int-or-string. */
+  /** The scalar's type. `untyped` accepts any scalar, such as an int-or-string. */
   readonly type: 'string' | 'numeric' | 'boolean' | 'untyped';
 }
 
-/** A struct, a map, or both. */
+/** The apply schema of a JSON object with declared fields (a struct), arbitrary keys (a map), or both. */
 export interface MapSchema {
   readonly kind: 'map';
   /** Whether the map is owned and replaced as a whole. */
@@ -29,7 +29,7 @@ export interface MapSchema {
 
 export interface ListSchema {
   readonly kind: 'list';
-  /** `set`: scalars that are owned individually. `map`: objects that are identified by `keys`. */
+  /** How the list is merged: `atomic` as a whole, `set` per scalar item, and `map` per item identified by `keys`. */
   readonly listType: 'atomic' | 'set' | 'map';
   readonly keys: readonly string[];
   /** Default values for keys that an item omits, such as `{ protocol: 'TCP' }`. */
@@ -37,10 +37,10 @@ export interface ListSchema {
   readonly items: ApplySchema;
 }
 
-/** Any JSON. */
+/** The apply schema of a value that may be any JSON. */
 export interface UntypedSchema {
   readonly kind: 'untyped';
-  /** If false, nested maps are merged key by key. */
+  /** If true, the value is owned and replaced as a whole. If false, nested maps are merged key by key. */
   readonly atomic: boolean;
 }
 

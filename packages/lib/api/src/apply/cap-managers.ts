@@ -8,7 +8,7 @@ import { sortFields } from './sort-fields.js';
  * never merged.
  */
 const updateManagersMax = 10;
-/** The manager that takes over the fields of the merged entries. */
+/** The name of the field manager into which the oldest Update entries of managedFields are merged. */
 const bucketName = 'ancient-changes';
 
 /** Merges the oldest Update entries into one bucket per API version until the limit is met. */

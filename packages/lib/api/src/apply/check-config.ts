@@ -39,7 +39,7 @@ function checkMap(type: MapSchema, value: unknown, path: string, problems: strin
   for (const name in value) {
     const item = value[name];
     const schema = type.field(name) ?? type.items;
-    // Fast path: most values are strings, and a valid one needs no path.
+    // Fast path: most values are valid strings, so skip building the field path that only an error needs.
     if (schema?.kind === 'scalar' && schema.type === 'string' && typeof item === 'string') continue;
     const below = path + elementText(fieldElement(name));
     if (schema === undefined) problems.push(located(below, 'field not declared in schema'));

@@ -18,10 +18,11 @@ interface Changes {
   readonly removed?: FieldSet;
 }
 
-/** `Changes` under construction. */
+/** A mutable form of `Changes`, used while the added, modified and removed fields are collected. */
 type Growing = { -readonly [Part in keyof Changes]: Record<string, FieldSet> };
 
 /**
+ * Returns the fields that were added, modified or removed between `old` and `now`.
  * @param ignored fields to skip, with their descendants
  * @throws ElementError if a list item has no valid key
  */
@@ -93,7 +94,8 @@ function changesOfList(type: ListSchema, old: readonly unknown[], now: readonly 
  */
 function changesInOrder(type: ListSchema, old: readonly unknown[], now: readonly unknown[]): Growing | undefined | 'reordered' {
   if (old.length !== now.length) return 'reordered';
-  if (equalJson(old, now)) return undefined; // much faster than computing each item's key
+  // Check for equal lists first, which is much faster than computing each item's key.
+  if (equalJson(old, now)) return undefined;
   const seen = new Set<string>();
   let changes: Growing | undefined;
   for (const [index, item] of old.entries()) {

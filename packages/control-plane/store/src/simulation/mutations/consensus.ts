@@ -11,7 +11,7 @@ export const consensusMutations: readonly Mutation[] = [
         raft.ready = (mayApply) => {
           const next = ready(mayApply);
           if (next?.write === undefined) return next;
-          // Mutate in place: the Raft core recognises its Ready and its write by object identity.
+          // Mutate the Ready in place, because the Raft core recognizes a Ready and its `write` by object identity.
           (next.messages as Message[]).push(...(next.write.messages as Message[]).splice(0));
           return next;
         };

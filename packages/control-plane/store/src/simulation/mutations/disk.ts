@@ -60,7 +60,7 @@ function unsynced(files: Files): Files {
   });
 }
 
-/** The same object with some methods replaced. */
+/** Returns a wrapper of `object` in which `methods` replace the methods of the same name. */
 function changed<T extends object>(object: T, methods: Partial<T>): T {
   return new Proxy(object, {
     get(target, name) {

@@ -5,9 +5,9 @@ import type { Plant } from '../sim-member.js';
 export interface Mutation {
   readonly name: string;
   readonly broken: RegExp;
-  /** Creates the hooks for one simulation run, since some keep counters. */
+  /** Creates the hooks that inject the bug. Called once per simulation run, because some hooks keep counters. */
   readonly plant: () => Plant;
-  /** The faults that expose the bug, if the full mix would need too many seeds. */
+  /** Restricts the simulation to the faults that expose the bug. Set when a mix of all faults would need too many seeds. */
   readonly faults?: readonly FaultKind[];
 }
 

@@ -120,7 +120,8 @@ export const requestMutations: readonly Mutation[] = [
       assembled({ member }) {
         const { clock } = member.host;
         clock.monotonicMs = clock.wallMs;
-        clock.after(1_500, () => member.host.jumpWall(3_600_000)); // do not wait for a random clock jump
+        // Jump the wall clock here, so that exposing the bug does not depend on a random clock fault.
+        clock.after(1_500, () => member.host.jumpWall(3_600_000));
       },
     }),
   },

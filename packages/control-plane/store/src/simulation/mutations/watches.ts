@@ -19,7 +19,7 @@ export const watchMutations: readonly Mutation[] = [
   {
     name: 'split a revision over two responses',
     broken: /watch atomic/,
-    // Delay all events but the first, or the session would batch both parts into one message again.
+    // Delay all events of a revision except the first. Otherwise the watch session would batch them into one message again.
     plant: () =>
       onDelivery(1, ({ revision, events }, deliver, clock) => {
         if (events.length > 1) clock.after(5, () => void deliver({ revision, events: events.slice(1) }));
