@@ -14,7 +14,7 @@ const actionWords: Readonly<Record<Action, string>> = {
   watchlist: 'watch',
 };
 
-/** `core`, `apps`, `rbacAuthorization`. */
+/** Returns the OpenAPI tag of an API group, such as `core`, `apps` or `rbacAuthorization`. */
 export function groupTag(group: string): string {
   return group === '' ? 'core' : groupWords(group).join('');
 }
@@ -50,12 +50,12 @@ export function operationId(
   return `${actionWords[action]}${api}${connectMethod}${collection}${within}${definition.kind}${list}${part}${withPath}${everywhere}`;
 }
 
-/** `CoreV1`, `AppsV1`. */
+/** Returns the group and version part of an operationId, such as `CoreV1` or `AppsV1`. */
 export function apiWords({ group, version }: GroupVersion): string {
   return `${capitalized(groupTag(group))}${capitalized(version)}`;
 }
 
-/** `rbac.authorization.k8s.io` is rbacAuthorization. */
+/** Splits an API group into camel-case words: `rbac.authorization.k8s.io` gives `rbac` and `Authorization`. */
 function groupWords(group: string): string[] {
   return group
     .replace(/\.k8s\.io$/, '')

@@ -15,12 +15,13 @@ export function plainTypes(path: string): readonly string[] {
 
 export function answerTypes({ answer, action }: Operation): readonly string[] {
   if (answer !== undefined) return bodyTypes;
-  return action === 'connect' ? ['*/*'] : ['text/plain', ...bodyTypes]; // logs are plain text, but an error is a Status
+  // A log endpoint lists the object media types as well as plain text, because its errors are Status objects.
+  return action === 'connect' ? ['*/*'] : ['text/plain', ...bodyTypes];
 }
 
 /**
- * Clients pick the best patch type listed. Custom resources omit strategic merge patch, because
- * they have no merge keys.
+ * Returns the media types of a PATCH body, from which clients choose. Custom resources omit strategic merge
+ * patch, because they have no merge keys.
  */
 export function patchBodyTypes({ custom }: Operation): readonly string[] {
   const { json, merge, strategic } = patchTypes;
@@ -53,7 +54,10 @@ function pathItem(operations: readonly Operation[], dialect: Dialect): SchemaObj
   return { ...Object.fromEntries(described), ...(shared.length > 0 ? { parameters: shared.map(dialect.parameter) } : {}) };
 }
 
-/** @param content the fields of each response object other than its description */
+/**
+ * Builds an operation's `responses` for the given success codes and 401.
+ * @param content the fields of each success response other than its description
+ */
 export function responsesOf(codes: readonly number[], content: SchemaObject): SchemaObject {
   const descriptions: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created', 202: 'Accepted' };
   return Object.fromEntries([

@@ -14,9 +14,9 @@ export interface Operation {
   readonly description: string;
   readonly gvk: GroupVersionKind;
   readonly parameters: readonly Parameter[];
-  /** The model of the body; `Patch` for a patch of any type. */
+  /** The type name of the request body; `Patch` for a patch of any type. */
   readonly body: string | undefined;
-  /** The model of the response; undefined for plain text. */
+  /** The type name of the response body; undefined for plain text. */
   readonly answer: string | undefined;
   readonly codes: readonly number[];
   /** Whether the operation is on a custom resource. */
@@ -117,7 +117,7 @@ function operation(definition: Documented, spot: Spot): Operation {
   };
 }
 
-/** `replace status of the specified Pod`, `create an Event`. */
+/** Returns an operation's description, such as `replace status of the specified Pod` or `create an Event`. */
 function descriptionOf({ kind, verbs }: Documented, { action, method, subresource }: Spot): string {
   const words = verbWords[action];
   const part = subresource === undefined ? '' : `${subresource.name} of `;
@@ -143,7 +143,7 @@ function descriptionOf({ kind, verbs }: Documented, { action, method, subresourc
 }
 
 function withArticle(kind: string): string {
-  if (kind === 'Endpoints') return kind; // already plural
+  if (kind === 'Endpoints') return kind; // This kind name is plural, so it takes no article.
   return `${/^[AEIOU]/.test(kind) ? 'an' : 'a'} ${kind}`;
 }
 

@@ -84,7 +84,10 @@ const subresourceParameters: Readonly<Record<string, readonly Parameter[]>> = {
   proxy: [query('path', 'string', 'The URL path to request from the proxy target.')],
 };
 
-/** @param subresource empty for the main resource */
+/**
+ * Returns the path and query parameters of an operation.
+ * @param subresource empty for the main resource
+ */
 export function parameters(path: string, action: Action, kind: string, subresource: string): Parameter[] {
   return [
     ...(path.includes('{name}') ? [inPath('name', `name of the ${kind}`)] : []),

@@ -9,7 +9,7 @@ export interface PlainOperation {
   readonly id: string;
   readonly tag: string;
   readonly description: string;
-  /** The model of the response. */
+  /** The type name of the response body, such as `APIGroupList`. */
   readonly answer: string;
 }
 
@@ -25,8 +25,8 @@ export function versionOperation(groupVersion: GroupVersion): PlainOperation {
 }
 
 /**
- * The remaining discovery operations and `/version/`. In OpenAPI 3, each has its own document,
- * named after its path, such as `apis/apps`.
+ * Returns the operations for `/api/`, `/apis/`, `/apis/<group>/` and `/version/`. In OpenAPI 3, each has its
+ * own document, named after its path, such as `apis/apps`.
  */
 export function rootOperations(groupVersions: readonly GroupVersion[]): readonly PlainOperation[] {
   const groups = [...new Set(groupVersions.map(({ group }) => group))].filter((group) => group !== '');

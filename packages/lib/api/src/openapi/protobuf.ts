@@ -18,7 +18,7 @@ export function boolField(number: number, value: boolean | undefined): Encoder {
   return value === true ? (writer) => writer.integer(number, 1) : absent;
 }
 
-/** Encoded even if it is empty, because the presence of a message is significant. */
+/** Encodes a nested message, even an empty one, because protobuf distinguishes an empty message from an absent one. */
 export function messageField(number: number, content: Encoder): Encoder {
   return (writer) => {
     writer.begin(number);
@@ -37,5 +37,6 @@ export function repeated<T>(values: readonly T[], encode: (value: T) => Encoder)
 export function encodeMessage(content: Encoder): Uint8Array {
   const writer = new WireWriter();
   content(writer);
-  return new Uint8Array(writer.finish()); // the document is cached: drop the writer's spare capacity
+  // Copy the bytes, so that the cached document does not retain the writer's larger buffer.
+  return new Uint8Array(writer.finish());
 }

@@ -19,7 +19,7 @@ export function schemasOf(
   plain: readonly PlainOperation[],
   context: SchemaContext,
 ): Record<string, SchemaObject> {
-  // Written by the type generator.
+  // The cast is safe, because the type generator writes this JSON.
   const descriptions = JSON.parse(descriptionsJson) as Descriptions;
   const kinds = kindsByModel(context.definitions);
   const shared = definitions.length === 0 ? [] : ['DeleteOptions', 'ListMeta', 'ObjectMeta', 'Status', 'WatchEvent'];
@@ -93,7 +93,10 @@ function extensions(model: string, field: string, schema: Schema): SchemaObject 
   };
 }
 
-/** @param member the field as `Model.field`, such as `Pod.spec` */
+/**
+ * Converts a field's type to an OpenAPI schema.
+ * @param member the field as `Model.field`, such as `Pod.spec`
+ */
 function schemaObject(schema: Schema, member: string, context: SchemaContext): SchemaObject {
   switch (schema.type) {
     case 'ref':

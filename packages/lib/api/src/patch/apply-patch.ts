@@ -11,7 +11,10 @@ export const patchTypes = {
   strategic: 'application/strategic-merge-patch+json',
 } as const;
 
-/** Server-side apply. `applyPatch` does not handle it, because it also needs managedFields. */
+/**
+ * The content type of server-side apply. `applyPatch` does not handle it, because server-side apply also
+ * needs managedFields.
+ */
 export const applyPatchType = 'application/apply-patch+yaml';
 
 export type PatchType = (typeof patchTypes)[keyof typeof patchTypes];

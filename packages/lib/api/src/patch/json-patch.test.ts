@@ -74,7 +74,7 @@ for (const [name, patch, code, message] of badPatches) {
   });
 }
 
-/** Each operation is short, and makes the document one level deeper. */
+/** Returns a JSON patch that nests a value `levels` deep, using only operations with short paths. */
 function deeper(levels: number): readonly object[] {
   const start = { op: 'add', path: '/b', value: 1 };
   const step = (i: number) =>
@@ -97,7 +97,7 @@ test('JSON patch treats __proto__ and constructor as ordinary keys', () => {
   assert.equal(JSON.stringify(result), '{"data":{"__proto__":"x","constructor":{"prototype":"y"}}}');
 });
 
-test('JSON patch can replace a missing key, and tests it as equal to null', () => {
+test('JSON patch allows replace on a missing key, and its test operation treats a missing key as null', () => {
   const operations = [
     { op: 'test', path: '/b', value: null },
     { op: 'replace', path: '/b', value: 2 },
@@ -144,7 +144,7 @@ const mergeExamples: readonly [unknown, unknown, unknown][] = [
 ];
 
 for (const [target, patch, wanted] of mergeExamples) {
-  test(`merge patch ${JSON.stringify(patch)} on ${JSON.stringify(target)}`, () => {
+  test(`merge patch ${JSON.stringify(patch)} turns ${JSON.stringify(target)} into ${JSON.stringify(wanted)}`, () => {
     assert.deepEqual(jsonMergePatch(target, patch), wanted);
   });
 }

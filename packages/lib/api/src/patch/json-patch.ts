@@ -3,7 +3,7 @@ import { jsonText } from '../exact-json.js';
 import { cloneJson, equalJson, isRecord, jsonTypeName } from '../json.js';
 import { elementAt, insertAt, memberAt, parsePointer, removeAt, replaceAt } from './json-pointer.js';
 
-/** Kubernetes' limit. Each operation may copy a large part of the object. */
+/** The number of operations is limited as in Kubernetes, because each may copy a large part of the object. */
 const jsonPatchOperationsMax = 10_000;
 /**
  * Limit on the total size of all `copy` operations, as in Kubernetes. A document that is copied
@@ -48,6 +48,7 @@ export function jsonPatch(target: unknown, patch: unknown): unknown {
 }
 
 /**
+ * Applies one JSON patch operation in place.
  * @returns the number of list items shifted
  * @throws RangeError if the operation cannot be applied, for example because its path is missing
  */

@@ -60,6 +60,7 @@ export function replaceAt(root: unknown, path: readonly string[], value: unknown
 }
 
 /**
+ * Removes the list item or property at `path`.
  * @returns the number of list items shifted
  * @throws RangeError if the path does not exist
  */

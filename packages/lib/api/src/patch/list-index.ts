@@ -3,7 +3,7 @@ import { jsonText } from '../exact-json.js';
 export class Places {
   readonly #first = new Map<unknown, number>();
 
-  /** @param keys any JSON, or undefined for an item without a key */
+  /** @param keys the key of each list item, in order: any JSON value, or undefined for an item without a key */
   constructor(keys: readonly unknown[] = []) {
     for (const [index, key] of keys.entries()) this.add(key, index);
   }
@@ -14,7 +14,7 @@ export class Places {
     if (!this.#first.has(identity)) this.#first.set(identity, index);
   }
 
-  /** @returns -1 when the key does not occur */
+  /** Returns the position of the first item with this key, or -1 if there is none. */
   of(key: unknown): number {
     return this.#first.get(identityOf(key)) ?? -1;
   }

@@ -6,15 +6,15 @@ import { Places } from './list-index.js';
 import { badPatch, type MergeMaps } from './patch-directives.js';
 
 export interface ListMerge {
-  /** The target's list. */
+  /** The list in the object that is being patched. */
   readonly before: unknown;
   /** The patch's list; undefined if the patch only reorders or deletes. */
   readonly value: unknown;
-  /** $setElementOrder */
+  /** The value of the patch's `$setElementOrder` directive for this list, if any. */
   readonly order: unknown;
-  /** $deleteFromPrimitiveList */
+  /** The value of the patch's `$deleteFromPrimitiveList` directive for this list, if any. */
   readonly deletions: unknown;
-  /** Undefined for a list of scalars. */
+  /** The field that identifies a list item, such as `name`. Undefined for a list of scalars. */
   readonly mergeKey: string | undefined;
   readonly field: string;
   readonly items: Schema | undefined;
@@ -23,8 +23,8 @@ export interface ListMerge {
 type Item = Record<string, unknown>;
 
 /**
- * Limit on the patch items that merge into one list item, which may grow with each merge. A patch
- * has no reason to repeat a key.
+ * The maximum number of patch items that merge into one list item, which may grow with each merge. A normal
+ * patch does not repeat a merge key.
  */
 const mergesMax = 16;
 
@@ -52,7 +52,10 @@ export function mergeList(merge: ListMerge, mergeMaps: MergeMaps): unknown[] {
   return inElementOrder(merged, before, order.map(keyOf), keyOf);
 }
 
-/** A new or replaced list is taken as it is, even if items share a merge key. */
+/**
+ * Whether the patch creates or replaces the list. Its items are then not merged with each other, even if they
+ * share a merge key.
+ */
 function isReplacement({ before }: ListMerge, patch: readonly Item[]): boolean {
   return !Array.isArray(before) || patch.some((item) => item['$patch'] === 'replace');
 }
@@ -96,8 +99,8 @@ function orderOf({ order, mergeKey, value }: ListMerge): readonly unknown[] | un
   if (!Array.isArray(order)) throw badPatch('invalid patch format of setElementOrder list');
   const keyOf = (item: unknown) => (mergeKey !== undefined && isRecord(item) ? item[mergeKey] : item);
   const patched = (Array.isArray(value) ? value : []).filter((item) => !isRecord(item) || item['$patch'] === undefined);
-  // Keys may repeat, such as two Service ports with the same number. An empty order imposes no
-  // constraint.
+  // Check that the patch's items are a subsequence of `$setElementOrder`. Merge keys may repeat, as for two
+  // Service ports with the same number. An empty order imposes no constraint.
   let met = 0;
   for (const wanted of order) if (met < patched.length && keyOf(patched[met]) === keyOf(wanted)) met++;
   if (met === patched.length || order.length === 0) return order;

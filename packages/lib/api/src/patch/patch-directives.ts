@@ -11,7 +11,7 @@ export type MergeMaps = (
 const setElementOrder = '$setElementOrder/';
 const deleteFromPrimitiveList = '$deleteFromPrimitiveList/';
 
-/** Directive keys that refer to a sibling field. */
+/** Builds and parses the directive keys that refer to a sibling field, such as `$setElementOrder/containers`. */
 export const directives = {
   setElementOrder: (field: string): string => `${setElementOrder}${field}`,
   deleteFromPrimitiveList: (field: string): string => `${deleteFromPrimitiveList}${field}`,

@@ -33,7 +33,7 @@ const examples: readonly [string, object, object, object][] = [
   ['deletes items', containers(a, b), containers({ name: 'a', $patch: 'delete' }), containers(b)],
   ['replaces a whole list', containers(a, b), containers({ $patch: 'replace' }, { name: 'c' }), containers({ name: 'c' })],
   [
-    'replaces lists without a key',
+    'replaces lists that have no merge key',
     { spec: { tolerations: [{ key: 'a' }] } },
     { spec: { tolerations: [{ key: 'b' }] } },
     { spec: { tolerations: [{ key: 'b' }] } },
@@ -63,19 +63,19 @@ const examples: readonly [string, object, object, object][] = [
     { metadata: { finalizers: ['b'] } },
   ],
   [
-    'deletes from atomic lists, and leaves repeated items in their places',
+    'applies $deleteFromPrimitiveList to an atomic list without moving its duplicate items',
     containers({ name: 'a', args: ['-x', '1', '-y', '-z', '1'] }),
     containers({ name: 'a', '$deleteFromPrimitiveList/args': ['-y'], '$deleteFromPrimitiveList/command': ['sh'] }),
     containers({ name: 'a', args: ['-x', '1', '-z', '1'] }),
   ],
   [
-    'deletes from the replacement of an atomic list',
+    'applies $deleteFromPrimitiveList to the new items when it also replaces an atomic list',
     containers({ name: 'a', args: ['old'] }),
     containers({ name: 'a', args: ['1', '-x', '-y', '1'], '$deleteFromPrimitiveList/args': ['-y'] }),
     containers({ name: 'a', args: ['1', '-x', '1'] }),
   ],
   [
-    'orders atomic lists',
+    'reorders an atomic list by $setElementOrder',
     containers({ name: 'a', args: ['-x', '-z'] }),
     containers({ name: 'a', '$setElementOrder/args': ['-z', '-x'] }),
     containers({ name: 'a', args: ['-z', '-x'] }),
@@ -144,7 +144,7 @@ test('strategic merge patch rejects too many items with the same merge key', () 
 });
 
 const refused: readonly [string, object, RegExp][] = [
-  ['an item without its key', containers({ image: 'x' }), /does not contain declared merge key: name/],
+  ['a list item without its merge key', containers({ image: 'x' }), /does not contain declared merge key: name/],
   ['an unknown directive', { metadata: { $patch: 'explode' } }, /Unknown patch type found: "explode"/],
   [
     '$retainKeys that omits a patched field',
@@ -157,7 +157,7 @@ const refused: readonly [string, object, RegExp][] = [
     /order in patch list/,
   ],
   [
-    'an order that contradicts an atomic list',
+    '$setElementOrder that contradicts the order of an atomic list in the patch',
     containers({ name: 'a', args: ['a', 'b'], '$setElementOrder/args': ['b', 'a'] }),
     /order in patch list/,
   ],

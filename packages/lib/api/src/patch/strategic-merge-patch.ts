@@ -58,14 +58,16 @@ function mergeMember(
   }
   const list = value ?? before;
   if (items !== undefined && hasDirectives && Array.isArray(list)) {
-    // An atomic list is replaced, and the directives apply to the result. The empty order leaves repeated items in their places.
+    // An atomic list is replaced first, and the directives apply to the result. Defaulting `order` to an
+    // empty list keeps duplicate items in their positions.
     const lists = { before: withoutDirectives(list), value: withoutDirectives(value), order: order ?? [], deletions };
     return mergeList({ ...lists, mergeKey: undefined, field, items }, mergeMaps);
   }
-  // Without a schema this is part of a replacement, whose lists Kubernetes takes as they are.
+  // Drop the `$patch` items of a new list. An undefined schema means that the list is inside a replacement
+  // value, where Kubernetes leaves lists unchanged.
   if (schema !== undefined && Array.isArray(value) && !Array.isArray(before)) return withoutDirectives(withoutNulls(value));
   if (!isRecord(value)) return value === undefined ? before : cloneJson(value);
-  // Deleting an absent object must not create an empty one, which may select a volume type or a probe.
+  // Deleting an absent object must not create an empty one, because even `{}` can select a volume type or define a probe.
   if (before === undefined && value['$patch'] === 'delete') return undefined;
   if (rule?.patchStrategy === 'replace') return stripped(value);
   return mergeMaps(isRecord(before) ? before : {}, value, memberSchema);

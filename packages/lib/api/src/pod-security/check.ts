@@ -13,11 +13,11 @@ export interface Violation {
   readonly detail: string;
 }
 
-/** The input of a check. */
+/** The parts of a pod that a Pod Security check reads. */
 export interface CheckedPod {
   readonly annotations: Readonly<Record<string, string | undefined>>;
   readonly spec: Draft<PodSpec>;
-  /** Init containers first, ephemeral ones last. */
+  /** All containers of the pod: init containers, then regular ones, then ephemeral ones. */
   readonly containers: readonly Draft<Container>[];
 }
 
@@ -41,7 +41,7 @@ export function checkedPod({ metadata, spec = {} }: PodParts): CheckedPod {
   };
 }
 
-/** `"a", "b"` */
+/** Formats strings as a quoted, comma-separated list: `"a", "b"`. */
 export function quoted(texts: Iterable<string>): string {
   return [...texts].map((text) => `"${text}"`).join(', ');
 }
@@ -54,7 +54,7 @@ export function plural(singular: string, count: number, many = `${singular}s`): 
   return count === 1 ? singular : many;
 }
 
-/** `container "a"`, `containers "a", "b"` */
+/** Formats container names for a violation message: `container "a"` or `containers "a", "b"`. */
 export function named(containers: readonly Draft<Container>[]): string {
   return `${plural('container', containers.length)} ${quoted(containers.map(({ name = '' }) => name))}`;
 }

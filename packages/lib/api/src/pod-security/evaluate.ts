@@ -21,12 +21,12 @@ function inVersion({ versions }: Check, minor: number): CheckPod | undefined {
   return versions.findLast(({ since }) => since <= minor)?.check;
 }
 
-/** `reason (detail), reason (detail)` */
+/** Formats violations with their details: `reason (detail), reason (detail)`. */
 export function violationDetails(violations: readonly Violation[]): string {
   return violations.map(({ reason, detail }) => (detail === '' ? reason : `${reason} (${detail})`)).join(', ');
 }
 
-/** `reason, reason` */
+/** Formats violations as a comma-separated list of reasons, without details. */
 export function violationReasons(violations: readonly Violation[]): string {
   return violations.map(({ reason }) => reason).join(', ');
 }

@@ -23,7 +23,7 @@ const unrestricted: LevelVersion = { level: 'privileged', version: 'latest' };
 /** The policy of a namespace without Pod Security labels. */
 const defaultPodSecurity: PodSecurityPolicy = { enforce: unrestricted, audit: unrestricted, warn: unrestricted };
 
-/** `restricted:latest`, `baseline:v1.30` */
+/** Formats a level and its version, such as `restricted:latest` or `baseline:v1.30`. */
 export function levelVersionText({ level, version }: LevelVersion): string {
   return `${level}:${version === 'latest' ? version : `v1.${version}`}`;
 }
@@ -79,7 +79,8 @@ function readLevel(
 ): PodSecurityLevel | undefined {
   const text = labels[name];
   if (text === undefined) return undefined;
-  if (strictness.includes(text)) return text as PodSecurityLevel; // the list contains only levels
+  // The cast is safe, because `strictness` contains only levels.
+  if (strictness.includes(text)) return text as PodSecurityLevel;
   errors.push(invalid(`metadata.labels[${name}]`, text, `must be one of ${strictness.join(', ')}`));
   return unreadable;
 }

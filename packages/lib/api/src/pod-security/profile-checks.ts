@@ -63,7 +63,7 @@ export function selinuxOptions(allowedTypes: readonly string[]): CheckPod {
   };
 }
 
-/** Before 1.19, seccomp profiles were set in annotations. */
+/** Checks the seccomp annotations, which set the profiles before Kubernetes 1.19. */
 export const seccompAnnotations: CheckPod = ({ annotations, containers }) => {
   const keys = [seccompPod, ...containers.map(({ name = '' }) => `${seccompContainerPrefix}${name}`)];
   const bad = sorted(
@@ -77,7 +77,10 @@ export const seccompAnnotations: CheckPod = ({ annotations, containers }) => {
   return { reason: 'seccompProfile', detail: `forbidden ${plural('annotation', bad.length)} ${bad.join(', ')}` };
 };
 
-/** @param required whether every container needs a profile, either its own or the pod's */
+/**
+ * Builds the check that allows only RuntimeDefault and Localhost seccomp profiles.
+ * @param required whether every container needs a profile, either its own or the pod's
+ */
 export function seccompProfile(required: boolean): CheckPod {
   return ({ spec, containers }) => {
     const profileOf = (context: Draft<Container>['securityContext'] | typeof spec.securityContext) => context?.seccompProfile;

@@ -4,15 +4,15 @@ import { isHugePages, overcommits } from '../validation/resource-names.js';
 import { type Amounts, containerAmounts, isPodLevelResource } from './pod-amounts.js';
 
 /**
- * Defaults pod-level resources (KEP-2837) if any are set. Hugepage limits default to the aggregate
- * container limits. Requests default to the aggregate container requests, or else to the pod's
- * limits.
+ * Defaults pod-level resources (KEP-2837) if any are set. Hugepage limits default to the aggregate container
+ * limits. If the pod then has limits, requests default to the aggregate container requests, or else to the
+ * pod's limits.
  */
 export function defaultPodResources(spec: Draft<PodSpec>): void {
   const { resources } = spec;
   if (resources === undefined) return;
-  const requests = (resources.requests ?? {}) as Amounts; // decoded values are all quantities
-  const limits = (resources.limits ?? {}) as Amounts; // decoded values are all quantities
+  const requests = (resources.requests ?? {}) as Amounts; // The cast is safe, because decoded values are all quantities.
+  const limits = (resources.limits ?? {}) as Amounts; // The cast is safe, because decoded values are all quantities.
   if (Object.keys({ ...requests, ...limits }).length === 0) return;
   const pages = only(containerAmounts(spec, 'limits'), (name) => isHugePages(name) && !Object.hasOwn(requests, name));
   const allLimits = { ...pages, ...limits };

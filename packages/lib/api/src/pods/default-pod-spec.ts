@@ -49,7 +49,7 @@ export function withPodDefaults(stored: PodSpec): PodSpec {
   const spec: Draft<PodSpec> = cloneJson(stored);
   defaultPodSpec(spec);
   defaultPod(spec);
-  return spec as PodSpec; // defaulting removes no required field
+  return spec as PodSpec; // The cast is safe, because defaulting removes no required field.
 }
 
 /** Keeps `podIP` and `podIPs[0]` in sync. If they differ, the older field `podIP` wins. */

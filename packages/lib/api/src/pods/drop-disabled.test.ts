@@ -102,7 +102,7 @@ for (const [definition, spec, disabled] of [
   [kinds.csiDrivers, {}, { preventPodSchedulingIfMissing: true }],
   [kinds.resourceSlices, devices({}), devices({ nodeAllocatableResourceMappings: mappings })],
 ] as const) {
-  test(`an update of a ${definition.kind} keeps the fields of a disabled feature gate only if they are stored`, () => {
+  test(`an update of a ${definition.kind} keeps the fields of a disabled feature gate only if the old object has them`, () => {
     const plain = created(definition, { spec });
     const change = { spec: { ...Reflect.get(plain, 'spec'), ...disabled } };
     assert.deepEqual(Reflect.get(updated(definition, plain, change), 'spec'), Reflect.get(plain, 'spec'));

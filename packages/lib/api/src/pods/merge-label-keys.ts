@@ -18,7 +18,10 @@ export function mergeLabelKeys({ metadata, spec }: Draft<Pod>): void {
   for (const constraint of spec?.topologySpreadConstraints ?? []) mergeInto(constraint, labels);
 }
 
-/** An absent selector matches no pods, so it is left absent. */
+/**
+ * Adds a requirement to `labelSelector` for each listed key that the pod has as a label. An absent selector
+ * matches no pods, so it is left absent.
+ */
 function mergeInto(
   { matchLabelKeys = [], mismatchLabelKeys = [], labelSelector }: Keys,
   labels: Readonly<Record<string, string | undefined>>,

@@ -8,7 +8,7 @@ const pod = (spec: object) => ({ spec: { containers: [container], ...spec } });
 const storedSpec = (spec: object) => Reflect.get(created(kinds.pods, pod(spec)), 'spec');
 const errorOf = (spec: object) => validationMessage(kinds.pods, pod(spec));
 
-test('an image volume gets its pull policy from its tag, and needs a reference only in a pod', () => {
+test('an image volume defaults pullPolicy from its tag, and requires reference in a pod but not in a template', () => {
   const volumes = (image: object) => ({ volumes: [{ name: 'v', image }] });
   const policyOf = (reference: string) => storedSpec(volumes({ reference })).volumes[0].image.pullPolicy;
   assert.deepEqual(['i', 'i:latest', 'i:1'].map(policyOf), ['Always', 'Always', 'IfNotPresent']);
@@ -30,7 +30,7 @@ test('fileKeyRef needs a key, and a path inside an emptyDir volume', () => {
   assert.match(errorOf(reading({ ...valid, key: '' })), /key: Required value/);
 });
 
-test('hostnameOverride is a DNS name of at most 64 bytes, in a pod with its own short hostname', () => {
+test('hostnameOverride must be a DNS name of at most 64 bytes, and is rejected with hostNetwork or setHostnameAsFQDN', () => {
   assert.equal(storedSpec({ hostnameOverride: 'a.example' }).hostnameOverride, 'a.example');
   assert.match(errorOf({ hostnameOverride: 'a'.repeat(65) }), /Too long/);
   assert.match(errorOf({ hostnameOverride: '' }), /RFC 1123 subdomain/);

@@ -24,7 +24,7 @@ export function podAmounts(spec: Draft<PodSpec>, kind: 'requests' | 'limits'): A
  * containers, and of any init container plus the sidecars that start before it.
  */
 export function containerAmounts(spec: Draft<PodSpec>, kind: 'requests' | 'limits'): Amounts {
-  // Decoded values are all quantities.
+  // The cast is safe, because decoded values are all quantities.
   const amountsOf = ({ resources }: Draft<Container>) => (resources?.[kind] ?? {}) as Amounts;
   let running: Amounts = {};
   for (const container of spec.containers ?? []) running = addAmounts(running, amountsOf(container));

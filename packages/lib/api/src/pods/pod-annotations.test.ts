@@ -39,12 +39,12 @@ const cases: readonly [string, object, string][] = [
     `metadata.annotations.${seccompOfC}: Invalid value: "/x": must be a relative path`,
   ],
   [
-    'a seccomp type that differs from the field',
+    'a seccomp type that differs from securityContext',
     podOf({ [seccomp]: 'unconfined' }, { seccompProfile: { type: 'RuntimeDefault' } }),
     'spec.securityContext.seccompProfile.type: Forbidden: seccomp type in annotation and field must match',
   ],
   [
-    'a seccomp profile that differs from the field',
+    'a seccomp profile that differs from securityContext',
     podOf({ [seccompOfC]: 'localhost/a' }, {}, { seccompProfile: { type: 'Localhost', localhostProfile: 'b' } }),
     'spec.containers[0].securityContext.seccompProfile.localhostProfile: Forbidden: seccomp profile in annotation and field must match',
   ],
@@ -55,15 +55,16 @@ const cases: readonly [string, object, string][] = [
     '[metadata.annotations[container.apparmor.security.beta.kubernetes.io/x]: Invalid value: "x": container not found, metadata.annotations[container.apparmor.security.beta.kubernetes.io/x]: Invalid value: "y": invalid AppArmor profile name: "y"]',
   ],
   [
-    'an AppArmor type that differs from the field',
+    'an AppArmor type that differs from securityContext',
     podOf({ [appArmorOfC]: 'unconfined' }, {}, { appArmorProfile: { type: 'RuntimeDefault' } }),
     'spec.containers[0].securityContext.appArmorProfile.type: Forbidden: apparmor type in annotation and field must match',
   ],
 ];
 
 for (const [name, pod, wanted] of cases) {
-  test(`validates pod annotations: ${name}`, () => assert.equal(validationMessage(kinds.pods, pod), wanted));
-  test(`validates pod template annotations: ${name}`, () => {
+  test(`${wanted === '' ? 'accepts' : 'rejects'} pod annotations with ${name}`, () =>
+    assert.equal(validationMessage(kinds.pods, pod), wanted));
+  test(`${wanted === '' ? 'accepts' : 'rejects'} pod template annotations with ${name}`, () => {
     const path = wanted.replaceAll('metadata.annotations', 'template.annotations').replaceAll(/^spec/g, 'template.spec');
     assert.equal(validationMessage(kinds.podTemplates, { template: pod }), path);
   });
@@ -88,7 +89,7 @@ const changes: readonly [string, object, object, string][] = [
 
 for (const [what, before, now, which] of changes) {
   for (const path of ['main', 'status']) {
-    test(`${path} update: may not ${what} ${which}`, () =>
+    test(`a pod update through the ${path} resource may not ${what} ${which}`, () =>
       assert.equal(
         validationMessage(kinds.pods, podOf(before), { metadata: { annotations: now } }, path),
         `metadata.annotations[${appArmorOfC}]: Forbidden: may not ${what} ${which}`,

@@ -76,22 +76,27 @@ test('rounds resource quantities up to milli precision', () => {
 
 const withResources = (resources: object) => ({ ...container, resources });
 const whole: readonly [string, object, object[], object | undefined][] = [
-  ['empty resources', {}, [withResources({ requests: { cpu: '1' } })], {}],
-  ['requests alone', { requests: { cpu: '2' } }, [withResources({ requests: { memory: '1Gi' } })], { requests: { cpu: '2' } }],
+  ['empty resources stay empty', {}, [withResources({ requests: { cpu: '1' } })], {}],
   [
-    'limits alone',
+    'requests without limits stay unchanged',
+    { requests: { cpu: '2' } },
+    [withResources({ requests: { memory: '1Gi' } })],
+    { requests: { cpu: '2' } },
+  ],
+  [
+    'requests default to the pod limits if no container has requests',
     { limits: { cpu: '2', memory: '1Gi' } },
     [container],
     { limits: { cpu: '2', memory: '1Gi' }, requests: { cpu: '2', memory: '1Gi' } },
   ],
   [
-    'pod limits with container requests',
+    'requests default to the sum of container requests if the pod has limits',
     { limits: { cpu: '2' } },
     [withResources({ requests: { cpu: '500m', memory: '1Gi' } }), { ...withResources({ requests: { cpu: '250m' } }), name: 'd' }],
     { limits: { cpu: '2' }, requests: { cpu: '750m', memory: '1Gi' } },
   ],
   [
-    'pod limits with container huge pages',
+    'huge pages default to the container limits',
     { limits: { cpu: '2' } },
     [withResources({ requests: { cpu: '1' }, limits: { cpu: '1', 'hugepages-2Mi': '4Mi' } })],
     { limits: { cpu: '2', 'hugepages-2Mi': '4Mi' }, requests: { cpu: '1', 'hugepages-2Mi': '4Mi' } },
@@ -110,19 +115,19 @@ const qualities: readonly [string, object, object[], string][] = [
 ];
 
 for (const [name, resources, containers, wanted] of qualities) {
-  test(`derives the QoS class from pod-level resources: ${name}`, () =>
+  test(`the QoS class is ${wanted} for a pod with ${name} at the pod level`, () =>
     assert.equal(Reflect.get(podOf({ resources, containers }), 'status').qosClass, wanted));
 }
 
 const addresses: readonly [string, object, object][] = [
-  ['only podIP', { podIP: '10.0.0.1' }, { podIP: '10.0.0.1', podIPs: [{ ip: '10.0.0.1' }] }],
+  ['podIPs defaults to podIP', { podIP: '10.0.0.1' }, { podIP: '10.0.0.1', podIPs: [{ ip: '10.0.0.1' }] }],
   [
-    'only podIPs',
+    'podIP defaults to the first of podIPs',
     { podIPs: [{ ip: '10.0.0.1' }, { ip: 'fd00::1' }] },
     { podIP: '10.0.0.1', podIPs: [{ ip: '10.0.0.1' }, { ip: 'fd00::1' }] },
   ],
   [
-    'conflicting values',
+    'podIP wins if they conflict',
     { podIP: '10.0.0.2', podIPs: [{ ip: '10.0.0.1' }] },
     { podIP: '10.0.0.2', podIPs: [{ ip: '10.0.0.2' }] },
   ],

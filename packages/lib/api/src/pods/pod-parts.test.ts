@@ -79,24 +79,29 @@ const more = { ...init, resources: { requests: { cpu: '2' } } };
 const resizePolicy = [{ resourceName: 'cpu', restartPolicy: 'RestartContainer' }];
 const podLevel = (requests: object) => spec({ resources: { requests } });
 const resizes: readonly [string, object, object, string][] = [
-  ['a sidecar', spec({ initContainers: [sidecar] }), spec({ initContainers: [{ ...sidecar, resources: more.resources }] }), ''],
-  ['an init container', spec({ initContainers: [init] }), spec({ initContainers: [more] }), ''],
   [
-    'an init container that would need a restart',
+    'resizing a sidecar',
+    spec({ initContainers: [sidecar] }),
+    spec({ initContainers: [{ ...sidecar, resources: more.resources }] }),
+    '',
+  ],
+  ['resizing an init container', spec({ initContainers: [init] }), spec({ initContainers: [more] }), ''],
+  [
+    'resizing an init container whose resize policy is RestartContainer',
     spec({ initContainers: [{ ...init, resizePolicy }] }),
     spec({ initContainers: [{ ...more, resizePolicy }] }),
     'spec.initContainers[0]: Forbidden: non-sidecar init containers with a resize policy of RestartContainer cannot be resized',
   ],
   [
-    "an init container's request removed",
+    'removing a resource request from an init container',
     spec({ initContainers: [init] }),
     spec({ initContainers: [{ ...init, resources: { requests: { memory: '1Mi' } } }] }),
     'spec.initContainers[0].resources.requests: Forbidden: resource requests cannot be removed',
   ],
-  ['pod-level resources', podLevel({ cpu: '4' }), podLevel({ cpu: '2', memory: '2Gi' }), ''],
-  ['pod-level resources added', pod, podLevel({ cpu: '2' }), ''],
+  ['changing pod-level resources', podLevel({ cpu: '4' }), podLevel({ cpu: '2', memory: '2Gi' }), ''],
+  ['adding pod-level resources', pod, podLevel({ cpu: '2' }), ''],
   [
-    'a pod-level request removed',
+    'removing a pod-level resource request',
     podLevel({ cpu: '4', memory: '2Gi' }),
     podLevel({ cpu: '4' }),
     'spec.resources.requests: Forbidden: pod-level resource requests cannot be removed',
@@ -108,13 +113,13 @@ const resizes: readonly [string, object, object, string][] = [
     'spec: Invalid value: "Burstable": Pod QOS Class may not change as a result of resizing',
   ],
   [
-    'a removed request',
+    'removing a resource request from a container',
     pod,
     withResources({ requests: { cpu: '1' } }),
     'spec.containers[0].resources.requests: Forbidden: resource requests cannot be removed',
   ],
   [
-    'an extended resource',
+    'adding an extended resource',
     withResources({ requests: { cpu: '1' } }),
     withResources({ requests: { cpu: '1', 'example.com/gpu': '1' }, limits: { 'example.com/gpu': '1' } }),
     'spec: Forbidden: only cpu and memory resources are mutable',
@@ -138,7 +143,7 @@ const resizes: readonly [string, object, object, string][] = [
     'spec: Forbidden: only cpu and memory resources are mutable',
   ],
   [
-    'a container that uses claims',
+    'resizing a container that uses resource claims',
     spec({
       containers: [{ ...container, resources: { ...container.resources, claims: [{ name: 'a' }] } }],
       resourceClaims: [{ name: 'a', resourceClaimName: 'b' }],
@@ -153,7 +158,7 @@ const resizes: readonly [string, object, object, string][] = [
     ': Forbidden: windows pods cannot be resized',
   ],
   [
-    'pod-level resources removed',
+    'removing pod-level resources',
     spec({ resources: { requests: { cpu: '4', memory: '4Gi' } } }),
     pod,
     'spec.resources: Forbidden: pod-level resources cannot be removed',
@@ -161,7 +166,8 @@ const resizes: readonly [string, object, object, string][] = [
 ];
 
 for (const [name, body, change, wanted] of resizes) {
-  test(`validates a /resize request: ${name}`, () => assert.equal(validationMessage(kinds.pods, body, change, 'resize'), wanted));
+  test(`/resize ${wanted === '' ? 'accepts' : 'rejects'} ${name}`, () =>
+    assert.equal(validationMessage(kinds.pods, body, change, 'resize'), wanted));
 }
 
 test('/resize changes pod-level CPU and memory, but not huge pages', () => {

@@ -68,9 +68,7 @@ export const resize: PartUpdate<Pod> = {
   },
 };
 
-/**
- * Rejects a resize that changes the QoS class, or of a pod whose node does not support resizing.
- */
+/** Rejects a resize if it changes the QoS class or if the pod's node does not support resizing. */
 function validateResizable(spec: Draft<PodSpec>, { spec: before, status }: Pod): FieldError[] {
   const quality = status?.qosClass ?? qosClassOf(cloneJson(before));
   const running = (status?.containerStatuses ?? []).find(({ state }) => state?.running !== undefined);
@@ -157,9 +155,9 @@ function validateRemoval(
 }
 
 /**
- * Whether only CPU and memory amounts changed. As in Kubernetes, a container that uses resource
- * claims cannot be resized. What a container without requests (or limits) may gain is checked in
- * admission, because upgraded clusters allow any resource.
+ * Whether only CPU and memory amounts changed. As in Kubernetes, a container that uses resource claims cannot
+ * be resized. Resources added to a container that had no requests (or no limits) are checked in admission
+ * instead, because upgraded clusters allow adding any resource there.
  */
 function resizesOnly(now: Draft<Container> = {}, before: Container): boolean {
   const amounts = (kind: 'limits' | 'requests') => {

@@ -52,7 +52,7 @@ export function preparePodForCreate(pod: Draft<Pod>): void {
   adoptAppArmorAnnotations(pod);
 }
 
-/** A pod that was stored with fields of disabled feature gates keeps them. */
+/** Drops the fields of disabled feature gates, unless the stored pod already has such a field. */
 export function preparePodForUpdate({ spec = {} }: Draft<Pod>, old: Pod): void {
   if (!hasDisabledFields(old.spec)) dropDisabledFields(spec);
 }

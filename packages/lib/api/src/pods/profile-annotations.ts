@@ -14,7 +14,10 @@ export const seccompContainer = 'container.seccomp.security.alpha.kubernetes.io/
 export const appArmorContainer = 'container.apparmor.security.beta.kubernetes.io/';
 const localhost = 'localhost/';
 
-/** @param field the path of the annotations */
+/**
+ * Validates the legacy seccomp and AppArmor annotations.
+ * @param field the field path of the annotations
+ */
 export function validateProfileAnnotations(
   { annotations = {} }: Draft<ObjectMeta>,
   spec: Draft<PodSpec>,
