@@ -12,9 +12,10 @@ export type Verb = 'create' | 'delete' | 'deletecollection' | 'get' | 'list' | '
  */
 export interface PartUpdate<T extends KubernetesObject = KubernetesObject> {
   /**
+   * Merges a subresource update into the stored object.
    * @param old a mutable copy of the stored object
-   * @param now RFC 3339
-   * @returns `old`, with the fields that this subresource changes taken from the draft
+   * @param now the current time in RFC 3339 format
+   * @returns `old`, with the fields that this subresource changes taken from `draft`
    */
   merge(old: Draft<T>, draft: Draft<T>, now: string): Draft<T>;
   /** Validates the result of `merge`, in addition to the common metadata validation. */
@@ -28,7 +29,10 @@ export interface Subresource<T extends KubernetesObject = KubernetesObject> {
   readonly version: string;
   readonly kind: string;
   readonly verbs: readonly Verb[];
-  /** Set if the subresource updates part of the object itself. `/status` is handled without it. */
+  /**
+   * The update strategy of a subresource that changes part of its parent object. Not set for `/status`, which
+   * is handled separately.
+   */
   readonly part?: PartUpdate<T>;
 }
 
@@ -62,7 +66,10 @@ export interface RemoteConversion {
   fromPartial?(object: KubernetesObject): Promise<KubernetesObject>;
 }
 
-/** Declared as a method for bivariance, so that `Definition<Pod>` is assignable to `Definition`. */
+/**
+ * Reads the value of a selectable field. Declared as a method for bivariance, so that `Definition<Pod>` is
+ * assignable to `Definition`.
+ */
 type FieldReader<T> = { read(object: T): string }['read'];
 
 export const metadataParts = ['labels', 'annotations', 'ownerReferences', 'finalizers'] as const;
@@ -75,7 +82,7 @@ type MetadataPart = (typeof metadataParts)[number];
  * The hooks have no side effects, except that they may mutate the draft, which the request owns.
  */
 export interface Definition<T extends KubernetesObject = KubernetesObject> {
-  /** Empty for the core group. */
+  /** The API group. Empty for the core group. */
   readonly group: string;
   readonly version: string;
   readonly kind: string;
@@ -87,9 +94,15 @@ export interface Definition<T extends KubernetesObject = KubernetesObject> {
   readonly categories: readonly string[];
   readonly namespaced: boolean;
   readonly verbs: readonly Verb[];
-  /** The model name for `modelSchema`. If `schema` is set, this is only the OpenAPI schema name. */
+  /**
+   * The name under which `modelSchema` finds a built-in kind's schema. For a custom resource, it is only the
+   * OpenAPI schema name.
+   */
   readonly model: string;
-  /** How server-side apply merges objects. Defaults to the model and its list rules. */
+  /**
+   * The schema by which server-side apply merges objects. By default it is derived from the built-in type
+   * that `model` names.
+   */
   readonly applySchema?: ApplySchema;
   /** The structural schema. Set only for custom resources. */
   readonly schema?: StructuralSchema;
@@ -143,16 +156,19 @@ export interface Definition<T extends KubernetesObject = KubernetesObject> {
   defaults?(draft: Draft<T>): void;
   prepareForCreate?(draft: Draft<T>): void;
   prepareForUpdate?(draft: Draft<T>, old: T): void;
-  /** `now`: RFC 3339. */
+  /**
+   * Makes kind-specific changes to the incoming object on a `/status` update.
+   * @param now the current time in RFC 3339 format
+   */
   prepareForStatusUpdate?(draft: Draft<T>, old: T, now: string): void;
   /**
-   * Runs on create and update, in addition to the common metadata validation.
+   * Validates the object on create and update, in addition to the common metadata validation.
    * @param old the stored object on update, for kinds that do not revalidate unchanged fields
    */
   validate?(draft: Draft<T>, old?: T): readonly FieldError[];
   /**
-   * Returns the errors of a stored object, which updates may keep. By default these are the errors
-   * of `validate` for an update that changes nothing.
+   * Returns the validation errors that a stored object already has, which ratcheting tolerates on update. By
+   * default these are the errors of `validate` for an update that changes nothing.
    */
   validateStored?(object: Draft<T>): readonly FieldError[];
   /** Additional validation on create. */

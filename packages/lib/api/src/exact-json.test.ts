@@ -19,7 +19,7 @@ for (const [text, value] of [
   ['3.14159265358979323846', Math.PI],
   ['1e-1234567890123456789', 0],
 ] as const) {
-  test(`after parsing, ${text} is ${typeof value === 'bigint' ? 'kept' : 'a number'}`, () => {
+  test(`parseJson returns ${text} as ${typeof value === 'bigint' ? 'an exact bigint' : 'a number'}`, () => {
     assert.equal(parseJson(text), value);
     assert.deepEqual(parseJson(`{"id": ${text}\n, "ids":[1,${text}]}`), { id: value, ids: [1, value] });
   });

@@ -6,7 +6,7 @@ import { setMember } from './json.js';
  * Numbers beyond 64 bits, or with a fraction or an exponent, are a float64 in Kubernetes too.
  */
 
-/** Every integer with fewer digits is exact as a `number`. */
+/** The digit count from which an integer may need a `bigint`. Every shorter integer is exact as a `number`. */
 const longDigits = 16;
 /** Length of the longest int64, including its sign. */
 const int64Length = 20;
@@ -41,7 +41,10 @@ export function wholeNumber(exact: bigint): number | bigint {
   return Number.isSafeInteger(rounded) || BigInt.asIntN(64, exact) !== exact ? rounded : exact;
 }
 
-/** A reviver for YAML parsers that return every integer as a `bigint`. */
+/**
+ * A reviver for YAML parsers that return every integer as a `bigint`. It keeps a `bigint` only for an int64
+ * that is not a safe integer.
+ */
 export function reviveWhole(_name: unknown, value: unknown): unknown {
   return typeof value === 'bigint' ? wholeNumber(value) : value;
 }
@@ -86,7 +89,7 @@ const quote = 0x22;
 const backslash = 0x5c;
 const numberToken = /-?\d+(\.\d+)?([eE][-+]?\d+)?/y;
 
-/** Reads JSON that `JSON.parse` has found to be valid. */
+/** A JSON parser that keeps 64-bit integers exact. Its input must already have been validated by `JSON.parse`. */
 class Reader {
   readonly #text: string;
   #at = 0;
@@ -119,7 +122,7 @@ class Reader {
     this.#at += 1;
     while (this.#next() !== '}') {
       const name = this.#string();
-      this.#next(); // the colon
+      this.#next(); // Advance to the colon after the property name.
       this.#at += 1;
       setMember(result, name, this.value());
       if (this.#next() === ',') this.#at += 1;
@@ -149,7 +152,8 @@ class Reader {
     }
     this.#at = end + 1;
     if (isPlain && end - start <= copiedLength) return this.#text.slice(start + 1, end);
-    return JSON.parse(this.#text.slice(start, end + 1)) as string; // a JSON string
+    // The cast is safe, because the slice is a JSON string literal.
+    return JSON.parse(this.#text.slice(start, end + 1)) as string;
   }
 
   #number(): number | bigint {

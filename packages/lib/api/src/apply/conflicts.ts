@@ -25,7 +25,8 @@ function messageOf(byManager: readonly { readonly who: string; readonly paths: r
 }
 
 /**
- * The sort key that gives Kubernetes' order: a subresource's entry precedes the main resource's.
+ * Returns the key that sorts conflicting field managers as Kubernetes does: a subresource's entry precedes
+ * the main resource's.
  */
 function orderOf({ name, operation, subresource, apiVersion }: Manager): string {
   return [name, operation, operation === 'Apply' ? '' : apiVersion, subresource === '' ? '~' : subresource].join('\0');

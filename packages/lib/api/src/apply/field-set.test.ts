@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { difference, equalSets, exclude, type FieldSet, intersection, isEmptySet, pathsOf, setOf, union } from './field-set.js';
 import { parseFieldSet } from './parse-field-set.js';
 
-/** Uses few names, so that sets overlap and paths are prefixes of each other. */
+/** Generates field paths from only a few elements, so that sets overlap and paths are prefixes of each other. */
 const path = fc.array(fc.constantFrom('f:a', 'f:b', 'k:{"n":1}'), { minLength: 1, maxLength: 4 });
 const set = fc.array(path, { maxLength: 6 }).map((paths) => setOf(...paths));
 

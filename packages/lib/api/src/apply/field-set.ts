@@ -33,14 +33,15 @@ export function isMember(node: FieldSet): boolean {
 }
 
 /**
- * Builds a node, or returns undefined if it would contain no field. May return `children` uncopied.
+ * Builds a field set node from `children`, including the node's own field if `member` is true. Returns
+ * undefined if it would contain no field. May return `children` uncopied.
  */
 export function nodeOf(children: FieldSet, member: boolean): FieldSet | undefined {
   if (isEmptySet(children)) return member ? leaf : undefined;
   return member ? { [itself]: leaf, ...children } : children;
 }
 
-/** @returns `a` itself if it contains all of `b` */
+/** Returns the fields that are in either set. Returns `a` itself if it contains all of `b`. */
 export function union(a: FieldSet, b: FieldSet): FieldSet {
   if (a === noFields) return b;
   let result: Members | undefined;
@@ -56,7 +57,7 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   return result ?? a;
 }
 
-/** Divides and conquers, so that the growing result is not copied once per set. */
+/** Returns the union of all the sets. Uses divide and conquer, so that the growing result is not copied once per set. */
 export function unionOf(sets: readonly FieldSet[]): FieldSet {
   if (sets.length <= 2) return union(sets[0] ?? noFields, sets[1] ?? noFields);
   const middle = sets.length >> 1;

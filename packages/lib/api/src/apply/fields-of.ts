@@ -30,7 +30,7 @@ function appliedNode(schema: ApplySchema, value: unknown, member: boolean): Fiel
   } else if (type.kind === 'list' && Array.isArray(value)) {
     for (const item of value) {
       const element = itemElement(type, item);
-      // Items that share a key are owned together.
+      // List items with the same key are owned as a single field.
       children[element] = children[element] === undefined ? (appliedNode(type.items, item, true) ?? leaf) : leaf;
     }
   }

@@ -9,7 +9,7 @@ import { sortFields } from './sort-fields.js';
 export interface Manager {
   readonly name: string;
   readonly operation: 'Apply' | 'Update';
-  /** Empty for the main resource. */
+  /** The subresource that the field manager wrote through, such as `status`. Empty for the main resource. */
   readonly subresource: string;
   /** The API version that `fields` refers to. */
   readonly apiVersion: string;
@@ -17,9 +17,9 @@ export interface Manager {
   readonly fields: FieldSet;
 }
 
-/** Identifies an entry. The key of an Apply entry does not include the API version. */
+/** Returns the key that identifies a managedFields entry. The key of an Apply entry does not include the API version. */
 export function managerKey({ name, operation, subresource, apiVersion }: Omit<Manager, 'time' | 'fields'>): string {
-  // The name goes last because only it can contain spaces.
+  // The manager's name goes last so that the key is unambiguous: it is the only part that can contain spaces.
   return `${operation} ${subresource} ${operation === 'Apply' ? '' : apiVersion} ${name}`;
 }
 
@@ -71,7 +71,7 @@ export function managedFieldsOf(managers: readonly Manager[]): ManagedFieldsEntr
   return (managers.length === 1 ? managers : [...managers].sort(inOrder)).map(entryOf);
 }
 
-/** Sets the fields in the order in which Go serializes them. */
+/** Builds a managedFields entry, with its properties in the order in which Kubernetes serializes them. */
 function entryOf({ name, operation, apiVersion, time, fields, subresource }: Manager): ManagedFieldsEntry {
   const entry: Mutable<ManagedFieldsEntry> = { manager: name, operation, apiVersion };
   if (time !== undefined) entry.time = time;

@@ -12,7 +12,7 @@ import { itemElement } from './path-element.js';
 export function mergeApplied(schema: ApplySchema, live: unknown, config: unknown): unknown {
   if (config === undefined) return live;
   if (live === undefined || live === null) return config;
-  // A template that renders `annotations:` without entries must not remove other managers' entries.
+  // Treat null as omitted here, so that a manifest with an empty `annotations:` does not remove other field managers' entries.
   if (config === null && hasOwnedParts(schema, live)) return live;
   const type = resolved(schema, config);
   if (type.kind === 'map' && !type.atomic && isRecord(live) && isRecord(config)) return mergeMaps(type, live, config);
@@ -43,8 +43,8 @@ function mergeMaps(type: MapSchema, live: Record<string, unknown>, config: Recor
 }
 
 /**
- * Orders items as in the configuration. An item that is only in the live list stays before the
- * shared item that followed it.
+ * Merges an associative list in the order of the applied configuration. An item that is only in the live list
+ * stays before the next item that is in both lists.
  */
 function mergeLists(type: ListSchema, live: readonly unknown[], config: readonly unknown[]): unknown[] {
   const liveItems = byElement(type, live);

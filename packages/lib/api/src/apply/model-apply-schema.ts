@@ -71,7 +71,7 @@ function listSchema(of: Schema, model: string, name: string): ListSchema {
 const text: ScalarSchema = { kind: 'scalar', type: 'string' };
 const number: ScalarSchema = { kind: 'scalar', type: 'numeric' };
 
-/** Types that are not listed, such as int-or-string, are untyped scalars. */
+/** The apply schemas of scalar field types. Types that are not listed, such as int-or-string, are untyped scalars. */
 const scalarSchemas: Readonly<Partial<Record<string, ApplySchema>>> = {
   string: text,
   bytes: text,

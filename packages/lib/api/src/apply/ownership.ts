@@ -10,13 +10,13 @@ export interface Ownership {
   readonly schema: ApplySchema;
   /** Set for custom resources, whose managedFields may have been recorded under another schema. */
   readonly schemaMayChange?: boolean;
-  /** An empty object of the kind. */
+  /** An empty object of the request's kind: the baseline for finding the fields that a new object sets. */
   readonly nothing: object;
-  /** Such as `status` or `scale`; empty for the main resource. */
+  /** The request's subresource, such as `status` or `scale`. Empty for the main resource. */
   readonly subresource: string;
   /** Fields that this endpoint cannot write, so a request to it never gains ownership of them. */
   readonly reset: FieldSet;
-  /** Seconds precision, RFC 3339. */
+  /** The current time for managedFields entries, in RFC 3339 format with whole seconds. */
   readonly now: string;
   /**
    * Returns the schema and conversions for another version that a manager used, or undefined if
@@ -64,15 +64,20 @@ export interface Conflict {
 export interface Settlement {
   /** The changed fields, in the request's version. */
   readonly comparison: Comparison;
-  /** The other managers whose fields are changed. */
+  /** The other field managers that own fields which this write changes. */
   readonly conflicts: readonly Conflict[];
   /**
-   * The other managers, minus their changed or removed fields. Those left with none are dropped.
+   * The other field managers, without the fields that this write changed or removed. Managers left with no
+   * fields are dropped.
    */
   readonly others: readonly Manager[];
 }
 
-/** @param by the key of the manager who makes the change */
+/**
+ * Computes the changed fields between `old` and `now`, the resulting conflicts, and what the other field
+ * managers still own.
+ * @param by the key of the field manager that makes the change
+ */
 export function settle(ownership: Ownership, managers: readonly Manager[], old: unknown, now: unknown, by: string): Settlement {
   const ignored = ignoredFields(ownership.reset);
   const comparison = compareObjects(ownership.schema, old, now, ignored);
@@ -109,7 +114,10 @@ function changeOf(comparison: Comparison | undefined): Change | undefined {
 
 const ignoredByReset = new WeakMap<FieldSet, FieldSet>();
 
-/** Cached, because there are only a few distinct reset sets. */
+/**
+ * Returns the fields that ownership tracking ignores: `reset` and the server-maintained metadata. Cached,
+ * because there are only a few distinct `reset` sets.
+ */
 function ignoredFields(reset: FieldSet): FieldSet {
   let ignored = ignoredByReset.get(reset);
   if (ignored === undefined) {

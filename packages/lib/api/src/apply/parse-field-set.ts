@@ -47,7 +47,7 @@ function parseJsonElement(prefix: string, json: string): string | undefined {
   try {
     value = parseJson(json);
   } catch {
-    // Not JSON.
+    // A path element whose content is not valid JSON is malformed.
     return undefined;
   }
   if (prefix === 'v:') return prefix + jsonText(value);

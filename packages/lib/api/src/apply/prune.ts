@@ -36,8 +36,8 @@ function versionOf(ownership: Ownership, apiVersion: string): OtherVersion | und
 }
 
 /**
- * Restores the fields that are still owned: first those recorded in the version that was pruned,
- * then those of the other versions.
+ * Restores the pruned fields that a field manager still owns: first those recorded in `apiVersion`, then
+ * those recorded in other API versions.
  */
 function addBackOwned(
   ownership: Ownership,

@@ -12,7 +12,7 @@ export function sortFields(set: FieldSet): FieldSet {
   for (const element in set) {
     if (isOrdered && previous !== undefined && compare(previous, element) > 0) isOrdered = false;
     previous = element;
-    const node = set[element] as FieldSet; // `element` is a key of the set
+    const node = set[element] as FieldSet; // The cast is safe, because `element` is a key of the set.
     const sorted = sortFields(node);
     if (sorted === node) continue;
     replaced ??= new Map();
@@ -24,7 +24,7 @@ export function sortFields(set: FieldSet): FieldSet {
   return result;
 }
 
-/** A list item whose key has a number. Only these need parsing to be compared. */
+/** Matches the path element of a list item whose key or value has a number. Only these must be parsed to be sorted. */
 const numericItem = /^(?:v:|k:.*":)-?\d/;
 
 function compare(a: string, b: string): number {

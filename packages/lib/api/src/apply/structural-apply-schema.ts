@@ -23,7 +23,11 @@ function objectSchema({ atomic, field, items }: Omit<MapSchema, 'kind'>): MapSch
   return { kind: 'map', atomic, field: (name) => (Object.hasOwn(own, name) ? own[name] : field(name)), items };
 }
 
-/** @param isOpen whether an ancestor preserves unknown fields, which lets an apply have them here too */
+/**
+ * Converts a node of a structural schema to an apply schema.
+ * @param isOpen true if an ancestor preserves unknown fields, so an applied configuration may have unknown
+ * fields here too
+ */
 function schemaOf(schema: unknown, isOpen: boolean): ApplySchema {
   if (!isRecord(schema)) return granularUntyped;
   if (schema['x-kubernetes-int-or-string'] === true) return untypedScalar;

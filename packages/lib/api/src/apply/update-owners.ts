@@ -53,8 +53,8 @@ export function ownersBeforeApply(ownership: Ownership, live: KubernetesObject):
 }
 
 /**
- * Returns undefined if a list item has no valid key. managedFields are then dropped, and validation
- * reports the error in the object.
+ * Computes an update's effect on field ownership. Returns undefined if a list item has no valid key:
+ * managedFields are then dropped, and validation reports the error in the object.
  */
 function settlement(...[ownership, managers, live, draft, by]: Parameters<typeof settle>): Settlement | undefined {
   try {
@@ -70,7 +70,8 @@ function settlement(...[ownership, managers, live, draft, by]: Parameters<typeof
  * with `[]` or `[{}]`. If it omits them or sends malformed ones, the stored ones are used.
  */
 function ownersBefore({ subresource }: Ownership, live: WithOwners, draft: WithOwners): readonly Manager[] {
-  const present = (live.metadata?.managedFields ?? []) as readonly ManagedFieldsEntry[]; // stored by this server
+  // The cast is safe, because the API server wrote the stored managedFields.
+  const present = (live.metadata?.managedFields ?? []) as readonly ManagedFieldsEntry[];
   const sent = draft.metadata?.managedFields;
   if (sent === undefined || subresource !== '' || equalJson(sent, present)) return managersOf(present);
   if (isReset(sent)) return [];

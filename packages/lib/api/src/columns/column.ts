@@ -6,12 +6,15 @@ export type Cell = string | number | bigint | boolean | null;
 export interface Column<T extends KubernetesObject = KubernetesObject> {
   readonly name: string;
   readonly type: 'string' | 'integer' | 'number' | 'boolean' | 'date';
-  /** `name` marks the column that names the object; empty otherwise. */
+  /** The column's OpenAPI format. `name` marks the column that holds the object's name. */
   readonly format: string;
-  /** 0 is always shown; 1 only by `-o wide`. */
+  /** kubectl always shows a column with priority 0, and shows one with priority 1 only with `-o wide`. */
   readonly priority: number;
   readonly description: string;
-  /** `nowMs`: milliseconds since the epoch, for ages. */
+  /**
+   * Returns the column's value for an object.
+   * @param nowMs the current time in milliseconds since the epoch, for computing ages
+   */
   cell(object: T, nowMs: number): Cell;
 }
 
@@ -25,7 +28,7 @@ export function countColumn<T extends KubernetesObject>(name: string, descriptio
   return { name, type: 'integer', format: '', priority: 0, description, cell };
 }
 
-/** Shown only by `-o wide`. */
+/** Returns a copy of the column that kubectl shows only with `-o wide`. */
 export function wide<T extends KubernetesObject>(column: Column<T>): Column<T> {
   return { ...column, priority: 1, cell: (object, nowMs) => column.cell(object, nowMs) };
 }

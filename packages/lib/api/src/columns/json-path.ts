@@ -55,7 +55,7 @@ function take(step: Step, value: unknown): readonly unknown[] {
   }
 }
 
-/** Returns an empty list if either bound is out of range. */
+/** Evaluates a JSONPath slice, `[from:to:step]`. Returns an empty list if either bound is out of range. */
 function sliceOf(list: readonly unknown[], { from = 0, to = list.length, step }: Extract<Step, { kind: 'slice' }>) {
   const fromEnd = (at: number) => (at < 0 ? at + list.length : at);
   const first = fromEnd(from);
@@ -99,7 +99,7 @@ class Scanner {
     return this.#at >= this.#text.length;
   }
 
-  /** Parses the next path step; `..name` yields two. */
+  /** Parses the next JSONPath segment. `..name` yields two steps: the recursive descent and the field. */
   steps(): readonly Step[] {
     if (this.#skip('..')) return [{ kind: 'deep' }, ...(this.#peek() === '[' ? [] : [this.#member()])];
     if (this.#skip('.')) return this.done || this.#peek() === '[' ? [] : [this.#member()];

@@ -4,7 +4,7 @@ import { ageColumn, type Column, countColumn, nameColumn } from './column.js';
 
 /** Returns the columns of the scale subresource, which differ slightly for custom resources. */
 export function scaleColumnsOf({ schema }: Pick<Definition, 'schema'>): readonly Column[] {
-  // The cells are only called with Scale objects.
+  // The cast is safe, because these columns are used only with Scale objects.
   return (schema === undefined ? scaleColumns : customScaleColumns) as readonly Column[];
 }
 

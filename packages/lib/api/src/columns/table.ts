@@ -12,7 +12,7 @@ export interface Table {
   readonly kind: 'Table';
   readonly apiVersion: 'meta.k8s.io/v1';
   readonly metadata: ListMeta;
-  /** Null in all but the first event of a watch. */
+  /** The table's columns. In a watch, only the first event has them, and later events have null. */
   readonly columnDefinitions: readonly TableColumnDefinition[] | null;
   readonly rows: readonly TableRow[];
 }

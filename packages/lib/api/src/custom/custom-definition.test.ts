@@ -39,7 +39,7 @@ for (const [color, expected] of table) {
   });
 }
 
-test('a deprecated CRD version warns with the best newer served version, unless deprecationWarning is set', () => {
+test('the warning for a deprecated CRD version recommends the highest-priority newer served version, unless deprecationWarning is set', () => {
   const old = { ...version, name: 'v1beta1', storage: false, deprecated: true };
   const versions = [old, { ...old, name: 'v3alpha1', deprecated: false }, version, { ...version, name: 'v2', served: false }];
   const deprecation = (one: typeof old & { deprecationWarning?: string }) =>
@@ -58,7 +58,7 @@ test('unknown fields in the metadata of embedded resources are dropped and repor
   });
 });
 
-test('a format is unrecognized unless it belongs to the type of its field', () => {
+test('a format in a CRD schema is reported as unrecognized unless it is defined for the field’s type', () => {
   const properties = {
     name: { type: 'string', format: 'k8s-short-name' },
     size: { type: 'integer', format: 'int64' },

@@ -39,7 +39,7 @@ export interface CustomDefinitionParts {
   conversionOf(version: CustomResourceDefinitionVersion): Conversion;
 }
 
-/** In the order that kube-apiserver's discovery uses for custom resources. */
+/** The verbs of a custom resource, in the order in which kube-apiserver's discovery lists them. */
 const verbs: readonly Verb[] = ['delete', 'deletecollection', 'get', 'list', 'patch', 'create', 'update', 'watch'];
 
 /**
@@ -101,7 +101,7 @@ export function customDefinition(
 
 /** Returns a version's schema. A legacy version without one preserves all fields. */
 export function schemaOf(version: CustomResourceDefinitionVersion): StructuralSchema {
-  // Validated when the CRD was created.
+  // The cast is safe, because the schema was validated when the CRD was created.
   const given = version.schema?.openAPIV3Schema as StructuralSchema | undefined;
   return given ?? { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 }
@@ -124,18 +124,23 @@ function checksOf(
     ...checkReplicas(object, scale?.specReplicasPath),
     ...checkReplicas(object, scale?.statusReplicasPath),
   ];
-  /** Ratcheted CEL errors by draft, passed from validation to `warnings`. */
+  /**
+   * The ratcheted CEL errors of each object being written. Validation records them, and `warnings` returns
+   * them to the client.
+   */
   const forgiven = new WeakMap<object, readonly FieldError[]>();
   const withRules = (errors: readonly FieldError[], draft: Draft<KubernetesObject>, old: KubernetesObject | undefined) => {
     if (errors.some(({ reason }) => blocking.has(reason))) return [...errors, ...(hasRules(schema) ? [unchecked] : [])];
-    const found = rules(draft as Record<string, unknown>, old as Record<string, unknown> | undefined); // every API object is a record
+    // The casts are safe, because every API object is a JSON object.
+    const found = rules(draft as Record<string, unknown>, old as Record<string, unknown> | undefined);
     if (found.forgiven.length > 0) forgiven.set(draft, found.forgiven);
     return [...errors, ...found.errors];
   };
   return {
     warnings: (draft, old) => [...(forgiven.get(draft) ?? []).map(fieldErrorText), ...finalizerWarnings(draft, old)],
     validate(draft, old) {
-      const { apiVersion, kind, ...rest } = draft as Record<string, unknown>; // any object of the API is a record
+      // The cast is safe, because every API object is a JSON object.
+      const { apiVersion, kind, ...rest } = draft as Record<string, unknown>;
       const errors = [
         ...validateValue(schema, { apiVersion, kind, ...rest }, old === undefined ? {} : { old }),
         ...replicas(draft),
@@ -161,7 +166,10 @@ function checksOf(
   };
 }
 
-/** Errors that skip CEL validation, because the rules assume that the object matches its schema. */
+/**
+ * The reasons of schema errors that cause CEL validation to be skipped, because the rules assume that the
+ * object matches its schema.
+ */
 const blocking: ReadonlySet<string> = new Set([
   'FieldValueNotSupported',
   'FieldValueRequired',
@@ -206,7 +214,7 @@ function goTypeOf(value: unknown): string {
   return typeof value === 'number' ? 'float64' : typeof value === 'boolean' ? 'bool' : typeof value;
 }
 
-/** Reads a path of the scale subresource: field names between dots, with no other syntax. */
+/** Returns the value at a scale subresource path such as `.spec.replicas`. Only dot-separated field names are supported. */
 function valueAt(object: object, path: string): unknown {
   const names = path.split('.').slice(1);
   return names.reduce<unknown>((at, name) => (isRecord(at) && Object.hasOwn(at, name) ? at[name] : undefined), object);
@@ -234,7 +242,7 @@ function scaleRules(scale: {
     specReplicasPath,
     statusReplicasPath,
     selector(object) {
-      // Stored CRDs may rely on JSONPath syntax, such as a list index.
+      // Fall back to evaluating `labelSelectorPath` as a JSONPath, because stored CRDs may use syntax such as a list index.
       const value = valueAt(object, labelSelectorPath) ?? selector?.find(object)[0];
       return typeof value === 'string' ? value : '';
     },

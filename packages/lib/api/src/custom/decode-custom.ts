@@ -23,7 +23,7 @@ export function decodeCustom(schema: StructuralSchema, input: Record<string, unk
   } else {
     delete value['metadata'];
   }
-  // No spread: there may be more paths than a call accepts arguments.
+  // Push one path at a time, because spreading them could exceed the limit on function arguments.
   for (const path of pruneObject(value, schema)) unknown.push(path);
   for (const name of Object.keys(value)) decodeEmbedded(value[name], memberSchema(schema, name), name, unknown);
   return { value, unknownFields: reportedPaths(unknown) };

@@ -9,7 +9,7 @@ const nowMs = Date.parse('2026-01-02T00:00:00Z');
 function cell(type: string, value: unknown): unknown {
   const [, column] = printerColumns([{ name: 'Of', type, jsonPath: '.of' }]);
   const object = { apiVersion: 'a/v1', kind: 'A', metadata: { name: 'x' }, of: value };
-  // Custom resources can have any field.
+  // The cast is safe, because a custom resource can have any field.
   return column?.cell(object as unknown as KubernetesObject, nowMs);
 }
 

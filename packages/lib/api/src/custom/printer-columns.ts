@@ -31,7 +31,7 @@ function printerColumn(given: CustomResourceColumnDefinition, path: JsonPath): C
   const { name, type, format = '', priority = 0, jsonPath } = given;
   return {
     name,
-    type: type as Column['type'], // validation allows only column types
+    type: type as Column['type'], // The cast is safe, because CRD validation accepts only valid column types.
     format,
     priority,
     description: given.description || `Custom resource definition column (in JSONPath format): ${jsonPath}`,
@@ -39,12 +39,14 @@ function printerColumn(given: CustomResourceColumnDefinition, path: JsonPath): C
   };
 }
 
-/** @returns undefined for a malformed path, which CRD validation mostly accepts */
+/**
+ * Parses a JSONPath from a CRD. Returns undefined if it is malformed, because CRD validation accepts most
+ * malformed paths.
+ */
 export function tryJsonPath(jsonPath: string): JsonPath | undefined {
   try {
     return JsonPath.parse(jsonPath);
   } catch {
-    // Not a JSONPath.
     return undefined;
   }
 }
@@ -69,7 +71,7 @@ function dateText(value: string, nowMs: number): string {
   return value !== '' && parseTime(value) === undefined ? '<invalid>' : sinceText(value, nowMs);
 }
 
-/** Formats a value like Go: null as in templates, and other non-strings as JSON. */
+/** Formats the cell of a string column as Kubernetes does: null as `<no value>`, and other non-strings as JSON. */
 function textOf(value: unknown): string {
   if (typeof value === 'string') return value;
   if (value === null) return '<no value>';

@@ -15,7 +15,7 @@ export function selectableFields({
           (at, name) => (isRecord(at) && Object.hasOwn(at, name) ? at[name] : undefined),
           object,
         );
-        // An object stored under an older schema may have another type here.
+        // A missing or non-scalar value reads as empty. An object stored under an older schema may have a non-scalar here.
         return typeof value === 'object' || value === undefined ? '' : String(value);
       };
       return [jsonPath.replace(/^\./, ''), read];

@@ -19,9 +19,9 @@ export type FieldErrorReason = keyof typeof phrases;
 /** A validation error for one field of an object. */
 export interface FieldError {
   readonly reason: FieldErrorReason;
-  /** `spec.containers[0].name` */
+  /** The path of the invalid field, such as `spec.containers[0].name`. */
   readonly field: string;
-  /** Without the field: `Invalid value: -1: must be greater than or equal to 0`. */
+  /** The error message without the field path, such as `Invalid value: -1: must be greater than or equal to 0`. */
   readonly message: string;
 }
 

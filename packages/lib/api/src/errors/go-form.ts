@@ -20,7 +20,7 @@ export function goForm(value: unknown, shape: GoShape[string]): unknown {
   return Object.fromEntries(Object.entries(shape).map(([name, inner]) => [name, goForm(member(name), inner)]));
 }
 
-/** `SELinuxOptions` is `seLinuxOptions`, `IP` is `ip`. */
+/** Converts a Go field name to its JSON name: `SELinuxOptions` becomes `seLinuxOptions`, and `IP` becomes `ip`. */
 function jsonName(name: string): string {
   return name.replace(/^(?:[A-Z]+(?=[A-Z][a-z]|$)|[A-Z])/, (capitals) => capitals.toLowerCase());
 }

@@ -42,7 +42,7 @@ export class StatusError extends Error {
     this.continueToken = continueToken;
   }
 
-  /** The body of the response. */
+  /** The Status object that is sent as the body of the error response. */
   get status(): Status {
     return {
       kind: 'Status',
@@ -88,7 +88,7 @@ export const statusErrors = {
   notFound: (resource: GroupResource, name: string) =>
     new StatusError(404, 'NotFound', `${groupResourceText(resource)} ${quoted(name)} not found`, detailsOf(resource, name)),
 
-  /** For a URL path that matches no route. */
+  /** The 404 error for a URL path that matches no route. */
   notFoundPath: () => new StatusError(404, 'NotFound', 'the server could not find the requested resource', {}),
 
   alreadyExists: (resource: GroupResource, name: string) =>
@@ -128,7 +128,7 @@ export const statusErrors = {
 
   unauthorized: (message = 'Unauthorized') => new StatusError(401, 'Unauthorized', message),
 
-  /** A resourceVersion or continue token from before the last compaction: list again. */
+  /** The error for a resourceVersion or continue token from before the last compaction. The client must list again. */
   expired: (message: string, continueToken?: string) => new StatusError(410, 'Expired', message, undefined, continueToken),
 
   gone: (message: string) => new StatusError(410, 'Gone', message),
@@ -136,7 +136,7 @@ export const statusErrors = {
   tooManyRequests: (message: string, retryAfterSeconds: number) =>
     new StatusError(429, 'TooManyRequests', message, { retryAfterSeconds }),
 
-  /** For a path that exists but does not support the HTTP method. */
+  /** The 405 error for a path that exists but does not support the HTTP method. */
   methodNotAllowed: () =>
     new StatusError(405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource', {}),
 

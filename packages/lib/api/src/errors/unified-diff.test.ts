@@ -53,7 +53,7 @@ const cases: readonly [string, unknown, unknown, string][] = [
   ],
 ];
 for (const [name, before, now, wanted] of cases) {
-  test(`unified diff of a change to ${name}`, () => assert.equal(unifiedDiff(before, now), wanted));
+  test(`unifiedDiff returns the expected hunks for a change to ${name}`, () => assert.equal(unifiedDiff(before, now), wanted));
 }
 
 test('a region with too many changes is shown as entirely removed and added', () => {
