@@ -28,7 +28,7 @@ export class LeadershipLostError extends Error {
 /** After lost leadership, how long `lead` may take to release local resources such as addresses. */
 const cleanupMs = 500;
 const jitterFactor = 1.2;
-/** A request that hangs times out early, leaving time to retry on another connection. */
+/** A Lease request times out after the renew deadline divided by this, which leaves time to retry on another connection. */
 const requestsPerDeadline = 2;
 
 /**

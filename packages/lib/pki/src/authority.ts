@@ -15,7 +15,7 @@ const clockSkewMs = 5 * 60_000;
 
 export interface CertificateRequest {
   readonly commonName: string;
-  /** Kubernetes reads them as the user's groups. */
+  /** The subject's organizations (O), which Kubernetes reads as the user's groups. */
   readonly organizations?: readonly string[];
   /** DNS names and IP addresses that the certificate is valid for. */
   readonly hosts?: readonly string[];
@@ -23,7 +23,7 @@ export interface CertificateRequest {
   readonly validDays: number;
 }
 
-/** The certificate fields that the signer sets instead of the CSR. */
+/** The certificate fields that the signer chooses, regardless of what the CSR requests. */
 export interface SigningPolicy {
   /** Key usages by their Kubernetes names, such as `digital signature` and `client auth`. */
   readonly usages: readonly string[];
@@ -105,7 +105,7 @@ export class CertificateAuthority {
     const hosts = request.hosts ?? [];
     const cert = await x509.X509CertificateGenerator.create({
       subject: nameOf(request.commonName, request.organizations ?? []),
-      issuer: this.#cert.subjectName, // keep the encoding: Go compares names byte by byte
+      issuer: this.#cert.subjectName, // Reuse the CA's encoded subject, because Go compares issuer and subject byte by byte.
       serialNumber: serialNumber(),
       ...validity(request.validDays, nowMs, this.#cert.notAfter),
       signingAlgorithm: { ...this.#key.algorithm, hash: 'SHA-256' },
@@ -131,7 +131,7 @@ export class CertificateAuthority {
     const { parsed, subjectAlternativeNames: names } = request;
     const cert = await x509.X509CertificateGenerator.create({
       subject: parsed.subjectName,
-      issuer: this.#cert.subjectName, // keep the encoding: Go compares names byte by byte
+      issuer: this.#cert.subjectName, // Reuse the CA's encoded subject, because Go compares issuer and subject byte by byte.
       serialNumber: serialNumber(),
       notBefore: new Date(policy.notBeforeMs),
       notAfter: new Date(Math.min(policy.notAfterMs, this.#cert.notAfter.getTime())),
@@ -235,7 +235,8 @@ export function generalName(host: string): { type: 'ip' | 'dns'; value: string }
 
 function serialNumber(): string {
   const bytes = webcrypto.getRandomValues(new Uint8Array(16));
-  bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x01; // positive, and never shortened by a leading zero
+  // Make the serial number positive, and its first byte nonzero so that it always encodes to 16 bytes.
+  bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x01;
   return Buffer.from(bytes).toString('hex');
 }
 

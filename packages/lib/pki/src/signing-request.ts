@@ -39,8 +39,8 @@ export class SigningRequest {
   }
 
   /**
-   * Whether it has several common names, or alternative names of a type that no getter returns. A
-   * signer copies them, but clients differ in which of them they trust.
+   * Whether the CSR has several common names, or subject alternative names of a type that this class does not
+   * expose. A signer copies such names, and clients differ in which of them they trust.
    */
   get hasHiddenNames(): boolean {
     const known = ['dns', 'ip', 'email', 'url'];

@@ -9,7 +9,7 @@ import { loadKoffi } from './load-koffi.js';
 
 const connections = 120;
 
-before(loadKoffi); // an idle event loop would empty the queue during the import
+before(loadKoffi); // Load koffi in advance. Otherwise the idle event loop would empty the accept queue during the import.
 
 async function queueConnections(server: Server, t: TestContext) {
   await listen(server, 0, '127.0.0.1');
@@ -22,7 +22,9 @@ async function queueConnections(server: Server, t: TestContext) {
   return clients;
 }
 
-test('accepts a backlog in few iterations, with the options of the server', { timeout: 30_000 }, async (t) => {
+test("accepts queued connections in few event loop iterations, and applies the server's socket options to them", {
+  timeout: 30_000,
+}, async (t) => {
   let accepted = 0;
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     accepted += 1;

@@ -6,7 +6,7 @@ import { loadKoffi } from './load-koffi.js';
  * connections.
  */
 const connectionsPerIterationMax = 32;
-/** This many consecutive iterations with a new connection indicate a backlog. */
+/** The kernel's accept queue counts as backlogged after this many consecutive event loop iterations with a new connection. */
 const backlogIterations = 4;
 /** `SOCK_NONBLOCK | SOCK_CLOEXEC` */
 const acceptFlags = 0o4000 | 0o2000000;
@@ -66,6 +66,6 @@ async function loadAccept(): Promise<Accept> {
     const accept4 = (await loadKoffi()).load(null).func('int accept4(int, void *, void *, int)');
     return (listenerFd) => accept4(listenerFd, null, null, acceptFlags);
   } catch {
-    return () => -1; // koffi has no binary for this platform, so only Node.js accepts
+    return () => -1; // koffi has no binary for this platform, so report an empty queue and let Node.js accept every connection.
   }
 }

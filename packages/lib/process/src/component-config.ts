@@ -2,8 +2,9 @@ import { ConfigError } from '@flotilla/base';
 import type { IgnoredSetting } from './flag-table.js';
 
 /**
- * The fields of a Kubernetes configuration file, by dotted path. A field is the name of the flag that it sets, and is then implemented,
- * ignored or rejected like that flag. A field without a flag is ignored with a reason, or is read by the daemon itself.
+ * Maps the dotted path of each field in a Kubernetes configuration file to its handling. A string names the
+ * flag that the field sets, so the field is implemented, ignored or rejected like that flag. Other fields are
+ * ignored with a reason, or read by the daemon itself.
  */
 export type ConfigFields = Readonly<Record<string, string | { readonly ignored: string } | { readonly readByDaemon: true }>>;
 
@@ -19,7 +20,7 @@ export interface FlagOfField {
   readonly value: string;
 }
 
-/** `clientConnection`, which most components' files have. */
+/** The handling of `clientConnection`, a section of most Kubernetes components' configuration files. */
 export const clientConnectionFields: ConfigFields = {
   'clientConnection.kubeconfig': 'kubeconfig',
   'clientConnection.acceptContentTypes': { ignored: 'requests and responses use JSON' },
@@ -28,7 +29,7 @@ export const clientConnectionFields: ConfigFields = {
   'clientConnection.burst': 'kube-api-burst',
 };
 
-/** `leaderElection`, for daemons that use `addLeaderElectionFlags`. */
+/** Maps the `leaderElection` section of a configuration file to the flags of `addLeaderElectionFlags`. */
 export const leaderElectionFields: ConfigFields = {
   'leaderElection.leaderElect': 'leader-elect',
   'leaderElection.leaseDuration': 'leader-elect-lease-duration',
@@ -40,8 +41,8 @@ export const leaderElectionFields: ConfigFields = {
 };
 
 /**
- * Translates a file's fields into flag values.
- * @throws ConfigError for another version and for unknown fields
+ * Translates the fields of a Kubernetes configuration file into flag values.
+ * @throws ConfigError for an unsupported apiVersion or an unknown field
  */
 export function flagsOfConfig(
   { apiVersion, kind, ...document }: Readonly<Record<string, unknown>>,
@@ -71,7 +72,10 @@ export function flagsOfConfig(
   return { flags, ignored };
 }
 
-/** Files written by Go programs list every field, with a zero value where the default is meant. */
+/**
+ * Whether a value is a Go zero value. Configuration files written by Go programs list every field, and use
+ * zero values to mean the default.
+ */
 function isZero(value: unknown): boolean {
   if (typeof value === 'object' && value !== null) return Object.values(value).every(isZero);
   return value === null || value === false || value === 0 || value === '' || value === '0' || value === '0s';

@@ -7,7 +7,7 @@ import { Command } from 'commander';
 import { applyConfigFile } from './config-file.js';
 import { booleanFlag } from './flags.js';
 
-test('in a config file of flags, yes is true for a boolean flag and a string for the others', async (t) => {
+test('in a --config file, YAML `yes` is parsed as true for a boolean flag and as a string for other flags', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'config-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const path = join(folder, 'flags.yaml');

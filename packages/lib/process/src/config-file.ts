@@ -4,10 +4,10 @@ import type { Command, Option } from 'commander';
 import { type ComponentConfig, flagsOfConfig } from './component-config.js';
 import type { IgnoredSetting } from './flag-table.js';
 
-/** What a configuration file contributed besides flag values. */
+/** The result of applying a `--config` file: which fields were ignored, and which field set each flag. */
 export interface AppliedConfig {
   readonly ignored: readonly IgnoredSetting[];
-  /** By flag name, the field that set it. */
+  /** Maps a flag's name to the path of the configuration file field that set it. */
   readonly origins: ReadonlyMap<string, string>;
 }
 
@@ -60,7 +60,7 @@ async function readMapping(command: Command, path: string, ownKind: string | und
     const bytes = readFileSync(path);
     document = parseConfig(bytes);
     const isComponentConfig = ownKind !== undefined && (document as { readonly kind?: unknown } | null)?.kind === ownKind;
-    // In a file of flags, `yes` is true only for a boolean flag.
+    // In a file of `flag-name: value` lines, parse YAML's `yes` as true only for boolean flags, and as a string otherwise.
     const isStringField = ([flag = '']: readonly string[]) => optionOf(command, flag)?.flags.endsWith('[boolean]') !== true;
     if (!isComponentConfig) document = parseConfig(bytes, { isStringField });
   } catch (error) {
@@ -69,7 +69,7 @@ async function readMapping(command: Command, path: string, ownKind: string | und
   if (document === null) return {};
   if (typeof document !== 'object' || Array.isArray(document))
     throw new ConfigError(`--config ${path}: want a mapping of flags to values`);
-  return document as Record<string, unknown>; // a YAML mapping with string keys
+  return document as Record<string, unknown>; // The cast is safe, because the document is a YAML mapping with string keys.
 }
 
 function parseValue(option: Option, value: unknown, where: string): unknown {

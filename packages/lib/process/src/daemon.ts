@@ -41,11 +41,17 @@ export interface Daemon {
   readonly environmentPrefix?: string;
   /** The `kind` of the Kubernetes configuration file that `--config` also accepts. */
   readonly configKind?: string;
-  /** Which flags the fields of such a file set. Without it, the daemon reads the file itself. */
+  /**
+   * Maps the fields of the daemon's Kubernetes configuration file to flags. If omitted, the daemon reads that
+   * file itself.
+   */
   readonly componentConfig?: ComponentConfig;
-  /** The flags of the upstream component that `options` does not declare. */
+  /** Rules that ignore or reject the upstream component's flags that this daemon does not implement. */
   readonly flagTable?: FlagTable;
-  /** Adds Kubernetes' `--feature-gates`. Lists the gates that the daemon acts on; often none. */
+  /**
+   * The feature gates that change this daemon's behavior. Setting this, even to an empty list, adds the
+   * `--feature-gates` flag.
+   */
   readonly featureGates?: readonly string[];
   /** What `--version` prints, if it is not the Kubernetes version. */
   readonly version?: string;
@@ -63,7 +69,7 @@ export interface Daemon {
 /** How long a daemon may take to stop cleanly before it exits with an error. */
 const shutdownGraceMs = 15_000;
 
-/** Types a daemon's options; `options(command)` must declare flags that match the type. */
+/** Defines a daemon whose `run` receives typed options. Its `options(command)` must declare flags that match `Options`. */
 export function defineDaemon<Options>(
   daemon: Omit<Daemon, 'run'> & { run(options: Options, context: DaemonContext, isGiven?: IsGiven): Promise<void> },
 ): Daemon {
@@ -96,7 +102,8 @@ export interface DaemonSettings {
 }
 
 /**
- * Completes a parsed command from `--config` and the environment, and applies the flag table.
+ * Fills in unset options from `--config` and the environment, then checks for ignored and rejected flags and
+ * feature gates.
  * @throws ConfigError
  */
 export async function resolveSettings(daemon: Daemon, command: Command): Promise<DaemonSettings> {

@@ -62,7 +62,7 @@ function config(text: string): string {
   return `--config=${file}`;
 }
 
-test('an ignored flag warns once, unless its value matches the actual behavior', async () => {
+test('an unimplemented flag causes one warning, unless its value matches what the daemon does anyway', async () => {
   assert.deepEqual((await read('--workers', '-1', '--workers=2', '--profiling', '--kubeconfig=a')).ignored, [
     '--profiling',
     '--workers',
@@ -99,7 +99,7 @@ acl:`);
   await assert.rejects(read(config('leaderElection: { retryPeriod: soon }')), /leaderElection\.retryPeriod: .*invalid duration/);
 });
 
-test('a feature gate is accepted if it matches or is switchable, and otherwise warns or is rejected', async () => {
+test('--feature-gates accepts values that the daemon honors, warns of those without effect, and rejects invalid or unenforceable ones', async () => {
   const gates = '--feature-gates=SidecarContainers=true, kube:WatchList=false,HPAScaleToZero=true,DynamicResourceAllocation=true';
   assert.deepEqual((await read(gates)).ignored, [
     'feature gate HPAScaleToZero=true',
@@ -110,7 +110,7 @@ test('a feature gate is accepted if it matches or is switchable, and otherwise w
   await assert.rejects(read('--feature-gates=UserNamespacesSupport=false'), /is not supported/);
 });
 
-test('gates and an emulated version that earlier releases accepted only warn', async () => {
+test('removed feature gates and an older --emulated-version cause warnings, not errors', async () => {
   const gates = '--feature-gates=SizeMemoryBackedVolumes=true,UserNamespacesPodSecurityStandards=false';
   assert.deepEqual((await read(gates, '--emulated-version=1.34')).ignored, [
     '--emulated-version',
@@ -143,7 +143,7 @@ test("translates Go's cipher suite names into OpenSSL's", () => {
   assert.throws(() => tlsPolicy({ tlsCipherSuites: ['strong'] }), /unknown cipher suite "strong"/);
 });
 
-test('access flags without a certificate serve self-signed HTTPS and protect all but the allowed paths', async (t) => {
+test('with --authorization-kubeconfig and no certificate, the health server uses self-signed HTTPS and protects all but the always-allowed paths', async (t) => {
   const { command } = await read(
     '--authorization-kubeconfig=a',
     '--authorization-always-allow-paths=/live*',

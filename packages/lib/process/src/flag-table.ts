@@ -10,18 +10,22 @@ export interface FlagRule {
   readonly flags: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The first rule that names a flag applies. A flag that the daemon declares itself is never looked up here. */
+/**
+ * The rules that ignore or reject upstream flags which a daemon does not implement. The first rule that names
+ * a flag applies. Flags that the daemon declares itself are never looked up here.
+ */
 export type FlagTable = readonly FlagRule[];
 
 /** A setting that was accepted and has no effect. */
 export interface IgnoredSetting {
-  /** `--profiling`, or a field of a configuration file. */
+  /** The setting's name in the warning: a flag such as `--profiling`, a feature gate, or a configuration file field. */
   readonly setting: string;
   readonly reason: string;
 }
 
 /**
- * Flags that have no meaning here: each is accepted with one warning. Never list a flag that restricts access.
+ * Creates a rule for upstream flags that have no effect in Flotilla, and are each accepted with one warning.
+ * Never list a flag that restricts access.
  * @param flags names separated by whitespace; `name=a|b` accepts the values `a` and `b` without a warning
  */
 export function ignoredFlags(reason: string, flags: string): FlagRule {
@@ -46,7 +50,10 @@ function parseNames(text: string): FlagRule['flags'] {
   );
 }
 
-/** Collects every occurrence, so that a later value cannot hide a rejected one. */
+/**
+ * A hidden option for an unimplemented upstream flag. It collects the values of a repeated flag, so that a
+ * later value cannot hide a rejected one.
+ */
 class TableOption extends Option {
   readonly rule: FlagRule;
 
@@ -76,7 +83,7 @@ export function addFlagTable(command: Command, table: FlagTable): void {
 }
 
 /**
- * Applies the table to the flags that were set.
+ * Checks the unimplemented flags that were set, and returns those that are ignored.
  * @param origins by flag name, the configuration file field that set it, for use in messages
  * @throws ConfigError that names every rejected flag
  */
@@ -96,7 +103,10 @@ export function checkFlagTable(command: Command, origins: ReadonlyMap<string, st
   return ignored;
 }
 
-/** An empty value leaves a flag unset, as in Kubernetes. Booleans have several spellings. */
+/**
+ * Whether an unimplemented flag's value is accepted silently: it is listed in `harmless` (in any spelling of
+ * a boolean), or is empty, which Kubernetes treats as unset.
+ */
 function isHarmless(value: string, harmless: readonly string[]): boolean {
   const asBoolean = /^(1|t|true)$/i.test(value) ? 'true' : /^(0|f|false)$/i.test(value) ? 'false' : value;
   return value === '' || harmless.includes(value) || harmless.includes(asBoolean);

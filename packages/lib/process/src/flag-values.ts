@@ -25,7 +25,7 @@ function textOf(value: unknown): string {
     const entries = value instanceof Map ? [...value] : Object.entries(value);
     return entries.map(([key, item]) => `${key}=${textOf(item)}`).join(',');
   }
-  // A URL may have credentials before its host or in its query.
+  // Redact the user info and the query of URLs, because either may contain credentials.
   return String(value ?? '')
     .replace(/:\/\/[^/\s]*@/g, `://${classified}@`)
     .replace(/(:\/\/[^?\s]*\?)\S+/g, `$1${classified}`);

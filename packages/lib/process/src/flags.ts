@@ -10,7 +10,7 @@ export function booleanFlag(command: Command, name: string, description: string,
   return command.option(`--${name} [boolean]`, description, parseBoolean, byDefault);
 }
 
-/** A duration such as `15s`; the option's value is milliseconds. */
+/** Adds a flag that takes a duration such as `15s`. Its parsed value is in milliseconds. */
 export function durationFlag(command: Command, name: string, description: string, byDefault: string): Command {
   const option = new Option(`--${name} <duration>`, description).argParser(parseDurationFlag);
   return command.addOption(option.default(parseDuration(byDefault), byDefault));
@@ -27,7 +27,7 @@ export function integerFlag(
   return command.option(`--${name} <integer>`, description, (text: string) => parseInteger(text, bounds), byDefault);
 }
 
-/** A comma-separated list; the flag may also be repeated. */
+/** Adds a flag that takes a comma-separated list and may be repeated. */
 export function listFlag(command: Command, name: string, description: string, byDefault: readonly string[] = []): Command {
   let given: string[] | undefined;
   const collect = (text: string): readonly string[] => {
@@ -35,8 +35,7 @@ export function listFlag(command: Command, name: string, description: string, by
     return given;
   };
   if (byDefault.length > 0) return command.option(`--${name} <list>`, description, collect, byDefault);
-  // Not declared as a default, because `--help` would print "[]" after a description that already
-  // explains the empty list.
+  // Do not pass the empty default to `option`, because `--help` would print "[]" after a description that already explains it.
   command.option(`--${name} <list>`, description, collect);
   return command.setOptionValueWithSource(new Option(`--${name}`).attributeName(), byDefault, 'default');
 }

@@ -26,7 +26,7 @@ const script = `
 `;
 
 function isGlibc(): boolean {
-  // `glibcVersionRuntime` is a documented field of the diagnostic report.
+  // The cast is safe, because `glibcVersionRuntime` is a documented field of the diagnostic report.
   const { header } = process.report.getReport() as { readonly header: { readonly glibcVersionRuntime?: string } };
   return header.glibcVersionRuntime !== undefined;
 }
@@ -41,7 +41,7 @@ test('returns free memory of a fragmented heap to the operating system', {
   assert.equal(isWhole, true);
 });
 
-test('releaseFreeMemory needs no temp directory, and does nothing on a platform that koffi lacks', () => {
+test('releaseFreeMemory needs no temp directory, and does nothing if the koffi FFI library has no binary for the platform', () => {
   const other = `
     import { releaseFreeMemory } from '${new URL('./free-memory.js', import.meta.url)}';
     await releaseFreeMemory();

@@ -9,6 +9,6 @@ let trim: Promise<(padBytes: number) => unknown> | undefined;
 export async function releaseFreeMemory(): Promise<void> {
   trim ??= loadKoffi()
     .then((koffi) => koffi.load(null).func('int malloc_trim(size_t)'))
-    .catch(() => () => {}); // only glibc has malloc_trim, and trimming is optional
+    .catch(() => () => {}); // Fall back to a no-op, because only glibc has malloc_trim and trimming is optional.
   (await trim)(0);
 }

@@ -8,7 +8,7 @@ interface Results {
 export class HealthMetrics {
   static readonly path = '/metrics/slis';
   static readonly contentType = 'text/plain; version=0.0.4; charset=utf-8';
-  /** By endpoint and check name. Both come from the code, so the map is bounded. */
+  /** Health check results by endpoint and check name. Clients cannot choose either key, so the map is bounded. */
   readonly #results = new Map<string, Map<string, Results>>();
 
   /** @param endpoint `healthz`, `livez` or `readyz` */
@@ -20,7 +20,7 @@ export class HealthMetrics {
     this.#results.set(endpoint, checks.set(check, results));
   }
 
-  /** The Prometheus text format. */
+  /** Renders the health check metrics in the Prometheus text format. */
   text(): string {
     const all = [...this.#results].flatMap(([type, checks]) => [...checks].map(([name, results]) => ({ type, name, results })));
     const lines = [

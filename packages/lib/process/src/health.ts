@@ -35,7 +35,10 @@ export interface HealthOptions {
   readonly metrics?: Metrics;
   /** Where the results of checks are recorded, if two servers share them. */
   readonly healthMetrics?: HealthMetrics;
-  /** Protected like `/metrics`. If that needs no credentials, only local clients get these pages. */
+  /**
+   * `/flagz` and `/statusz`, which require the same credentials as `/metrics`. If `/metrics` requires none,
+   * they are served only to local clients.
+   */
   readonly zPages?: ZPages;
   /**
    * Authorizes a request for a protected path that no client certificate has already allowed.
@@ -87,17 +90,18 @@ export async function serveHealth(options: HealthOptions): Promise<HealthServer>
           },
           handle,
         );
-  server.keepAliveTimeout = 90_000; // as in Kubernetes; probes and scrapes come every few seconds
+  // Use Kubernetes' keep-alive timeout, so that connections stay open between probes and scrapes.
+  server.keepAliveTimeout = 90_000;
   if (material !== undefined && 'setSecureContext' in server)
     material.onChange((next) => server.setSecureContext({ ...next, ...options.tlsPolicy }));
-  // `closeAllConnections` misses connections that are still in their TLS handshake.
+  // Track the sockets for shutdown, because `closeAllConnections` misses those that are still in their TLS handshake.
   const sockets = new Set<Socket>();
   server.on('connection', (socket: Socket) => {
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
   });
   await listen(server, options.port, options.address);
-  const bound = server.address() as AddressInfo; // always an AddressInfo for TCP
+  const bound = server.address() as AddressInfo; // The cast is safe, because a TCP server's address is always an AddressInfo.
   return {
     address: bound.address,
     port: bound.port,
@@ -159,7 +163,7 @@ async function refusalOf(
   }
   const matches = (open: string) => (open.endsWith('*') ? path.startsWith(open.slice(0, -1)) : path === open);
   const isOpen = delegation?.openPaths.some(matches) ?? (tls?.clientCa === undefined || !protectedPaths.has(path));
-  const socket = request.socket as TLSSocket; // read only under TLS
+  const socket = request.socket as TLSSocket; // The cast is safe, because `socket` is used only if TLS is configured.
   const verified = tls?.clientCa !== undefined && verifiedSubject(socket) !== undefined;
   if (isOpen || (verified && delegation?.authorizeCertificates !== true)) return undefined;
   return access === undefined

@@ -87,5 +87,6 @@ test('the total heap size includes buffers', () => {
   const before = heap.totalBytes();
   const buffer = new Uint8Array(50 * mebibyte);
   const gained = heap.totalBytes() - before;
-  assert.ok(gained > buffer.length / 2, `${gained} bytes more`); // V8 may shrink its heap meanwhile
+  // Require only half of the buffer's size, because V8 may shrink its heap between the two measurements.
+  assert.ok(gained > buffer.length / 2, `${gained} bytes more`);
 });

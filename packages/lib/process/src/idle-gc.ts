@@ -12,8 +12,8 @@ const gainBytesMin = 4 * 1024 * 1024;
 /** A larger heap is not collected, because the pause takes about 5 ms per 10 MiB. */
 const usedBytesMax = 128 * 1024 * 1024;
 /**
- * The periods that V8 may need to release collected memory. It rechecks after a short delay, and
- * once more after 100 s.
+ * The number of one-minute polls to wait after a garbage collection until V8 has released the memory. V8
+ * rechecks after a short delay, and again after 100 s.
  */
 const periodsToSettle = 3;
 /**
@@ -52,7 +52,9 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Canc
   const poll = () => {
     cancel = clock.after(periodMs, poll);
     if (heap.busyPart() >= idleUtilizationMax) {
-      settling = 0; // memory use under load must not become the baseline
+      // Cancel the pending measurement of the idle heap size, so that memory use under load does not become
+      // the baseline.
+      settling = 0;
       return;
     }
     heap.trim();
@@ -86,7 +88,8 @@ export function ownHeap(): HeapView {
     },
     collect() {
       setFlagsFromString('--expose-gc');
-      (runInNewContext('gc') as () => void)(); // the flag adds `gc` to new contexts
+      // The cast is safe, because `--expose-gc` adds the `gc` function to new contexts.
+      (runInNewContext('gc') as () => void)();
       setFlagsFromString('--no-expose-gc');
     },
     trim: () => void releaseFreeMemory(),

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gatesOffByDefault, gatesOnByDefault, missingFeatures, removedGates, restrictingSettings } from './kubernetes-release.js';
 
-test('every gate has one default, and the other lists name existing gates', () => {
+test('no feature gate is listed twice, and missingFeatures and restrictingSettings name only known gates', () => {
   const all = [...gatesOnByDefault, ...gatesOffByDefault, ...removedGates];
   assert.equal(new Set(all).size, all.length);
   for (const name of missingFeatures) assert.ok(gatesOnByDefault.has(name), name);

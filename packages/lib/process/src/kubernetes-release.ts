@@ -6,9 +6,9 @@ const patch = 3;
 
 export const kubernetesRelease = {
   minor,
-  /** Such as `1.30`. */
+  /** The major and minor Kubernetes version, such as `1.30`. */
   series: `1.${minor}`,
-  /** Such as `v1.30.2`. */
+  /** The Kubernetes release tag, such as `v1.30.2`. */
   tag: `v1.${minor}.${patch}`,
 } as const;
 
@@ -100,7 +100,10 @@ export const gatesOffByDefault = names(`
   WindowsCPUAndMemoryAffinity WindowsHostNetwork WorkloadAwarePreemption WorkloadWithJob
 `);
 
-/** Gates that Kubernetes has removed and earlier Flotilla releases accepted. They only warn. */
+/**
+ * Feature gates that Kubernetes has removed but earlier Flotilla releases accepted. Setting one causes a
+ * warning instead of an error.
+ */
 export const removedGates = names(`
   AllowServiceLBStatusOnNonLB CSIMigrationPortworx ComponentSLIs CronJobsScheduledAnnotation
   HonorPVReclaimPolicy InPlacePodVerticalScalingAllocatedStatus InTreePluginPortworxUnregister
@@ -141,7 +144,7 @@ export const missingFeatures = names(`
   WinDSR WinOverlay WindowsGracefulNodeShutdown
 `);
 
-/** Settings that restrict what clients or pods may do, and so must not be ignored. */
+/** Feature gate settings that restrict what clients or pods may do, and so must not be ignored. */
 export const restrictingSettings = names(`
   AllowParsingUserUIDFromCertAuth=false AllowServiceExternalIPs=false
   KubeletFineGrainedAuthz=false

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { Command } from 'commander';
 import { booleanFlag, durationFlag } from './flags.js';
 
-/** Durations are milliseconds. */
+/** The parsed `--leader-elect*` flags. Durations are in milliseconds. */
 export interface LeaderElectionFlags {
   readonly leaderElect: boolean;
   readonly leaderElectLeaseDuration: number;

@@ -9,7 +9,8 @@ interface ErrnoException extends Error {
  * operators recognize. Other errors are returned unchanged.
  */
 export function listenError(error: unknown, address: string, port: number, network: 'tcp' | 'udp' = 'tcp'): unknown {
-  const code = error instanceof Error ? (error as ErrnoException).code : undefined; // Node.js puts the errno name there
+  // The cast is safe, because Node.js system errors have their errno name in `code`.
+  const code = error instanceof Error ? (error as ErrnoException).code : undefined;
   const at = `listen ${network} ${address.includes(':') ? `[${address}]` : address}:${port}: bind:`;
   switch (code) {
     case 'EADDRINUSE':

@@ -17,7 +17,7 @@ export function addLogFlags(command: Command): void {
     .option('--logging-format <format>', 'json or text; the same as --log-format json or pretty');
 }
 
-/** `-v=2` arrives as `=2`. */
+/** Parses the value of `-v`. It allows a leading `=`, because commander passes `-v=2` as `=2`. */
 function parseVerbosity(text: string): number {
   if (!/^=?\d+$/.test(text)) throw new InvalidArgumentError(`"${text}" is not a non-negative integer`);
   return Number(text.replace('=', ''));

@@ -21,7 +21,8 @@ export async function createLogger(options: LogOptions): Promise<Logger> {
     timestamp: stdTimeFunctions.isoTime,
     formatters: { level: (label) => ({ level: label }) },
   };
-  // After a stat of a pipe or socket without `bigint`, Node.js' realpath stops resolving symlinks, which breaks later imports.
+  // `bigint` avoids a Node.js bug: after a plain stat of a pipe or socket, realpath stops resolving symlinks,
+  // which breaks later imports.
   const toFile = fstatSync(1, { bigint: true }).isFile();
   if (options.format === 'json') return toFile ? pino(settings, { write: writeToFile }) : pino(settings);
   const { default: pretty } = await import('pino-pretty');
@@ -34,12 +35,15 @@ export async function createLogger(options: LogOptions): Promise<Logger> {
 /** Whether the last record was cut short, so that the next one must start a new line. */
 let isLineOpen = false;
 
-/** pino's own destination throws on a full disk, which would crash the kubelet just when it has to evict pods. */
+/**
+ * Writes a log line to standard output, and ignores errors. pino's own destination throws on a full disk,
+ * which would crash the kubelet just when it has to evict pods.
+ */
 function writeToFile(line: string): void {
   try {
     const bytes = Buffer.from(isLineOpen ? `\n${line}` : line);
     isLineOpen = writeSync(1, bytes) < bytes.length;
   } catch {
-    // The record is dropped: there is nowhere to report it.
+    // Drop the log record, because there is nowhere to report the write error.
   }
 }

@@ -39,7 +39,7 @@ export function readHistogram(
   read: () => Iterable<readonly [labels: Labels, buckets: Buckets]>,
 ): void {
   const get = async () => ({ name, help, type: 'histogram', aggregator: 'sum', values: [...valuesOf(name, buckets, read())] });
-  // the registry uses only these fields
+  // The cast is safe, because prom-client's registry uses only these fields.
   registry.registerMetric({ name, get } as unknown as Metric);
 }
 

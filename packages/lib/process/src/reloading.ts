@@ -16,7 +16,7 @@ interface Source<T> {
   same(a: T, b: T): boolean;
   /** Throws if a changed value must not replace the current one. */
   check?(next: T, current: T): void;
-  /** The subject of log messages; `where` holds their fields. */
+  /** The name of the reloaded value in log messages. `where` holds the structured fields of those messages. */
   readonly what: string;
   readonly where: object;
 }

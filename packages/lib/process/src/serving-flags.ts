@@ -36,7 +36,10 @@ export function addServingFlags(command: Command, defaultPort: number): void {
   addTlsPolicyFlags(command);
 }
 
-/** Kubernetes' delegated authentication and authorization. Pass `openPageAccess` of @flotilla/client to `serveHealth` with them. */
+/**
+ * Adds Kubernetes' flags for delegated authentication and authorization. The daemon must also pass the result
+ * of `openPageAccess` (@flotilla/client) to `serveHealth`.
+ */
 export function addDelegatedAccessFlags(command: Command): void {
   command.option('--authentication-kubeconfig <file>', 'kubeconfig for TokenReviews; /metrics then requires authentication');
   command.option(

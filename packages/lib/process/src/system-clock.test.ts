@@ -12,7 +12,7 @@ test('a 30-day timer does not fire immediately', async () => {
   assert.deepEqual(due, []);
 });
 
-test('a timer beyond the setTimeout limit fires on time, and can be cancelled in its last segment', (t) => {
+test('a timer beyond the setTimeout limit fires on time, and can be cancelled during the last of its chained timeouts', (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const due: string[] = [];
   const days = (count: number) => count * 24 * 3_600_000;

@@ -19,7 +19,7 @@ function inParts(delayMs: number, fn: () => void): Cancel {
   return () => cancel();
 }
 
-/** Buffered, because each refill costs a system call regardless of its size. */
+/** A buffer of random numbers. It is filled in bulk, because each refill costs a system call regardless of its size. */
 const words = new Uint32Array(256);
 let wordsLeft = 0;
 

@@ -32,7 +32,7 @@ export function watchFiles(paths: readonly string[], changed: () => void, log: L
     try {
       watchers.push(watch(folder, { persistent: false }, onEvent).on('error', warn));
     } catch (error) {
-      warn(error); // for example, the user's inotify limit is reached
+      warn(error); // Watching can fail, for example at the user's inotify limit. Polling still detects changes.
     }
   }
   const looking = setInterval(changed, everyMs).unref();

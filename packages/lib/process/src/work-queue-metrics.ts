@@ -19,7 +19,10 @@ class QueueTimes {
     if (!phase.has(key)) phase.set(key, this.#clock.monotonicMs());
   }
 
-  /** @returns how long the phase has lasted */
+  /**
+   * Stops timing a key in `phase` (waiting or in progress).
+   * @returns the seconds that it spent there
+   */
   endSeconds(phase: Map<string, number>, key: string): number {
     const seconds = this.#seconds(phase.get(key));
     phase.delete(key);

@@ -27,7 +27,7 @@ test('flag values include defaults, and no credentials', () => {
   });
 });
 
-test('/flagz and /statusz are text, unless a client names their group, version and kind', async () => {
+test('/flagz and /statusz return plain text, unless the Accept header requests their group, version and kind', async () => {
   const pages = zPages('kubelet', source, ['/configz']);
   const read = async (path: string, accept?: string) => (await pages.get(path)?.(accept)) ?? assert.fail(path);
   assert.match((await read('/flagz')).text, /^\nkubelet flagz\n.*\n\nv=2\n$/);

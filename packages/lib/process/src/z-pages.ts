@@ -93,7 +93,10 @@ async function render(component: string, kind: string, { fields, lines }: Conten
   return { code: 200, text, headers: { 'content-type': type, ...(version === 'v1alpha1' && { warning }) } };
 }
 
-/** Structured output must be requested by group, version and kind; plain `application/json` is not enough. */
+/**
+ * Chooses the response format from an `Accept` header. JSON and YAML must be requested by group, version and
+ * kind; plain `application/json` is not enough.
+ */
 function negotiate(accept: string, kind: string): 'text' | { readonly type: string; readonly version: string } | undefined {
   const ranges = accept.split(',').map((range) => {
     const [type = '', ...parameters] = range.split(';').map((part) => part.trim());

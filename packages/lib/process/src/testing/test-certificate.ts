@@ -11,14 +11,14 @@ export interface TestSubject {
 /** A subject with its ECDSA key. */
 export interface Identity extends TestSubject {
   readonly privateKey: KeyObject;
-  /** A CA that another CA has signed. */
+  /** If true, the subject is an intermediate CA, signed by another CA. */
   readonly isIntermediate?: boolean;
 }
 
 const dayMs = 86_400_000;
 const tags = { boolean: 1, integer: 2, bits: 3, octets: 4, oid: 6, utf8: 12, utcTime: 23, sequence: 0x30, set: 0x31 } as const;
 const contextTags = { version: 0xa0, extensions: 0xa3, keyIdentifier: 0x80, dnsName: 0x82, ipAddress: 0x87 } as const;
-/** DER-encoded. */
+/** The DER-encoded ASN.1 object identifiers that the test certificates use. */
 const oids = {
   commonName: '550403',
   organization: '55040a',
@@ -62,7 +62,8 @@ function alternativeName(host: string): Buffer {
 }
 
 function extensions(subject: Identity, issuer: Identity): Buffer[] {
-  const signsCertificates = der(tags.bits, Buffer.of(2, 0b1000_0100)); // digitalSignature and keyCertSign
+  // The key usage bits for digitalSignature and keyCertSign.
+  const signsCertificates = der(tags.bits, Buffer.of(2, 0b1000_0100));
   const ofAuthority = [
     extension('basicConstraints', sequence(der(tags.boolean, Buffer.of(0xff)))),
     extension('keyUsage', signsCertificates),
@@ -90,7 +91,9 @@ export function createCertificate(subject: Identity, issuer: Identity): string {
     der(tags.integer, Buffer.of(1), randomBytes(15)), // a positive serial number
     algorithm,
     distinguishedName(issuer),
-    sequence(time(Date.now() - 1_000), time(Date.now() + dayMs)), // backdated, because OpenSSL reads a coarser clock
+    // Backdate `notBefore`, because OpenSSL reads a coarser clock and could reject the certificate as not yet
+    // valid.
+    sequence(time(Date.now() - 1_000), time(Date.now() + dayMs)),
     distinguishedName(subject),
     publicKey(subject),
     der(contextTags.extensions, sequence(...extensions(subject, issuer))),

@@ -95,7 +95,7 @@ export class GrpcClient {
         return await unlessAborted(this.#connected(), signal);
       } catch (error) {
         if (!waitForReady || !(error instanceof GrpcError) || error.code !== 'Unavailable') throw error;
-        // At the deadline, the connection error explains more than DeadlineExceeded.
+        // If the deadline passes during this delay, throw the connection error, which explains more than DeadlineExceeded.
         await delay(reconnectDelayMs, undefined, { signal }).catch(() => {
           throw signal.reason instanceof GrpcError ? error : signal.reason;
         });
@@ -106,7 +106,7 @@ export class GrpcClient {
   /** All calls share one connection and one connection attempt. */
   async #connected(): Promise<ClientHttp2Session> {
     const before = this.#connection;
-    // A failed connection was reported to its callers, and is replaced.
+    // Ignore an earlier connection's failure and reconnect, because the calls that waited for it already got the error.
     const session = await before?.session.catch(() => undefined);
     if (session !== undefined && !session.closed && !session.destroyed) return session;
     if (this.#connection === before) {

@@ -25,7 +25,8 @@ const reasons: Readonly<Record<string, string>> = {
 export async function openConnection(target: Target, signal: AbortSignal): Promise<ClientHttp2Session> {
   const socket = await dial(target, signal);
   const session = connectHttp2('http://localhost', { createConnection: () => socket });
-  session.on('error', () => session.destroy()); // each call sees the error on its own stream
+  // The error can be dropped here, because each call also gets it on its own stream.
+  session.on('error', () => session.destroy());
   return session;
 }
 
@@ -33,7 +34,8 @@ async function dial(target: Target, signal: AbortSignal): Promise<Socket> {
   if (!('socketPath' in target)) return connected(connect(target.port, target.host), target, signal);
   const path = target.socketPath;
   if (Buffer.byteLength(path) <= socketPathBytesMax) return connected(connect(path), target, signal);
-  // A server in a container can bind a socket whose path on the host is too long to connect to.
+  // Connect through a descriptor of the socket's directory, because the path exceeds `sun_path`. A server in
+  // a container can bind a socket whose host path is that long.
   const directory = await open(dirname(path)).catch((error: NodeJS.ErrnoException) => {
     throw dialError(target, error);
   });
@@ -45,7 +47,7 @@ async function dial(target: Target, signal: AbortSignal): Promise<Socket> {
 
 function connected(socket: Socket, target: Target, signal: AbortSignal): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const abort = () => socket.destroy(signal.reason as Error); // the caller aborts with an Error
+    const abort = () => socket.destroy(signal.reason as Error); // The cast is safe, because callers always abort with an Error.
     signal.addEventListener('abort', abort, { once: true });
     const settle = () => signal.removeEventListener('abort', abort);
     socket.once('connect', () => {

@@ -30,7 +30,7 @@ export async function* exchange(
   });
   const abort = () => {
     stream.close(constants.NGHTTP2_CANCEL);
-    stream.destroy(signal.reason as Error); // this package's callers abort with an Error
+    stream.destroy(signal.reason as Error); // The cast is safe, because callers always abort with an Error.
   };
   signal.addEventListener('abort', abort, { once: true });
   stream.end(frame(message));

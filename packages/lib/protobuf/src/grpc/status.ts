@@ -43,7 +43,10 @@ export function connectionLost(): GrpcError {
   return new GrpcError('Unavailable', 'error reading from server: EOF');
 }
 
-/** @param headers the response's trailers, or its headers for a trailers-only response */
+/**
+ * Converts a call's gRPC status to an error, or to undefined if it is OK.
+ * @param headers the response's trailers, or its headers for a trailers-only response
+ */
 export function statusOf(headers: Readonly<Record<string, unknown>>): GrpcError | undefined {
   const status = headers['grpc-status'];
   if (status === undefined) return connectionLost();
@@ -55,6 +58,6 @@ function decodeMessage(message: string): string {
   try {
     return decodeURIComponent(message);
   } catch {
-    return message; // not valid percent-encoding
+    return message; // Keep the raw message if it is not valid percent-encoding.
   }
 }
