@@ -31,7 +31,7 @@ test('usage requires two readings at different times, without a counter reset be
     memory: '2Ki',
   });
   assert.equal(usageBetween(undefined, reading(1_000, 1)), undefined);
-  assert.equal(usageBetween(reading(1_000, 5), reading(11_000, 1)), undefined, 'the container began anew');
+  assert.equal(usageBetween(reading(1_000, 5), reading(11_000, 1)), undefined, 'the container restarted');
   assert.equal(usageBetween(reading(1_000, 1), reading(1_000, 1)), undefined, 'no time has passed');
 });
 

@@ -47,5 +47,5 @@ test('events record the scheduler action, and a repeated event becomes a series'
   await eventually('it is counted on', () => stored()[0]?.series?.count === 5);
   clock.advance(7 * 60_000);
   events.tell(pod, { ...failed, note: 'much later' });
-  await eventually('it is told anew', () => stored().length === 2);
+  await eventually('a second event is recorded', () => stored().length === 2);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BoundedQueue, backoffMs, ManualClock, pick, randomSuffix, seededRandom, sleep } from './index.js';
+import { BoundedQueue, backoffMs, ManualClock, pick, randomSuffix, seededRandom, sleep, sleepUnlessAborted } from './index.js';
 
 test('a bounded queue keeps its order across growth and wrap-around, and rejects overflow', () => {
   const queue = new BoundedQueue<number>(40);
@@ -59,5 +59,15 @@ test('a manual clock runs timers in order at their due times, and skips cancelle
   const sleeping = sleep(clock, 100, aborted.signal);
   aborted.abort(new Error('stop'));
   await assert.rejects(sleeping, /stop/);
+  assert.equal(clock.pending, 0);
+});
+
+test('sleepUnlessAborted resolves and cancels its timer when the signal aborts', async () => {
+  const clock = new ManualClock();
+  const stop = new AbortController();
+  const sleeping = sleepUnlessAborted(clock, 100, stop.signal);
+  assert.equal(clock.pending, 1);
+  stop.abort();
+  await sleeping;
   assert.equal(clock.pending, 0);
 });

@@ -43,6 +43,15 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignalLike): 
   });
 }
 
+/** Like `sleep`, but resolves early instead of rejecting when the signal aborts. */
+export async function sleepUnlessAborted(clock: Clock, delayMs: number, signal: AbortSignalLike | undefined): Promise<void> {
+  try {
+    await sleep(clock, delayMs, signal);
+  } catch (error) {
+    if (!signal?.aborted) throw error;
+  }
+}
+
 /** The part of `AbortSignal` that pure packages, which see no Node.js or DOM types, may rely on. */
 export interface AbortSignalLike {
   readonly aborted: boolean;

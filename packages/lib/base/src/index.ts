@@ -6,6 +6,7 @@ export {
   type Cancel,
   type Clock,
   sleep,
+  sleepUnlessAborted,
   timerMsMax,
 } from './clock.js';
 export { compareText } from './compare-text.js';

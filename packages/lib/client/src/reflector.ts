@@ -1,5 +1,5 @@
 import { hasCause, hasReason, type KubernetesObject, type Persisted, StatusError } from '@flotilla/api';
-import { randomInt, sleep } from '@flotilla/base';
+import { randomInt, sleepUnlessAborted } from '@flotilla/base';
 import { ConnectionError } from './connection-error.js';
 import { InformerBackoff } from './informer-backoff.js';
 import { listPageSize, watchTimeoutSecondsMax, watchTimeoutSecondsMin } from './limits.js';
@@ -81,7 +81,7 @@ export async function reflect<T extends KubernetesObject>(
         hasReason(error, 'Forbidden', 'Unauthorized') || (hasReason(error, 'NotFound') && failures === 5) ? 'warn' : 'debug';
       log[level]({ resource: resource.type.plural, error: error.message, failures }, 'list or watch failed; retrying');
     }
-    await sleep(clock, delayMs, signal).catch(() => undefined); // rejects only on abort
+    await sleepUnlessAborted(clock, delayMs, signal);
   }
 }
 

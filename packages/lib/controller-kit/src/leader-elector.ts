@@ -1,5 +1,5 @@
 import { equalJson, hasReason, type Lease, type Persisted } from '@flotilla/api';
-import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
+import { type Clock, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
 import { microTimestamp } from './condition.js';
 import { DeadlineError, withDeadline } from './deadline.js';
 import type { LeaseLock } from './lease-lock.js';
@@ -131,7 +131,7 @@ export class LeaderElector {
     signal.addEventListener('abort', onAbort, { once: true });
     this.#wake = onAbort;
     const delayMs = this.#canTake(this.#observed) ? retryMs : Math.max(retryMs, this.#expiresMs() - clock.monotonicMs());
-    await sleep(clock, delayMs, wake.signal).catch(() => undefined); // rejects only on abort
+    await sleepUnlessAborted(clock, delayMs, wake.signal);
     this.#wake = undefined;
     signal.removeEventListener('abort', onAbort);
   }
@@ -195,7 +195,7 @@ export class LeaderElector {
   async #renewUntil(signal: AbortSignal): Promise<boolean> {
     const aborted = new Promise<false>((resolve) => signal.addEventListener('abort', () => resolve(false), { once: true }));
     do {
-      await sleep(this.#options.clock, this.#retryPeriodMs, signal).catch(() => undefined); // rejects only on abort
+      await sleepUnlessAborted(this.#options.clock, this.#retryPeriodMs, signal);
       if (signal.aborted) return false;
       if (await Promise.race([this.#renewOnce(signal), aborted])) return true;
     } while (this.#isOurs(this.#observed));

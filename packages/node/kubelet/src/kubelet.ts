@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { isMirror, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
-import { type Clock, compareText, type Logger, type Random, sleep } from '@flotilla/base';
+import { type Clock, compareText, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
 import { type ApiClient, type Informer, InformerFactory } from '@flotilla/client';
 import { EventRecorder } from '@flotilla/controller-kit';
 import { type Metrics, reloadingTls, tlsPolicy, type ZPages } from '@flotilla/process';
@@ -216,7 +216,7 @@ export class Kubelet {
     log.info({ pods: pods.length }, 'terminating all pods');
     await reportProgress(this.#config.rootDir, pods, log);
     const reported = Promise.allSettled(pods.map(({ pod }) => this.#statuses.flush(podUid(pod))));
-    await Promise.race([reported, sleep(clock, lastStatusTimeoutMs, signal).catch(() => {})]);
+    await Promise.race([reported, sleepUnlessAborted(clock, lastStatusTimeoutMs, signal)]);
   }
 
   /** Graceful node shutdown: terminates pods by priority if a grace period is configured, and admits no new ones. */

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
+import { type Clock, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
 import { Batches } from './batches.js';
 import type { AuditEvent } from './event.js';
 import type { BackendOptions } from './flags.js';
@@ -97,7 +97,7 @@ function blocking(backend: AuditBackend, { mode }: BackendOptions): Delivery {
 
 async function atMost(timeoutMs: number, clock: Clock, what: Promise<unknown>): Promise<void> {
   const enough = new AbortController();
-  await Promise.race([what, sleep(clock, timeoutMs, enough.signal).catch(() => undefined)]); // rejects only on abort
+  await Promise.race([what, sleepUnlessAborted(clock, timeoutMs, enough.signal)]);
   enough.abort();
 }
 

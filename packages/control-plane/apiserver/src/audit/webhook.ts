@@ -1,4 +1,4 @@
-import { type Clock, errorMessage, networkErrorText, type Random, sleep } from '@flotilla/base';
+import { type Clock, errorMessage, networkErrorText, type Random, sleepUnlessAborted } from '@flotilla/base';
 import { LazyAgent, requestWith } from '@flotilla/http';
 import type { RemoteServer } from '../webhooks/kubeconfig.js';
 
@@ -40,7 +40,7 @@ export class AuditWebhook {
         if (attempt >= attemptsMax || this.#stop.signal.aborted) throw error;
         const delayMs = initialBackoffMs * 1.5 ** (attempt - 1);
         // Shutdown ends the backoff early and allows one last attempt.
-        await sleep(clock, delayMs * (1 + 0.2 * random.next()), this.#stop.signal).catch(() => undefined); // rejects only on abort
+        await sleepUnlessAborted(clock, delayMs * (1 + 0.2 * random.next()), this.#stop.signal);
       }
     }
   }

@@ -1,5 +1,5 @@
 import type { Definition, KubernetesObject } from '@flotilla/api';
-import { backoffMs, type Clock, type Logger, type Random, sleep } from '@flotilla/base';
+import { backoffMs, type Clock, type Logger, type Random, sleep, sleepUnlessAborted } from '@flotilla/base';
 import { type ListRequest, type Registry, wholeResource } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import type { WatchEvent } from '../storage/watch-event.js';
@@ -62,7 +62,7 @@ async function run(options: FollowOptions, synced: () => void): Promise<void> {
       if (signal.aborted) return;
       log.warn({ err: error, resource: definition.plural }, 'watch interrupted');
     }
-    if (!signal.aborted) await sleep(clock, backoffMs(Math.max(1, failures), retryLimits, random), signal).catch(() => {}); // rejects only on abort
+    if (!signal.aborted) await sleepUnlessAborted(clock, backoffMs(Math.max(1, failures), retryLimits, random), signal);
   }
 }
 

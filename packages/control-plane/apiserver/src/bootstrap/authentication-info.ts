@@ -1,5 +1,5 @@
 import { type Definition, kinds } from '@flotilla/api';
-import { type Clock, type Logger, type Random, sleep } from '@flotilla/base';
+import { type Clock, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
 import type { ReloadingTls } from '@flotilla/process';
 import type { Authentication } from '../auth/authentication.js';
 import { follow } from '../auth/followed-resource.js';
@@ -43,7 +43,7 @@ export async function keepAuthenticationInfo(options: AuthenticationInfoOptions)
 
 async function checkAgain(again: () => void, clock: Clock, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    await sleep(clock, authenticationInfoCheckMs, signal).catch(() => {}); // rejects only on abort
+    await sleepUnlessAborted(clock, authenticationInfoCheckMs, signal);
     if (!signal.aborted) again();
   }
 }

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, sleep } from '@flotilla/base';
+import { type Clock, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import type { KeyValueStore } from '@flotilla/store-client';
 
 /** The key through which API servers coordinate compaction, as in Kubernetes. */
@@ -21,7 +21,7 @@ export async function compactPeriodically(
   /** The store's revision at each of the most recent compaction intervals, oldest first. */
   const revisions: number[] = [];
   while (!signal.aborted) {
-    await sleep(clock, intervalMs, signal).catch(() => {}); // rejects only on abort
+    await sleepUnlessAborted(clock, intervalMs, signal);
     if (signal.aborted) return;
     try {
       const round = await claim(store, version, revisions.at(-1) ?? 0);

@@ -1,5 +1,5 @@
 import { type Definition, type EndpointSlice, equalJson, hasReason, isRecord, kinds } from '@flotilla/api';
-import { type Cancel, type Clock, type Logger, sleep, Wakeup } from '@flotilla/base';
+import { type Cancel, type Clock, type Logger, sleep, sleepUnlessAborted, Wakeup } from '@flotilla/base';
 import {
   apiServerLeaseRenewMs,
   apiServerLeaseRetryMs,
@@ -87,7 +87,7 @@ async function watchRemovals({ leases, clock, log, signal }: KubernetesServiceOp
     await leases
       .watchRemovals(onRemoved, signal)
       .catch((error: unknown) => log.debug({ err: error }, 'the watch of API server leases ended; restarting it'));
-    await sleep(clock, apiServerLeaseRenewMs, signal).catch(() => {}); // rejects only on abort
+    await sleepUnlessAborted(clock, apiServerLeaseRenewMs, signal);
   }
 }
 

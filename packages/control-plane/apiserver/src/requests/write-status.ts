@@ -1,5 +1,5 @@
 import { type Definition, hasReason, type KubernetesObject } from '@flotilla/api';
-import { backoffMs, type Clock, type Logger, type Random, sleep } from '@flotilla/base';
+import { backoffMs, type Clock, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
 import { statusRetryMaxMs, statusRetryMinMs } from '../limits.js';
 import type { Registry } from './registry.js';
 import { apiServerUser } from './user-info.js';
@@ -34,7 +34,7 @@ export async function writeStatus(
       if (signal.aborted || hasReason(error, 'NotFound', 'Conflict')) return;
       log.warn({ err: error, resource: definition.plural, failures }, 'failed to update status');
       const limits = { baseMs: statusRetryMinMs, maxMs: statusRetryMaxMs };
-      await sleep(clock, backoffMs(failures, limits, random), signal).catch(() => undefined); // rejects only on abort
+      await sleepUnlessAborted(clock, backoffMs(failures, limits, random), signal);
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { StatusError } from '@flotilla/api';
-import { backoffMs, type Clock, type Logger, type Random, sleep } from '@flotilla/base';
+import { backoffMs, type Clock, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
 import {
   isStoreError,
   type KeyValue,
@@ -216,7 +216,7 @@ export class WatchCache {
         log.warn({ err: error, prefix }, 'watch cache is out of sync with the store; relisting');
         this.#reset(statusOfStoreFailure(error));
         const delayMs = backoffMs(failures++, { baseMs: cacheRetryMinMs, maxMs: cacheRetryMaxMs }, random);
-        await sleep(clock, delayMs, this.#stop.signal).catch(() => undefined); // rejects only on abort
+        await sleepUnlessAborted(clock, delayMs, this.#stop.signal);
       }
     }
     this.#settleFilled.reject(statusOfStoreFailure(this.#stop.signal.reason));
@@ -269,7 +269,7 @@ export class WatchCache {
         if (this.#stop.signal.aborted) return;
         log.warn({ err: error, prefix }, 'store watch failed; resuming from the last revision seen');
       }
-      if (!this.#stop.signal.aborted) await sleep(clock, cacheRetryMinMs, this.#stop.signal).catch(() => undefined); // rejects only on abort
+      if (!this.#stop.signal.aborted) await sleepUnlessAborted(clock, cacheRetryMinMs, this.#stop.signal);
     }
   }
 

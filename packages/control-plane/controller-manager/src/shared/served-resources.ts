@@ -1,5 +1,5 @@
 import { type KubernetesObject, resourceTypes } from '@flotilla/api';
-import { AssertionError, backoffMs, sleep } from '@flotilla/base';
+import { AssertionError, backoffMs, sleep, sleepUnlessAborted } from '@flotilla/base';
 import { type ApiClient, type Discovery, discover, type InformerFactory, type ServedResource } from '@flotilla/client';
 
 /**
@@ -109,7 +109,7 @@ export class ServedResources {
     this.#wake = () => woken.abort();
     const stop = () => woken.abort();
     signal.addEventListener('abort', stop, { once: true });
-    await sleep(this.#client.clock, delayMs, woken.signal).catch(() => undefined); // rejects only on abort
+    await sleepUnlessAborted(this.#client.clock, delayMs, woken.signal);
     signal.removeEventListener('abort', stop);
     this.#wake = () => undefined;
   }

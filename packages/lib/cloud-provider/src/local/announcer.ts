@@ -1,4 +1,4 @@
-import { type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import {
   addAddress,
@@ -56,7 +56,7 @@ export class Announcer {
     const { clock, lifetimeMs } = this.#options;
     while (!signal.aborted) {
       await this.#apply(true);
-      await sleep(clock, lifetimeMs / 3, signal).catch(() => undefined); // rejects only on abort
+      await sleepUnlessAborted(clock, lifetimeMs / 3, signal);
     }
     this.#stopped = true;
     await this.#apply(false);

@@ -1,5 +1,5 @@
 import type { Pod } from '@flotilla/api';
-import { type Clock, type Logger, sleep } from '@flotilla/base';
+import { type Clock, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import type { Refusal } from '../pod-model/admission.js';
 import type { Termination } from '../pods/pod-worker.js';
 import type { ShutdownGroup } from './plan-shutdown.js';
@@ -28,7 +28,7 @@ export async function shutDownPods(groups: readonly ShutdownGroup[], { clock, lo
     };
     const ended = Promise.all(pods.map((pod) => terminate(pod, termination)));
     const late = new AbortController();
-    await Promise.race([ended, sleep(clock, graceSeconds * 1_000, late.signal).catch(() => {})]);
+    await Promise.race([ended, sleepUnlessAborted(clock, graceSeconds * 1_000, late.signal)]);
     late.abort();
   }
 }

@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, errorMessage, type Logger, sleep } from '@flotilla/base';
+import { type Cancel, type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import { eventedRelistMs, runtimeRelistMs } from '../limits.js';
 import { type CriClient, isCode } from './cri-client.js';
 import { labels } from './labels.js';
@@ -105,7 +105,7 @@ export class Relist {
         if (isCode(error, 'Unimplemented')) return;
       }
       this.#hasEvents = false;
-      await sleep(clock, runtimeRelistMs, signal).catch(() => {}); // `sleep` rejects only on abort, which also ends the loop.
+      await sleepUnlessAborted(clock, runtimeRelistMs, signal);
     }
   }
 

@@ -1,6 +1,6 @@
 import { type FSWatcher, readdirSync, renameSync, watch } from 'node:fs';
 import { join } from 'node:path';
-import { type Cancel, type Clock, type Logger, sleep } from '@flotilla/base';
+import { type Cancel, type Clock, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import { killTimeoutMs, relistMs } from '../limits.js';
 import { removeTree } from '../pinned/walk-tree.js';
 import type { StopDeadline } from '../runtime.js';
@@ -128,7 +128,7 @@ export class ContainerSet {
     const check = () => condition() && done.abort();
     watched.listeners.add(check);
     signal?.addEventListener('abort', () => done.abort(), { once: true });
-    await sleep(this.#clock, timeoutMs, done.signal).catch(() => {});
+    await sleepUnlessAborted(this.#clock, timeoutMs, done.signal);
     watched.listeners.delete(check);
     this.#refresh(watched);
   }

@@ -1,5 +1,5 @@
 import { type EndpointSlice, type Endpoints, type Persisted, resourceTypes, type Service } from '@flotilla/api';
-import { errorMessage, sleep, Wakeup } from '@flotilla/base';
+import { errorMessage, sleepUnlessAborted, Wakeup } from '@flotilla/base';
 import type { ApiClient, Informer, InformerFactory } from '@flotilla/client';
 import { type AddonService, addonNamespace, hasSelector } from './catalog.js';
 import { endpointsOf, isSameEndpoints, isSameSlice, type Member, readyAddresses, sliceOf } from './endpoint-objects.js';
@@ -71,8 +71,7 @@ export class EndpointKeeper {
         const failure = errorMessage(error);
         if (!lostRace(error) && failure !== lastFailure && !signal.aborted)
           log.warn({ service: this.#key, error: failure }, 'failed to update the endpoints of an add-on; retrying');
-        // `sleep` rejects only on abort, which also ends the loop.
-        await sleep(clock, failure === lastFailure ? probePeriodMs : syncRetryMs, signal).catch(() => {});
+        await sleepUnlessAborted(clock, failure === lastFailure ? probePeriodMs : syncRetryMs, signal);
         lastFailure = failure;
       }
     }

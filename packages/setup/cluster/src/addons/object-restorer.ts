@@ -1,5 +1,5 @@
 import type { KubernetesObject } from '@flotilla/api';
-import { errorMessage, sleep, Wakeup } from '@flotilla/base';
+import { errorMessage, sleepUnlessAborted, Wakeup } from '@flotilla/base';
 import type { ApiClient, Informer, InformerFactory } from '@flotilla/client';
 import { isClass, resourceTypeOf } from './catalog.js';
 import { restoreDelayMs, restoreRetryMs, writeTimeoutMs } from './limits.js';
@@ -35,7 +35,7 @@ export class ObjectRestorer {
       const missing = [...this.#watched].filter(([, informer]) => informer.size === 0).map(([object]) => object);
       if (this.#isEnabled()) for (const object of missing) await this.#restore(object);
       await this.#wakeup.pause(clock, missing.length > 0 ? restoreRetryMs : undefined, signal);
-      await sleep(clock, restoreDelayMs, signal).catch(() => {}); // `sleep` rejects only on abort, which is not an error here.
+      await sleepUnlessAborted(clock, restoreDelayMs, signal);
     }
   }
 

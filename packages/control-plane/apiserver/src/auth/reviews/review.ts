@@ -46,12 +46,12 @@ export const reviewVerbs: readonly Verb[] = ['create'];
 export async function createReview(review: Review, object: Draft<KubernetesObject>, context: ReviewContext): Promise<object> {
   const { metadata = {}, spec } = object as Partial<SubmittedReview>; // safe cast: the body was decoded as a review
   const status = await review.answer({ metadata, spec: spec ?? {} }, context);
-  const anew = review.returnsNewObject === true;
+  const isNewObject = review.returnsNewObject === true;
   return {
     kind: review.kind,
     apiVersion: `${review.group}/${review.version}`,
-    metadata: anew ? { creationTimestamp: timeText(context.nowMs) } : metadata,
-    ...(spec === undefined ? {} : { spec: anew ? {} : spec }),
+    metadata: isNewObject ? { creationTimestamp: timeText(context.nowMs) } : metadata,
+    ...(spec === undefined ? {} : { spec: isNewObject ? {} : spec }),
     status,
   };
 }

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { hasReason, resourceTypes } from '@flotilla/api';
-import { AssertionError, sleep } from '@flotilla/base';
+import { AssertionError, sleepUnlessAborted } from '@flotilla/base';
 import { tryEach } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { type ConditionType, hasCondition, isIssued, type Request } from './requests.js';
@@ -31,7 +31,7 @@ export const certificateCleanerController: Controller = {
           if (error instanceof AssertionError) throw error;
           if (!signal.aborted) log.warn({ err: error }, 'failed to delete old CertificateSigningRequests; retrying');
         });
-        await sleep(clock, periodMs, signal).catch(() => undefined); // rejects only on abort
+        await sleepUnlessAborted(clock, periodMs, signal);
       }
     };
   },

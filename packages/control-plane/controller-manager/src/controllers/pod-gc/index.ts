@@ -1,5 +1,5 @@
 import { hasReason, type Node, type Persisted, type Pod, type PodCondition, resourceTypes } from '@flotilla/api';
-import { AssertionError, sleep } from '@flotilla/base';
+import { AssertionError, sleepUnlessAborted } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { disruptionTarget, podIsTerminal, tryEach } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
@@ -50,7 +50,7 @@ export const podGcController: Controller = {
           if (error instanceof AssertionError) throw error;
           if (!signal.aborted) log.warn({ err: error }, 'pod garbage collection failed; retrying');
         });
-        await sleep(clock, periodMs, signal).catch(() => undefined); // rejects only on abort
+        await sleepUnlessAborted(clock, periodMs, signal);
       }
     };
   },

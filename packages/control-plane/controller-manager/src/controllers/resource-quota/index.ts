@@ -10,7 +10,7 @@ import {
   recountQuota,
   resourceTypes,
 } from '@flotilla/api';
-import { sleep } from '@flotilla/base';
+import { sleepUnlessAborted } from '@flotilla/base';
 import { type Informer, keyOf, namespaceIndex, type ServedResource } from '@flotilla/client';
 import { changed, done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
@@ -139,7 +139,7 @@ export const resourceQuotaController: Controller = {
     return async (signal) => {
       const resync = async () => {
         while (!signal.aborted) {
-          await sleep(clock, resyncPeriodMs, signal).catch(() => undefined); // rejects only on abort
+          await sleepUnlessAborted(clock, resyncPeriodMs, signal);
           enqueue(quotas.list());
         }
       };

@@ -118,7 +118,7 @@ test('a Delete retention policy deletes claims on scale-down and with the Statef
   await change({ replicas: 2 });
   await eventually('the claim of the third goes', () => !claims().includes('data-web-2'));
   await change({ replicas: 3 });
-  await eventually('and comes anew', async () => claims().includes('data-web-2') && (await available(3)()));
+  await eventually('the claim is recreated', async () => claims().includes('data-web-2') && (await available(3)()));
   await running.client.resource(sets).delete('web', { namespace, propagationPolicy: 'Background' });
   await eventually('all go', () => claims().length === 0 && names().length === 0);
 });
