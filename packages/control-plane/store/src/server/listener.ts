@@ -8,7 +8,7 @@ import { type AddressInfo, createServer as createTcpServer, type Socket, type Se
 import type { Duplex } from 'node:stream';
 import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import type { Logger } from '@flotilla/base';
-import { acceptInBatches, ConfigError, listenBacklog, listenError, type TlsMaterial } from '@flotilla/process';
+import { ConfigError, listen as listenOnPort, type TlsMaterial } from '@flotilla/process';
 import { serverTls } from '../server-tls.js';
 import { keepAliveMs, requestReadTimeoutMs, sniffTimeoutMs } from './limits.js';
 
@@ -111,18 +111,11 @@ function secureServer(tls: TlsMaterial, http: HttpServer, handlers: ProtocolHand
   return server;
 }
 
-function bind(server: TcpServer, url: URL): Promise<AddressInfo> {
+async function bind(server: TcpServer, url: URL): Promise<AddressInfo> {
   const port = Number(url.port || 2379);
   const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
-  return new Promise((resolve, reject) => {
-    const onError = (error: Error) => reject(listenError(error, host, port));
-    server.once('error', onError);
-    acceptInBatches(server);
-    server.listen(port, host, listenBacklog, () => {
-      server.off('error', onError);
-      const address = server.address();
-      if (address === null || typeof address === 'string') reject(new ConfigError(`cannot listen on ${url.origin}`));
-      else resolve(address);
-    });
-  });
+  await listenOnPort(server, port, host);
+  const address = server.address();
+  if (address === null || typeof address === 'string') throw new ConfigError(`cannot listen on ${url.origin}`);
+  return address;
 }

@@ -13,8 +13,6 @@ import { certificateNames, kubeconfigNames } from './credential-names.js';
 import { componentPorts } from './ports.js';
 import { type Plan, type ProcessSpec, type StatePaths, stages } from './process-spec.js';
 
-const storeClientPort = componentPorts.storeClient;
-const storePeerPort = componentPorts.storePeer;
 export const apiserverPort = 6443;
 
 /**
@@ -41,7 +39,7 @@ export function store(
   index?: number,
 ): ProcessSpec {
   const name = numbered('store', index);
-  const clientUrl = `https://${host.address}:${storeClientPort}`;
+  const clientUrl = `https://${host.address}:${componentPorts.storeClient}`;
   const peerUrl = storePeerUrl(host.address);
   const metricsUrl = `http://${host.address}:${storeMetricsPort}`;
   const members = cluster.controlPlanes.map(({ address }, i) => `store-${i + 1}=${storePeerUrl(address)}`);
@@ -53,7 +51,7 @@ export function store(
     `--listen-client-urls=${clientUrl}`,
     // Advertise the address that `etcdctl --cluster` can reach from this machine. API servers do not use it;
     // they get the members' addresses from `--etcd-servers`.
-    `--advertise-client-urls=https://${outsideAddress(host)}:${storeClientPort}`,
+    `--advertise-client-urls=https://${outsideAddress(host)}:${componentPorts.storeClient}`,
     `--listen-peer-urls=${peerUrl}`,
     `--initial-advertise-peer-urls=${peerUrl}`,
     `--initial-cluster=${member?.initialCluster ?? members.join(',')}`,
@@ -71,7 +69,7 @@ export function store(
     ...(quiet ? [...quietElection, `--snapshot-count=${entriesRemembered}`] : []),
     ...storeTracingArgs(paths, name),
   ];
-  const address = `${host.address}:${storeClientPort}`;
+  const address = `${host.address}:${componentPorts.storeClient}`;
   return {
     name,
     component: 'store',
@@ -99,7 +97,7 @@ function tracingArgs({ tracing }: StatePaths): string[] {
 
 /** The peer URL of the store member on a host. */
 export function storePeerUrl(address: string): string {
-  return `https://${address}:${storePeerPort}`;
+  return `https://${address}:${componentPorts.storePeer}`;
 }
 
 /**
@@ -117,7 +115,7 @@ export function storeOf(
   return (
     cluster.externalStore ?? {
       endpoints: (cluster.storeAddresses ?? cluster.controlPlanes.map(addressOf)).map(
-        (address) => `https://${address}:${storeClientPort}`,
+        (address) => `https://${address}:${componentPorts.storeClient}`,
       ),
       caFile: cert(paths, certificateNames.storeCa),
       certFile: cert(paths, certificateName),
