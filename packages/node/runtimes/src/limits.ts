@@ -1,7 +1,7 @@
 /** How often local runtimes poll /proc for changes without a file event, such as a killed shim. */
 export const relistMs = 2_000;
-/** How long a shim may take to start its container before the start fails. */
-export const startTimeoutMs = 20_000;
+/** How long a shim may take to start its container: Kubernetes' default `runtimeRequestTimeout`. */
+export const startTimeoutMs = 120_000;
 /** How long after SIGKILL the shim may take to report the exit. */
 export const killTimeoutMs = 3_000;
 /** How long a client may take to open the streams of its exec or attach: Kubernetes' default. */

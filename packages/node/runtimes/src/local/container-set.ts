@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { type FSWatcher, readdirSync, renameSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { type Cancel, type Clock, type Logger, sleepUnlessAborted } from '@flotilla/base';
@@ -21,6 +22,7 @@ export class ContainerSet {
   readonly #launcher: Launcher;
   readonly #watched = new Map<string, Watched>();
   readonly #listeners = new Set<(podUid: string) => void>();
+  readonly #closing = new AbortController();
   #cancelRelist: Cancel | undefined;
 
   /** Adopts the containers that already exist in the directory. */
@@ -29,9 +31,15 @@ export class ContainerSet {
     this.#launcher = launcher;
     this.#clock = clock;
     this.#log = log;
+    setMaxListeners(0, this.closed); // every starting container adds an abort listener
     makeDir(dir);
     for (const name of readdirSync(dir)) this.#adopt(name);
     this.#relist();
+  }
+
+  /** Aborts when `close` is called. */
+  get closed(): AbortSignal {
+    return this.#closing.signal;
   }
 
   get(id: string): ContainerProcess | undefined {
@@ -123,12 +131,14 @@ export class ContainerSet {
     const watched = this.#watched.get(container.record.id);
     if (watched === undefined) return;
     this.#refresh(watched);
-    if (condition()) return;
+    if (condition() || signal?.aborted) return;
     const done = new AbortController();
     const check = () => condition() && done.abort();
     watched.listeners.add(check);
-    signal?.addEventListener('abort', () => done.abort(), { once: true });
+    const onAbort = () => done.abort();
+    signal?.addEventListener('abort', onAbort);
     await sleepUnlessAborted(this.#clock, timeoutMs, done.signal);
+    signal?.removeEventListener('abort', onAbort);
     watched.listeners.delete(check);
     this.#refresh(watched);
   }
@@ -140,6 +150,7 @@ export class ContainerSet {
   }
 
   close(): void {
+    this.#closing.abort();
     this.#cancelRelist?.();
     for (const { watcher } of this.#watched.values()) watcher?.close();
   }

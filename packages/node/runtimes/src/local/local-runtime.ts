@@ -157,8 +157,11 @@ export abstract class LocalRuntime implements ContainerRuntime {
     const container = this.#require(containerId);
     if (container.state !== 'CONTAINER_CREATED') return;
     container.spawnShim();
-    await this.containers.waitUntil(container, () => container.state !== 'CONTAINER_CREATED', startTimeoutMs);
+    const { closed } = this.containers;
+    await this.containers.waitUntil(container, () => container.state !== 'CONTAINER_CREATED', startTimeoutMs, closed);
     if (container.state === 'CONTAINER_CREATED') {
+      // Leave the shim running, so that the next kubelet adopts the container.
+      if (closed.aborted) throw new RuntimeError('the runtime was closed while the container was starting');
       container.killShim();
       this.containers.declareExit(container, startFailure(container.dir, this.options.clock.wallMs()));
     }

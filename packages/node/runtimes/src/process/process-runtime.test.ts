@@ -63,6 +63,16 @@ runtimeContract('process', open);
 
 const forever = 'echo up; while :; do sleep 0.05; done';
 
+test('closing the runtime ends a pending container start, and the next runtime adopts the container', async (t) => {
+  const subject = await open(t);
+  const sandbox = await subject.runtime.runPodSandbox(pod('a'));
+  const id = await subject.runtime.createContainer(sandbox.id, shell(subject, forever));
+  const rejected = assert.rejects(subject.runtime.startContainer(id), /the runtime was closed/);
+  const runtime = await subject.reopen();
+  await rejected;
+  await untilState({ runtime }, id, 'CONTAINER_RUNNING');
+});
+
 test('a container killed by a signal reports the signal and exit code 128 + n', { timeout: 20_000 }, async (t) => {
   const subject = await open(t);
   const ended = await untilState(subject, await run(subject, shell(subject, 'kill -15 $$')), 'CONTAINER_EXITED');
