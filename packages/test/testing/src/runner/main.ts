@@ -18,8 +18,8 @@ import { condaTools, expectedSkips, newerNodeVersion, portableTools, releaseTool
 const checkout = fileURLToPath(new URL('../../../../..', import.meta.url));
 const debianRoot = join(checkout, '.tools/test/debian');
 const condaPrefix = join(checkout, '.tools/test/conda');
-/** The systemd tests build a root file system and emulate a VM, which takes over 30 minutes on a slow machine. */
-const systemdTimeoutMs = 45 * 60_000;
+/** The limit for the systemd and Compose tests, which build a root file system or an image and start several large clusters. */
+const longBatchTimeoutMs = 45 * 60_000;
 const batchTimeoutMs = 20 * 60_000;
 /** Limits how many test files run concurrently, because each may start a cluster, which takes about 1 GiB. */
 const clustersMax = 4;
@@ -76,7 +76,7 @@ function batchTask(batch: Batch, suffix: string, options: Omit<RunOptions, 'time
   const [first = ''] = batch;
   const label = (batch.length === 1 ? first : `${first} and ${batch.length - 1} more`) + suffix;
   const files = new Map(batch.map((file) => [join(checkout, compiledPath(file)), file + suffix]));
-  const timeoutMs = first.includes('/systemd/') ? systemdTimeoutMs : batchTimeoutMs;
+  const timeoutMs = /\/(systemd\/|compose\.test\.ts$)/.test(first) ? longBatchTimeoutMs : batchTimeoutMs;
   const run = async () => {
     const { tests, ...rest } = await runFile([...files.keys()], { ...options, timeoutMs });
     return { ...rest, results: groupByFile(tests, files, label) };
