@@ -3,6 +3,8 @@ import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
 import { parseInteger } from '@flotilla/process';
 import { Command } from 'commander';
 import { clusterUsage } from './measuring/cluster-usage.js';
+import type { Figures } from './measuring/rounds.js';
+import { mebibyte } from './measuring/units.js';
 import { PodTimer } from './node/pod-timer.js';
 
 const podsPerRound = 40;
@@ -42,6 +44,23 @@ async function measure(rounds: number, restMinutes: number): Promise<void> {
   }
 }
 
+/** Measures the default cluster's memory 30 s after 600 pods were created and deleted. */
+export async function measureMemory(): Promise<Figures> {
+  const cluster = await TestCluster.start({ hosts: 'namespaces' });
+  try {
+    const timer = new PodTimer(await cluster.client());
+    await timer.start();
+    for (let pods = 0; pods < 600; pods += podsPerRound) await timer.run(podsPerRound);
+    timer.stop();
+    await sleep(minuteMs / 2);
+    const found = sizes(cluster.stateDir);
+    const components = [...found].map(([name, bytes]) => [`PSS of ${name}, MiB`, bytes / mebibyte]);
+    return { 'PSS, MiB': Number(total([...found.values()])), ...Object.fromEntries(components) };
+  } finally {
+    await cluster.wipe();
+  }
+}
+
 /** The proportional set size (PSS) of each component, in bytes. */
 function sizes(stateDir: string): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
@@ -53,5 +72,5 @@ function sizes(stateDir: string): ReadonlyMap<string, number> {
 }
 
 function total(bytes: readonly number[]): string {
-  return (bytes.reduce((sum, size) => sum + size, 0) / 1_048_576).toFixed(0);
+  return (bytes.reduce((sum, size) => sum + size, 0) / mebibyte).toFixed(0);
 }

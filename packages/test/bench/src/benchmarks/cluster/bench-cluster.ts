@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Deployment, kinds } from '@flotilla/api';
+import { type Deployment, kinds, type PodSpec } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { TestCluster } from '@flotilla/e2e/harness/cluster.js';
 import { Command } from 'commander';
@@ -107,15 +107,18 @@ async function deploy(cluster: HollowCluster, name: string, replicas: number): P
   });
 }
 
+export const hollowPodSpec: PodSpec = {
+  containers: [{ name: 'main', image: 'hollow', resources: { requests: { cpu: '10m', memory: '10Mi' } } }],
+  automountServiceAccountToken: false,
+};
+
 export function hollowDeployment(name: string, replicas: number): Deployment {
   const labels = { app: name };
-  const resources = { requests: { cpu: '10m', memory: '10Mi' } };
-  const spec = { containers: [{ name: 'main', image: 'hollow', resources }], automountServiceAccountToken: false };
   return {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
     metadata: { name, namespace: 'default' },
-    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec: hollowPodSpec } },
   };
 }
 

@@ -12,6 +12,8 @@ export interface HollowNodesSpec {
   readonly ca: { readonly certFile: string; readonly keyFile: string };
   /** The API server's own URL, bypassing the load balancer. */
   readonly server: string;
+  /** The number in the name of the first node; 0 by default. */
+  readonly first?: number;
   readonly count: number;
 }
 
@@ -35,7 +37,7 @@ const asked = once(process, 'SIGTERM');
 const nodes: Promise<void>[] = [];
 const joining = new Set<Promise<void>>();
 for (let i = 0; i < spec.count; i++) {
-  const name = `hollow-${i}`;
+  const name = `hollow-${(spec.first ?? 0) + i}`;
   const credentials = await clusterCa.issue(
     { commonName: `system:node:${name}`, organizations: ['system:nodes'], usages: ['client'], validDays: 1 },
     Date.now(),

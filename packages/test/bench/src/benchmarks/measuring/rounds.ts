@@ -42,7 +42,8 @@ function jsonRows(subjects: readonly string[], results: readonly (readonly Figur
  */
 export function table(subjects: readonly string[], results: readonly (readonly Figures[])[]): string {
   const header = ['Measure', ...subjects, ...(subjects.length === 2 ? ['Ratio'] : [])];
-  const rows = Object.keys(results[0]?.[0] ?? {}).map((name) => {
+  const names = new Set(results.flat().flatMap((figures) => Object.keys(figures)));
+  const rows = [...names].map((name) => {
     const columns = results.map((rounds) => rounds.map((figures) => figures[name] ?? Number.NaN));
     const [first = 0, second = 0] = columns.map(median);
     return [name, ...columns.map(cell), ...(subjects.length === 2 ? [(first / second).toFixed(2)] : [])];

@@ -1,21 +1,25 @@
 import { resolve } from 'node:path';
 import { checkout } from '@flotilla/e2e/harness/cluster.js';
 import { Command } from 'commander';
-import { namesOption, roundsOption } from '../../options.js';
+import { integersOption, namesOption, roundsOption } from '../../options.js';
 import type { Subject } from '../../servers/programs.js';
+import { measureMemory } from '../churn.js';
 import { type Figures, inTurns } from '../measuring/rounds.js';
 import { measureCheckPerf } from '../store/check-perf.js';
 import { measureDeployment, measureIdle } from './control-plane.js';
 import { measureFlood } from './flood.js';
+import { measureLargeCluster } from './large-cluster.js';
 import { measureRequests, measureScale } from './requests.js';
+import { measureStart } from './start.js';
 import { measureUp } from './up.js';
 
-const scenarios = ['up', 'requests', 'deployment', 'check-perf', 'idle', 'scale', 'flood'] as const;
+const scenarios = ['start', 'up', 'requests', 'deployment', 'check-perf', 'idle', 'scale', 'flood', 'memory', 'large'] as const;
 
 interface Flags {
   readonly only: readonly string[];
   readonly rounds: number;
   readonly baseline?: string;
+  readonly nodes: readonly number[];
   readonly stock: boolean;
 }
 
@@ -23,6 +27,7 @@ export const benchVersus: Command = new Command('versus')
   .description('Flotilla and stock Kubernetes in turns, on fresh processes, with the same clients')
   .addOption(namesOption('only', 'scenarios', scenarios))
   .addOption(roundsOption())
+  .addOption(integersOption('nodes', 'cluster sizes for "large"', [250, 500, 1_000]))
   .option('--baseline <directory>', 'a built checkout of another version, to compare "up" with')
   .option('--no-stock', 'measure only Flotilla')
   .addHelpText(
@@ -31,10 +36,11 @@ export const benchVersus: Command = new Command('versus')
   )
   .action(compare);
 
-async function compare({ only, rounds, baseline, stock }: Flags): Promise<void> {
+async function compare({ only, rounds, baseline, nodes, stock }: Flags): Promise<void> {
   const subjects: readonly Subject[] = stock ? ['flotilla', 'stock'] : ['flotilla'];
   const both = (measure: (subject: Subject) => Promise<Figures>) => () => inTurns(subjects, rounds, measure);
   const run: Record<(typeof scenarios)[number], () => Promise<void>> = {
+    start: both(measureStart),
     up: () =>
       inTurns(baseline === undefined ? ['flotilla'] : ['flotilla', 'baseline'], rounds, (name) =>
         measureUp(name === 'flotilla' ? checkout : resolve(baseline!)),
@@ -45,6 +51,8 @@ async function compare({ only, rounds, baseline, stock }: Flags): Promise<void> 
     idle: both(measureIdle),
     scale: () => inTurns(['flotilla'], rounds, measureScale),
     flood: () => inTurns(['flotilla'], rounds, measureFlood),
+    memory: () => inTurns(['flotilla'], rounds, measureMemory),
+    large: both((subject) => measureLargeCluster(subject, nodes)),
   };
   for (const name of scenarios.filter((one) => only.includes(one))) {
     console.log(`## ${name}`);

@@ -19,7 +19,8 @@ const pollMs = 100;
 const settleMs = 45_000;
 const idleMs = 20_000;
 
-interface ControlPlane {
+export interface ControlPlane {
+  readonly loops: ControlLoops;
   readonly server: ServerUnderTest;
   /** The PID of each control plane component, by name. */
   readonly pids: ReadonlyMap<string, number>;
@@ -73,7 +74,7 @@ export function measureIdle(subject: Subject): Promise<Figures> {
   });
 }
 
-function cpuMs(pids: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+export function cpuMs(pids: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
   return new Map([...pids].map(([name, pid]) => [name, processUsage(pid).cpuMs]));
 }
 
@@ -81,7 +82,10 @@ function cpuMs(pids: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
  * Runs `measure` against a control plane with one process per component, with leader election and without
  * client rate limits.
  */
-async function withControlPlane(subject: Subject, measure: (controlPlane: ControlPlane) => Promise<Figures>): Promise<Figures> {
+export async function withControlPlane(
+  subject: Subject,
+  measure: (controlPlane: ControlPlane) => Promise<Figures>,
+): Promise<Figures> {
   const programs =
     subject === 'stock'
       ? { controllerManager: requiredProgram('kube-controller-manager'), scheduler: requiredProgram('kube-scheduler') }
@@ -96,7 +100,7 @@ async function withControlPlane(subject: Subject, measure: (controlPlane: Contro
     await eventually('the controllers run', () => accounts.get('default', { namespace: 'default' }));
     const names = ['API server', 'store', 'controller manager', 'scheduler'];
     const pids = new Map([...server.pids, ...loops.pids].map((pid, index) => [names[index]!, pid]));
-    return await measure({ server, pids });
+    return await measure({ server, loops, pids });
   } finally {
     await loops.stop();
     await server.wipe();
