@@ -1,5 +1,5 @@
 import { type KubernetesObject, resourceTypes } from '@flotilla/api';
-import { AssertionError, backoffMs, sleep, sleepUnlessAborted } from '@flotilla/base';
+import { AssertionError, backoffMs, sleepUnlessAborted } from '@flotilla/base';
 import { type ApiClient, type Discovery, discover, type InformerFactory, type ServedResource } from '@flotilla/client';
 
 /**
