@@ -31,7 +31,7 @@ import { subresourceOf } from './subresources/subresources.js';
 
 export interface RegistryOptions {
   readonly store: KeyValueStore;
-  /** Set if the store encrypts at rest. */
+  /** Tracks the stored values that were not written with the current encryption key. Set only with encryption at rest. */
   readonly staleValues?: StaleValues | undefined;
   /** The key prefix, such as `/registry`. */
   readonly prefix: string;
@@ -41,7 +41,7 @@ export interface RegistryOptions {
   /** If absent, no admission metrics are recorded. */
   readonly admissionMetrics?: AdmissionMetrics | undefined;
   readonly services: {
-    /** A CIDR, such as `10.96.0.0/16`. */
+    /** The CIDR from which Services get their cluster IPs, such as `10.96.0.0/16`. */
     readonly clusterIpRange: string;
     readonly nodePorts: NodePortRange;
   };
@@ -117,7 +117,8 @@ function contextOf(options: RegistryOptions): RegistryContext {
   catalogue.onChange((gone) => {
     for (const definition of gone) {
       const successor = catalogue.ofResource({ group: definition.group, resource: definition.plural });
-      // Watches outlive the deletion of their CRD. They could not resume, and would miss its objects' DELETED events.
+      // While a CRD is deleted, keep its watch cache until the watches have received all DELETED events. A
+      // watch that was closed earlier could not resume, and would miss them.
       if (successor === undefined) caches.retire(definition);
       else if (successor.terminating !== true || definition.terminating === true) caches.drop(definition);
     }
@@ -152,7 +153,7 @@ function contextOf(options: RegistryOptions): RegistryContext {
     },
     catalogue: options.catalogue,
   };
-  // The queried resource determines the type.
+  // The cast is safe, because the cache of this resource holds only ServiceCIDRs.
   const serviceCidrs = async () => [...(await reads.cached(resourceTypes.serviceCidrs)).list(undefined)] as ServiceCIDR[];
   const hooks = new Map([['services/specs', serviceHook({ store, prefix, random, serviceCidrs, ...services })]]);
   const admission = new AdmissionChain(options.plugins, reads, clock, options.admissionMetrics);

@@ -12,7 +12,7 @@ import { runApiServer } from './run.js';
 export interface EmbeddedApiServerOptions {
   /** Command-line flags, except `--etcd-servers`. */
   readonly args: readonly string[];
-  /** The caller closes the store. */
+  /** The store that holds the API objects. The caller is responsible for closing it. */
   readonly store: KeyValueStore;
   /** Static tokens, in the format of `--token-auth-file`. */
   readonly tokens: string;
@@ -21,7 +21,10 @@ export interface EmbeddedApiServerOptions {
    * certificate.
    */
   readonly onWire?: ((wire: Wire) => void) | undefined;
-  /** With `onWire`: also serves HTTPS, as the flags configure it. */
+  /**
+   * If true, the server listens for HTTPS as its flags configure, in addition to the in-process transport
+   * passed to `onWire`.
+   */
   readonly alsoHttps?: boolean;
   /** Called once `/readyz` succeeds. */
   onReady(port: number): void;

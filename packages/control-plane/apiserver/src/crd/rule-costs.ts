@@ -44,7 +44,8 @@ interface Position {
   readonly path: string;
   readonly root: boolean;
   /**
-   * Maximum cardinality of the value in one object. Undefined if enclosing schemas set no bound.
+   * The maximum number of values that this schema node can have in one custom resource. Undefined if an
+   * enclosing list or map has no size limit.
    */
   readonly occurrences: number | undefined;
   readonly sizes: SchemaSizes;

@@ -15,7 +15,7 @@ export interface RuleNode {
 /** A rule that failed to compile. */
 export interface BrokenRule {
   readonly path: string;
-  /** The bad value to print in the error. */
+  /** The value that the field error for this uncompilable CEL rule shows as invalid. */
   readonly value: unknown;
   readonly detail: string;
 }

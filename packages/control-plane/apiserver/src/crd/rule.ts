@@ -20,7 +20,10 @@ export interface RuleProblem {
   readonly detail: string;
 }
 
-/** @param type the CEL type of `self` */
+/**
+ * Compiles one `x-kubernetes-validations` rule.
+ * @param type the CEL type of `self`
+ */
 export function compileRule(rule: Rule, type: CelType): CompiledRule | RuleProblem {
   const source = rule.rule;
   const old = rule.optionalOldSelf === true ? optionalOf(type) : type;

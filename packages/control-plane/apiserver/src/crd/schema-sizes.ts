@@ -2,7 +2,7 @@ import { additionalSchema, type StructuralSchema } from '@flotilla/api';
 import { type DeclaredSize, escapedName, type Path, upTo } from '@flotilla/cel';
 import { bodyBytesMax } from '../limits.js';
 
-/** JSON sizes in bytes of strings with a fixed format. */
+/** The JSON sizes in bytes of strings with the formats duration, date-time and date. */
 const durationBytes = { min: 3, max: 32 };
 const timeBytes = { min: 21, max: 32 };
 const dateBytes = 12;
@@ -98,7 +98,10 @@ export class SchemaSizes {
     return format === 'date' ? dateBytes : format === 'date-time' ? timeBytes.min : bracketBytes;
   }
 
-  /** Counts required properties without a default: quoted name, colon, value and comma for each. */
+  /**
+   * Returns the minimum JSON size of an object. Each required property without a default adds its quoted
+   * name, a colon, its value and a comma.
+   */
   #objectBytesMin(schema: StructuralSchema, root: boolean): number {
     const known = this.#bytesMin.get(schema);
     if (known !== undefined) return known;
@@ -116,7 +119,8 @@ function propertiesOf(schema: StructuralSchema, root: boolean): readonly (readon
   const given = schema.properties ?? {};
   const meta = given['metadata']?.properties;
   const implicit = [given['apiVersion'], given['kind'], meta?.['name'], meta?.['generateName']];
-  // As in Kubernetes, the bounds of these fields count only if the schema declares all of them.
+  // As in Kubernetes, use the schema's size limits for apiVersion, kind, metadata.name and
+  // metadata.generateName only if it declares all four.
   if (implicit.every((field) => field?.type === 'string')) return Object.entries(given);
   return Object.entries(root ? { ...given, apiVersion: nameSchema, kind: nameSchema, metadata: metadataSchema } : given);
 }

@@ -22,21 +22,21 @@ const size = (value: number, rule: object = { rule: 'self > 1' }) => ({
   'x-kubernetes-validations': [rule],
 });
 
-test('a default must pass the rules of its schema and of nested schemas', () => {
+test('a default value in a CRD must pass the CEL rules of its own schema and of nested schemas', () => {
   assert.deepEqual(errorsOf(crdWith({ size: size(2) })), []);
   assert.deepEqual(errorsOf(crdWith({ size: size(1) })), ['.properties[size].default: Invalid value: 1: failed rule: self > 1']);
   const sizes = { type: 'array', maxItems: 2, default: [2, 0], items: size(2) };
   assert.deepEqual(errorsOf(crdWith({ sizes })), ['.properties[sizes].default[1]: Invalid value: 0: failed rule: self > 1']);
 });
 
-test('a default must pass transition rules both unchanged and as a new value', () => {
+test('a default value must pass CEL transition rules both with oldSelf equal to self and without oldSelf', () => {
   const count = (rule: object) => errorsOf(crdWith({ size: size(1, rule) }))?.length;
   assert.equal(count({ rule: 'self == oldSelf' }), 0);
   assert.equal(count({ rule: 'self > oldSelf' }), 1);
   assert.equal(count({ rule: 'oldSelf.hasValue()', optionalOldSelf: true }), 1);
 });
 
-test('a stored CRD may keep a failing default, but not add one', () => {
+test('a CRD update may keep a default that fails a CEL rule, but may not add one', () => {
   const old = crdWith({ size: size(1) });
   assert.deepEqual(errorsOf(crdWith({ size: size(1), other: size(2) }), old), []);
   assert.equal(errorsOf(crdWith({ size: size(1), other: size(1) }), old)?.length, 1);
@@ -50,7 +50,7 @@ test('an established CRD may keep an invalid conversion caBundle', () => {
   assert.deepEqual(errorsOf(crd, crd), []);
 });
 
-test('an unchanged version keeps a rule above the cost limit when a version with the same schema changes', () => {
+test("a CRD update accepts a rule above the cost limit in an unchanged version, even if another version's schema changes", () => {
   const rules = [{ rule: 'self.all(x, self.all(y, x <= y))' }];
   const old = crdWith({
     sizes: { type: 'array', maxItems: 2_000, items: { type: 'integer' }, 'x-kubernetes-validations': rules },

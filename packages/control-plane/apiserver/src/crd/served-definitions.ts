@@ -22,13 +22,16 @@ export const servedDefinitions: readonly Definition[] = definitions.map((definit
     : definition,
 );
 
-/** CEL rules assume a valid schema, so they are compiled only if it has no other errors. */
+/**
+ * Extends CRD validation with checks of the CEL rules and the conversion caBundle. Rules are compiled only if
+ * their schema has no other errors, because compilation assumes a valid schema.
+ */
 function withRules(definition: Definition): Definition {
   return {
     ...definition,
     validate(draft, old) {
       const errors = definition.validate?.(draft, old) ?? [];
-      const { spec } = draft as Draft<CustomResourceDefinition>; // the resource determines the type
+      const { spec } = draft as Draft<CustomResourceDefinition>; // safe cast: this definition validates only CRDs
       const stored = old as CustomResourceDefinition | undefined;
       const before = schemasOf(stored?.spec.versions ?? []);
       const broken = schemasOf(spec?.versions ?? []).flatMap((placed) => {

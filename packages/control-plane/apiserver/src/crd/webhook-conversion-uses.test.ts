@@ -26,7 +26,7 @@ before(async () => {
 after(() => Promise.all([server.close(), hook.close()]));
 beforeEach(() => hook.reset(answer));
 
-/** The crew size is `crew` in v1 and `hands.count` in v1beta1. */
+/** Builds a CRD with webhook conversion whose replica count is `spec.crew` in v1 and `spec.hands.count` in v1beta1. */
 function crd(): Loose {
   const version = (name: string, storage: boolean, spec: Loose, replicas: string) => ({
     name,
@@ -89,7 +89,7 @@ async function stored(name: string): Promise<Loose> {
   return JSON.parse(Buffer.from(kvs[0]?.value ?? []).toString());
 }
 
-/** Runs `run` while the object exists. The lists wait for the watch cache to catch up. */
+/** Creates an object, calls `run`, and deletes the object. A list after each write waits for the watch cache to catch up. */
 async function having(url: string, body: Loose, run: () => Promise<void>): Promise<void> {
   const made = await server.call(url, { method: 'POST', body });
   assert.equal(made.code, 201, made.text);

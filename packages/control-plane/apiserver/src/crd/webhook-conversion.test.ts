@@ -27,7 +27,7 @@ before(async () => {
 after(() => Promise.all([server.close(), hook.close()]));
 beforeEach(() => hook.reset(convert));
 
-/** v1 has separate `host` and `port` fields; v1beta1 has `hostPort`. */
+/** Builds a CRD with webhook conversion. Its v1 has separate `host` and `port` fields, and its v1beta1 has `hostPort`. */
 function crd(): Loose {
   const version = (name: string, storage: boolean, spec: Loose) => ({
     name,
@@ -167,7 +167,7 @@ test('server-side apply detects conflicts with field managers of another version
   assert.equal(refused.json.message, 'Apply failed with 1 conflict: conflict with "one": .spec.port');
 });
 
-test('watchers share converted events, and a failed conversion ends the watch with an ERROR', async () => {
+test('converts each watch event once for all watchers, and ends the watch with an ERROR event if conversion fails', async () => {
   const { json } = await server.call(path('v1'));
   const from = `?watch=1&timeoutSeconds=2&resourceVersion=${json.metadata.resourceVersion}`;
   const watching = [1, 2].map(() => server.call(`${path('v1beta1')}${from}`));

@@ -27,7 +27,10 @@ export interface ConversionTools {
   readonly signal: AbortSignal;
 }
 
-/** Supported ConversionReview versions. Both have the same shape; the CRD's order decides. */
+/**
+ * The supported ConversionReview versions, which have the same fields. The order of the CRD's
+ * `conversionReviewVersions` decides which is sent.
+ */
 const knownReviews = ['v1', 'v1beta1'];
 
 /**
@@ -51,7 +54,7 @@ export function webhookConversion(
     const byOriginal = new Map(others.map((object, i) => [object, converted[i]]));
     return objects.map((object) => shape(to).fromStorage(byOriginal.get(object) ?? object));
   };
-  // The webhook sees the defaults of the version that an object is stored in.
+  // Applies the defaults of the version that an object is stored in, before the object is sent to the webhook.
   const defaulted = (object: KubernetesObject) => {
     const stored = crd.spec.versions.find(({ name }) => name !== version && object.apiVersion === `${group}/${name}`);
     return stored === undefined ? object : shape(stored.name).fromStorage(object);
@@ -157,7 +160,7 @@ function answersOf(kinds: Parameters<typeof convertedObjects>[0], uid: string, a
   }
 }
 
-/** Kubernetes words the error differently for a single object and for a list item. */
+/** Describes an invalid converted object in Kubernetes' wording, which differs between a single object and a list item. */
 function invalidText({ part }: ConvertedObjectError, index: number, ofList: boolean): string {
   if (part === 'metadata') return `invalid metadata${ofList ? ` in object at index ${index}` : ''}`;
   if (ofList) return `invalid converted object at index ${index}`;

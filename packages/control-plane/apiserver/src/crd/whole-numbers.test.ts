@@ -199,7 +199,7 @@ test('preserves 64-bit integers in admission webhook requests and patches', asyn
   try {
     hook.reset(({ request }) => patchOf({ op: 'add', path: '/spec/twice', value: request.object.spec.id * 2n }));
     await server.call(configurations, { method: 'POST', body: { metadata: { name: 'hooks' }, webhooks: [webhook] } });
-    await server.call(configurations); // a list waits for the cache that admission reads
+    await server.call(configurations); // a list waits until admission's watch cache has the webhook
     const { json, text } = await create('admitted', { id: -id });
     assert.equal(json.spec?.twice, -id * 2n, text);
   } finally {

@@ -56,6 +56,6 @@ function requestMatches({ resourceRules = [], nonResourceRules = [] }: Rule, inf
 
 function pathMatches(pattern: string, path: string): boolean {
   if (pattern === '*' || pattern === path) return true;
-  // Unlike in RBAC, a path also matches everything below it.
+  // Unlike in RBAC, a FlowSchema's `nonResourceURLs` entry also matches its subpaths without a trailing `/*`.
   return path.startsWith(`${pattern.replace(/\/\*?$/, '')}/`);
 }

@@ -10,7 +10,7 @@ export interface SeatBounds {
 export interface Shares {
   readonly nominalConcurrencyShares: number;
   readonly lendablePercent: number;
-  /** Undefined means no limit. */
+  /** The most seats that the priority level may borrow, as a percentage of its nominal seats. Undefined means no limit. */
   readonly borrowingLimitPercent: number | undefined;
 }
 
@@ -39,7 +39,8 @@ export function allocateSeats(total: number, levels: readonly (SeatBounds & { re
   let low = 0;
   let high = 1;
   while (sum(at(high)) < total && high < total) high *= 2;
-  // Bisect on the fraction. Forty steps leave an error below a millionth of a seat.
+  // Binary search for the largest fraction of the levels' demand that the server's seats can satisfy. Forty
+  // steps leave an error below a millionth of a seat.
   for (let i = 0; i < 40; i++) {
     const middle = (low + high) / 2;
     if (sum(at(middle)) <= total) low = middle;

@@ -8,7 +8,7 @@ import {
 } from '@flotilla/api';
 import { type StatusWriterContext, writeStatus } from '../requests/write-status.js';
 
-const definition = kinds.flowSchemas as unknown as Definition; // the cast widens the kind's type
+const definition = kinds.flowSchemas as unknown as Definition; // widens the FlowSchema definition to the generic type
 const fieldManager = 'api-priority-and-fairness-config-consumer-v1';
 
 /**
@@ -18,7 +18,7 @@ const fieldManager = 'api-priority-and-fairness-config-consumer-v1';
 export class DanglingConditions {
   readonly #context: StatusWriterContext;
   readonly #levels: ReadonlyMap<string, unknown>;
-  /** Pending writes, keyed by name, resourceVersion and message. */
+  /** The pending status updates, keyed by the FlowSchema's name, its resourceVersion and the condition's message. */
   readonly #writing = new Set<string>();
   #tail: Promise<void> = Promise.resolve();
 
@@ -64,6 +64,6 @@ export class DanglingConditions {
 function withCondition(schema: FlowSchema, condition: FlowSchemaCondition): KubernetesObject {
   const others = (schema.status?.conditions ?? []).filter(({ type }) => type !== condition.type);
   const status = { ...schema.status, conditions: [...others, condition] };
-  // A stored schema has its metadata.
+  // The cast is safe, because a stored FlowSchema always has complete metadata.
   return { ...schema, metadata: schema.metadata ?? {}, status } as KubernetesObject;
 }

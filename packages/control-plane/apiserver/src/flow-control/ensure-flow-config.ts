@@ -24,7 +24,7 @@ export const defaultPriorityLevels: readonly PriorityLevelConfiguration[] = [...
 export async function ensureFlowConfig(registry: Registry, signal: AbortSignal): Promise<void> {
   const wanted = (definition: unknown, objects: readonly KubernetesObject[]) =>
     objects.map((object) => ({
-      definition: definition as Definition, // the cast widens the kind's type
+      definition: definition as Definition, // widens the definition to the generic type
       object: { ...object, metadata: { ...object.metadata, name: object.metadata.name ?? '' } },
     }));
   await ensureObjects(
@@ -38,7 +38,7 @@ export async function ensureFlowConfig(registry: Registry, signal: AbortSignal):
     [kinds.flowSchemas, defaultFlowSchemas],
     [kinds.priorityLevelConfigurations, defaultPriorityLevels],
   ] as const) {
-    // The cast widens the kind's type.
+    // The cast only widens the definition to the generic type that the registry takes.
     await removeOutdated(registry, definition as unknown as Definition, shipped, signal);
   }
 }
@@ -74,13 +74,16 @@ async function removeOutdated(
     if (names.has(name) || autoupdates(annotations) !== true) continue;
     const options = { dryRun: false, preconditions: { uid, resourceVersion } };
     await registry.delete(definition, { user: apiServerUser, signal, name, options }).catch((error: unknown) => {
-      // Another API server deleted it first, or a user has just modified it.
+      // Ignore NotFound (another API server deleted the object first) and Conflict (a user has just modified it).
       if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
     });
   }
 }
 
-/** @returns undefined if the annotation is absent or not one of Go's spellings of a boolean */
+/**
+ * Parses the `apf.kubernetes.io/autoupdate-spec` annotation.
+ * @returns undefined if it is absent or not one of Go's spellings of a boolean
+ */
 function autoupdates(annotations: KubernetesObject['metadata']['annotations']): boolean | undefined {
   const value = annotations?.[autoupdateSpec] ?? '';
   if (/^(1|t|T|true|True|TRUE)$/.test(value)) return true;
@@ -94,8 +97,8 @@ function reconcile(existing: KubernetesObject, wanted: object): Reconciled {
   // Without the autoupdate annotation, as after `kubectl replace`, keep a spec that was ever
   // modified.
   if (!(autoupdates(annotations) ?? generation === 1)) return 'keep';
-  const { spec } = wanted as { readonly spec: object }; // a default schema or level
-  const now = existing as KubernetesObject & { readonly spec: object }; // both kinds have a spec
+  const { spec } = wanted as { readonly spec: object }; // safe cast: FlowSchemas and priority levels have a spec
+  const now = existing as KubernetesObject & { readonly spec: object }; // safe cast: it has the same kind as `wanted`
   // Compare only the fields that the default sets. The others have been filled in by defaulting.
   return equalJson({ ...now.spec, ...spec }, now.spec) ? 'keep' : { update: { ...now, spec } as KubernetesObject };
 }

@@ -50,7 +50,7 @@ for (const [who, method, path, expected] of classifyTable) {
   });
 }
 
-test('shuffle sharding deals a flow the same hand every time, and rarely that of another flow', () => {
+test('shuffle sharding always assigns a flow the same set of queues, and rarely the same set as another flow', () => {
   const hands = new Set<string>();
   for (let flow = 0; flow < 1_000; flow++) {
     const hand = dealHand(`flow-${flow}`, 64, 6);
@@ -80,7 +80,7 @@ test('queues are served fairly by seats × time, not by request count', () => {
   assert.equal(queues.dequeue(0), undefined);
 });
 
-test('an idle queue does not accumulate credit', () => {
+test('a queue that was idle gets no more than its fair share of dispatches once it has requests', () => {
   const queues = new QueueSet({ queues: 2, handSize: 1, queueLengthLimit: 1_000 });
   const waiter = { seats: 1, dispatch() {} };
   const run = () => {

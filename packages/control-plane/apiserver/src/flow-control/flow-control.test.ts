@@ -93,7 +93,7 @@ test('a noisy client gets 429 and starves neither kubelets nor other users of it
   const authorization = 'Bearer secret-of-bob';
   const running = [1, 2, 3].map(() => slowWrite({ authorization }));
   await metricIs('apiserver_flowcontrol_current_executing_requests', schemaLabel, 3);
-  // Fill the flow's hand: 2 queues of length 10.
+  // Fill both queues that shuffle sharding assigns to this user, with 10 requests each.
   const waiting = Array.from({ length: 20 }, () => slowWrite({ authorization }));
   await metricIs('apiserver_flowcontrol_current_inqueue_requests', schemaLabel, 20);
   const refused = await server.call(`${inDefault}/configmaps`, bob);

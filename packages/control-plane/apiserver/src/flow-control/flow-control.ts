@@ -37,7 +37,7 @@ export interface Flows {
 
 /** The seats of an admitted request. */
 interface Admitted extends Seat {
-  /** The name of its FlowSchema. */
+  /** The name of the FlowSchema that matched the request. */
   readonly schema: string;
   readonly seats: number;
 }
@@ -92,7 +92,7 @@ export class FlowControl {
     const before = new Map(this.#flows.map((flows) => [flows.schema.metadata.name, flows]));
     this.#flows = inPrecedence(byName([...mandatorySchemas, ...schemas]).values()).flatMap((schema) => {
       const level = this.#levels.get(schema.spec.priorityLevelConfiguration.name);
-      // A dangling schema is skipped, so its requests go to the next match.
+      // Skip a FlowSchema whose priority level does not exist, so that its requests go to the next matching FlowSchema.
       if (level === undefined) return [];
       const known = before.get(schema.metadata.name);
       if (known?.level !== level) return [{ schema, level, dispatched: 0, rejected: new Map(), inQueue: 0, executing: 0 }];
@@ -103,6 +103,7 @@ export class FlowControl {
   }
 
   /**
+   * Acquires seats for a request in its priority level, and queues it if none are free.
    * @param timeoutMsMax the server's request timeout
    * @throws StatusError TooManyRequests if the request cannot be queued or times out in its queue
    */
@@ -139,7 +140,7 @@ export class FlowControl {
       return counted(flows, seat, seats);
     } catch (error) {
       waiting.cancel();
-      // The request may have been dispatched just before the cancellation.
+      // Release the seats in case the request was dispatched just before its wait was canceled.
       void waiting.seat.then((seat) => seat.release());
       throw error;
     } finally {
@@ -220,12 +221,12 @@ export class FlowControl {
   }
 }
 
-/** Later objects replace earlier ones of the same name. */
+/** Indexes objects by name. If two have the same name, the later one wins. */
 function byName<T extends FlowSchema | PriorityLevelConfiguration>(objects: readonly T[]): ReadonlyMap<string, T> {
   return new Map(objects.map((object) => [object.metadata.name ?? '', object]));
 }
 
-/** Admits a request that arrives before the first configuration. */
+/** A placeholder seat for requests that arrive before flow control is configured. They are admitted without a limit. */
 const noSeat: Admitted = { schema: '', seats: 1, release() {} };
 
 /** Wraps a seat to update the counters and make `release` idempotent. */

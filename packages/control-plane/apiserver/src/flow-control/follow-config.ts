@@ -39,7 +39,7 @@ function followInto<T extends KubernetesObject>(
     set(object: KubernetesObject) {
       const name = object.metadata.name ?? '';
       const before = objects.get(name)?.metadata;
-      objects.set(name, object as T); // `definition` determines the type
+      objects.set(name, object as T); // safe cast: `definition` describes objects of type T
       changed(before?.uid !== object.metadata.uid || before?.generation !== object.metadata.generation);
     },
     delete(gone: GoneObject) {

@@ -14,10 +14,16 @@ interface Lane {
  * meanwhile, so a backlog reaches the fair queues of its priority level.
  */
 export class IterationBudget {
-  /** By FlowSchema. While it is not empty, `#startWaiting` is scheduled. */
+  /**
+   * For each FlowSchema, the seats started in this event loop iteration and the requests that wait for a
+   * later one. `#startWaiting` is scheduled whenever the map is not empty.
+   */
   readonly #lanes = new Map<string, Lane>();
 
-  /** @returns undefined if the request may start now, otherwise a promise of its turn */
+  /**
+   * Charges a request's seats to its FlowSchema's budget for this event loop iteration.
+   * @returns undefined if the request may start now, otherwise a promise that resolves when it may
+   */
   take(schema: string, seats: number): Promise<void> | undefined {
     if (this.#lanes.size === 0) setImmediate(() => this.#startWaiting());
     const lane = this.#lanes.get(schema) ?? { startedSeats: 0, waiting: [] };

@@ -31,7 +31,10 @@ export class PriorityLevel {
   #demand = 0;
   #demandMax = 0;
   #isQueuing = false;
-  /** Kept when the level stops queuing, for the requests that still wait. */
+  /**
+   * The priority level's queues. They are kept if a configuration change turns queuing off, because requests
+   * may still wait in them.
+   */
   #queues: QueueSet | undefined;
   readonly #clock: Clock;
 
@@ -113,8 +116,9 @@ export class PriorityLevel {
   }
 
   /**
-   * Returns the level's claim on seats, and starts a new measurement period. The nominal seats that
-   * it needed in this period are guaranteed, whatever other levels demand.
+   * Returns the priority level's smoothed seat demand and its bounds for the next allocation, and starts a
+   * new measurement period. The lower bound includes the nominal seats that it needed in this period, so
+   * other levels cannot borrow them.
    */
   takeDemand(): SeatBounds & { readonly demand: number } {
     const min = Math.max(this.bounds.min, Math.min(this.bounds.nominal, this.#demandMax));

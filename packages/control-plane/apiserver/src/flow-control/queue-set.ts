@@ -42,7 +42,10 @@ export class QueueSet {
     this.configure(limits);
   }
 
-  /** Queues beyond the new number get no more requests, but are still served. */
+  /**
+   * Applies new queue limits. If the number of queues shrinks, the surplus queues get no new requests but are
+   * still drained.
+   */
   configure(limits: QueueLimits): void {
     this.#limits = limits;
     while (this.#queues.length < limits.queues) this.#queues.push({ waiting: [], executing: 0, due: 0 });
@@ -56,7 +59,7 @@ export class QueueSet {
     return this.#waitingSeats;
   }
 
-  /** Returns the least loaded queue in the flow's hand. */
+  /** Returns the index of the least loaded queue among those that shuffle sharding assigns to the flow. */
   queueFor(flow: string): number {
     const [first = 0, ...others] = dealHand(flow, this.#limits.queues, this.#limits.handSize);
     return others.reduce((best, other) => (this.#load(other) < this.#load(best) ? other : best), first);
@@ -66,7 +69,8 @@ export class QueueSet {
   enqueue(index: number, waiter: Waiter): boolean {
     const queue = this.#queue(index);
     if (queue.waiting.length >= this.#limits.queueLengthLimit) return false;
-    // A queue without waiting requests does not accumulate credit.
+    // Advance an empty queue to the current virtual time, so that its idle time does not give it priority
+    // over the other queues.
     if (queue.waiting.length === 0) queue.due = Math.max(queue.due, this.#virtualTime);
     queue.waiting.push(waiter);
     this.#waiting += 1;

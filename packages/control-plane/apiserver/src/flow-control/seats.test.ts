@@ -64,7 +64,7 @@ test('a flooded level cannot borrow the nominal seats that another level needs',
   assert.ok(level('workload-low').limit >= 80);
 });
 
-test('a large list is charged only a small share of its level', async () => {
+test("a large list request occupies at most 15% of its priority level's nominal seats", async () => {
   const { enter, level } = start(245);
   await enter(users, '/api/v1/pods');
   assert.deepEqual([level().bounds.nominal, level().executing], [20, 3]);
@@ -78,7 +78,7 @@ test('a request is queued for at most a quarter of its timeout', async () => {
   await assert.rejects(async () => queued, /Too many requests/);
 });
 
-test('exempt and catch-all apply even after deletion, and catch-all takes unmatched requests', async () => {
+test('the exempt and catch-all FlowSchemas still apply after they are deleted, and unmatched requests go to catch-all', async () => {
   const { control, enter, level } = start(10);
   control.configure([], []);
   await enter('system:masters');
@@ -86,7 +86,7 @@ test('exempt and catch-all apply even after deletion, and catch-all takes unmatc
   assert.deepEqual([level('exempt').executing, level('catch-all').executing], [1, 1]);
 });
 
-test('a queue earns no credit while one of its requests executes', () => {
+test('a queue with only an executing request does not build up priority over other queues', () => {
   const queues = new QueueSet({ queues: 2, handSize: 1, queueLengthLimit: 50 });
   const add = (queue: number) => queues.enqueue(queue, { seats: 1, dispatch() {} });
   queues.started(0, 1);

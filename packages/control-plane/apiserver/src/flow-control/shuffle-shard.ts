@@ -12,7 +12,8 @@ export function dealHand(flow: string, queues: number, handSize: number): readon
     const left = BigInt(queues - dealt);
     let card = Number(hash % left);
     hash /= left;
-    // `card` indexes the remaining queues, so skip those already dealt, in ascending order.
+    // `card` is an index among the queues not chosen yet. Convert it to a queue index by skipping the chosen
+    // ones in ascending order.
     for (const taken of [...hand].sort((a, b) => a - b)) if (card >= taken) card += 1;
     hand.push(card);
   }

@@ -65,7 +65,10 @@ function decodeBytes(exchange: Exchange, type: string, bytes: Buffer, wanted: st
   return { value: object, problems, fields };
 }
 
-/** The Go type that Kubernetes decodes first, as it appears in error messages. */
+/**
+ * Part of Kubernetes' JSON error message. It names the Go struct into which kube-apiserver decodes a body's
+ * apiVersion and kind.
+ */
 const intoType =
   'into Go value of type struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
@@ -97,13 +100,16 @@ function problemsOfJsonPatch(patch: unknown, problems: readonly string[]): reado
 
 const openingBrace = 0x7b;
 
-/** Most clients send JSON as their apply YAML, and parsing it as JSON is many times faster. */
+/**
+ * Parses the YAML body of a server-side apply. Tries JSON first, because most clients send JSON and that
+ * parser is many times faster.
+ */
 function parseConfig(bytes: Buffer, wanted: string): Body {
   if (bytes[0] !== openingBrace) return parse(bytes, yamlType, wanted);
   try {
     return parse(bytes, jsonType, wanted);
   } catch {
-    return parse(bytes, yamlType, wanted); // a YAML flow mapping that is not valid JSON
+    return parse(bytes, yamlType, wanted); // the body may be a YAML flow mapping, which also starts with `{`
   }
 }
 
@@ -111,7 +117,8 @@ function mediaTypeOf(exchange: Exchange): string {
   const header = exchange.header('content-type');
   if (header === undefined) return '';
   const end = header.indexOf(';');
-  // A Content-Type with parameters but no media type is unsupported, not missing.
+  // If the Content-Type has parameters but no media type, return the whole header, so that it is rejected as
+  // unsupported instead of treated as missing.
   return (end < 0 ? header : header.slice(0, end)).trim().toLowerCase() || header;
 }
 
@@ -133,7 +140,7 @@ function parseProtobuf(bytes: Buffer, wanted: string, model: string): Body {
   try {
     const envelope = openEnvelope(bytes);
     const { apiVersion, kind } = envelope;
-    // The caller rejects another kind, with the same error as for JSON.
+    // Do not decode an object of the wrong kind. The caller rejects it with the same error as for JSON.
     if (kind !== '' && kind !== wanted) return { value: { apiVersion, kind }, problems: [] };
     const value = decodeProtobuf(envelope, model);
     checkObjects(countObjects(value));
@@ -154,13 +161,16 @@ function readJson(text: string, bytes: Buffer, wanted: string): Body {
   } catch (error) {
     throw unrecognized(bytes, wanted, notParsed(errorMessage(error)));
   }
-  // Counting fields is cheap and locating duplicates is not, so do that only if the counts differ.
+  // Searching for duplicate fields is slow, so skip it if the parsed value has as many fields as the JSON text.
   if (countMembers(value) === members) return { value, problems: [] };
   const fields = fieldsOf(text);
   return { value, problems: duplicateFields(fields).map((path) => `duplicate field ${JSON.stringify(path)}`), fields };
 }
 
-/** @throws StatusError RequestEntityTooLarge */
+/**
+ * Enforces the limit on the number of nested objects in a request body.
+ * @throws StatusError RequestEntityTooLarge
+ */
 function checkObjects(count: number): void {
   if (count > bodyObjectsMax) throw statusErrors.requestEntityTooLarge(`limit is ${bodyObjectsMax} nested objects`);
 }

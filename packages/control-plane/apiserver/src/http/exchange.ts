@@ -51,25 +51,28 @@ export class Exchange {
    * detaches the socket from `response`.
    */
   readonly upgrade: Upgrade | undefined;
-  /** Set by authentication, and again by impersonation. */
+  /** The user that the request acts as. Authentication sets it, and impersonation replaces it. */
   user: UserInfo = anonymousUser;
-  /** Set by authentication, which precedes `audit`: audit annotations about the credential. */
+  /**
+   * Audit annotations about the request's credential. They are kept here because authentication runs before
+   * the audit record exists.
+   */
   credentialAnnotations: Readonly<Record<string, string>> | undefined;
   /** Set after authentication if the request is audited. */
   audit: RequestRecord | undefined;
   /** Set after authentication if the request is traced. */
   trace: ExchangeTrace | undefined;
-  /** Set by the pipeline. Called when a long-running response has started. */
+  /** Called when the headers of a long-running response, such as a watch, have been sent. The request pipeline sets it. */
   onStarted: (() => void) | undefined;
-  /** Set by routing if the requested resource is served. */
+  /** True once routing has found that the API server serves the requested resource. */
   known = false;
   /** Size of the response body before compression. Not counted for proxied responses. */
   sentBytes = 0;
   /** Time spent in the flow control queue and in webhooks. */
   externalWaitMs = 0;
-  /** Sent as Warning headers. */
+  /** Messages for the client, sent as Warning headers of the response. */
   readonly warnings = new Set<string>();
-  /** Run when the request is complete. */
+  /** Callbacks that run when the request is complete. */
   readonly cleanups: (() => void)[] = [];
   #abort: AbortController | undefined;
 
@@ -106,7 +109,10 @@ export class Exchange {
     return this.#abort.signal;
   }
 
-  /** @throws ClientGoneError. Unlike `signal`, this allocates nothing. */
+  /**
+   * Checks whether the client has disconnected, without allocating an AbortController as `signal` does.
+   * @throws ClientGoneError
+   */
   throwIfClientGone(): void {
     if (this.#isClientGone()) throw clientGone();
   }

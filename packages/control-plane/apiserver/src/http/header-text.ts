@@ -1,4 +1,5 @@
-// Node.js treats header values as Latin-1, and Go treats their bytes as UTF-8.
+// These functions convert between Node.js, which treats header values as Latin-1, and Go programs, which
+// treat the same bytes as UTF-8.
 
 /** Decodes a received header value, such as a user name. */
 export function fromHeader(value: string): string {

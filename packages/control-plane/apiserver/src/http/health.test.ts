@@ -5,7 +5,7 @@ import type { KeyValueStore } from '@flotilla/store-client';
 import { storeHealthTtlMs } from '../limits.js';
 import { storeCheck } from './health.js';
 
-test('the store check caches its result across probes and fails at its timeout', async () => {
+test('the store health check reuses its result across probes, and fails if the store does not respond in time', async () => {
   const clock = new ManualClock();
   let asked = 0;
   let answers = true;

@@ -17,7 +17,7 @@ export function storeCheck(store: KeyValueStore, clock: Clock, timeoutMs: number
   return () => {
     if (last === undefined || clock.monotonicMs() - last.atMs > storeHealthTtlMs) {
       const result = ask();
-      result.catch(() => {}); // reported by the probe that awaits it
+      result.catch(() => {}); // avoids an unhandled rejection; the health probe that awaits `result` reports the error
       last = { result, atMs: clock.monotonicMs() };
     }
     return last.result;

@@ -16,7 +16,7 @@ import { headerBytesMax, headerFieldsMax, lingerMs, resetWaitMs, sessionMemoryMe
 import type { Request, Response } from './message.js';
 
 export interface Http2Options {
-  /** `--http2-max-streams-per-connection` */
+  /** The limit on concurrent streams per connection, from `--http2-max-streams-per-connection`. */
   readonly maxStreams: number;
   /** `--goaway-chance`: the probability of a GOAWAY per request, to rebalance clients. */
   readonly goawayChance: number;
@@ -36,7 +36,10 @@ export interface Http2Server {
   destroy(): void;
 }
 
-/** The real sockets: `session.socket` is a proxy that is unusable once the connection closes. */
+/**
+ * The TLS socket of each HTTP/2 session. `session.socket` is not used, because it is a Proxy that stops
+ * working once the connection closes.
+ */
 const sockets = new WeakMap<Http2Session, TLSSocket>();
 
 export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallMs, random, answer }: Http2Options): Http2Server {
@@ -79,7 +82,7 @@ export function createHttp2Server({ maxStreams, goawayChance, idleMs, bodyStallM
       });
     }
     if (goawayChance > 0 && random.next() < goawayChance) stream.session?.close();
-    answer(request, response as unknown as Response); // a Writable at runtime, despite its declared type
+    answer(request, response as unknown as Response); // safe cast: the response is a Writable at runtime
   });
   return {
     take(socket) {
@@ -107,7 +110,7 @@ function discardBody(request: MultiplexedRequest): void {
     stream.once('close', () => clearTimeout(timer));
     request.resume();
   }
-  stream.resume(); // Node.js resets a stream that was never read
+  stream.resume(); // read the stream, or Node.js would reset it as unread
 }
 
 /** Sends GOAWAY on the request's connection. Open streams finish; new requests must reconnect. */

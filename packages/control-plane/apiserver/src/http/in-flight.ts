@@ -5,7 +5,10 @@ import type { RequestInfo } from './request-info.js';
 const mutatingVerbs: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete', 'deletecollection', 'post', 'put']);
 const streamingSubresources: ReadonlySet<string> = new Set(['log', 'exec', 'attach', 'portforward', 'proxy']);
 
-/** Watches and streams last as long as the client likes: they are not counted as in flight. */
+/**
+ * Whether the request is a watch or a stream. These can last indefinitely, so they do not count toward the
+ * in-flight limits.
+ */
 export function isLongRunning(info: RequestInfo): boolean {
   return info.verb === 'watch' || info.verb === 'proxy' || streamingSubresources.has(info.subresource);
 }

@@ -59,7 +59,7 @@ interface Level {
   readonly isObject: boolean;
   readonly keys: Set<string>;
   readonly path: string;
-  /** The current key in an object; `index` is the current position in a list. */
+  /** The key of the field being scanned, if this nesting level is a JSON object. Arrays use `index` instead. */
   key: string;
   index: number;
 }
@@ -92,7 +92,8 @@ export function fieldsOf(text: string): readonly BodyField[] {
     switch (text.charCodeAt(i)) {
       case quote: {
         const end = endOfString(text, i);
-        if (level?.isObject === true && isKey(text, end)) enterMember(level, JSON.parse(text.slice(i, end + 1)) as string, found); // a JSON string
+        // safe cast: the slice is quoted
+        if (level?.isObject === true && isKey(text, end)) enterMember(level, JSON.parse(text.slice(i, end + 1)) as string, found);
         i = end;
         break;
       }

@@ -4,7 +4,10 @@ import type { Exchange } from './exchange.js';
 import { booleanParameter, numberParameter } from './query-parameters.js';
 import { type RequestInfo, selectedName } from './request-info.js';
 
-/** ListOptions from the query. They can only narrow the target that was authorized. */
+/**
+ * Parses the ListOptions in the query string. If the request was authorized for one object name, the field
+ * selector is restricted to that name.
+ */
 export function listParameters(exchange: Exchange): Omit<ListRequest, 'user' | 'signal' | 'namespace'> {
   const { query, info } = exchange;
   const limit = Math.max(0, Number(numberParameter(query, 'limit') ?? 0)); // a negative limit means no limit, as in Kubernetes
@@ -20,7 +23,10 @@ export function listParameters(exchange: Exchange): Omit<ListRequest, 'user' | '
   };
 }
 
-/** @throws StatusError BadRequest if the selector does not require the name that was authorized */
+/**
+ * Returns the field selector, restricted to the object name that the request was authorized for, if any.
+ * @throws StatusError BadRequest if a non-empty selector does not require that name
+ */
 function selectorWithin({ name }: RequestInfo, selector: string): string {
   if (name === '') return selector;
   if (/^,*$/.test(selector)) return fieldSelectorText([{ field: 'metadata.name', operator: '=', value: name }]);
