@@ -8,7 +8,10 @@ import { labelsOf, type RequestLabels, requestLabelNames } from './request-label
 export interface RequestMetrics {
   /** Counts a long-running request (watch or stream) for a served resource. */
   started(info: RequestInfo): void;
-  /** @param known whether the resource is served */
+  /**
+   * Records the metrics of a completed request.
+   * @param known whether the API server serves the requested resource
+   */
   finished(info: RequestInfo, known: boolean, answer: Answer): void;
   /** Returns a callback that records each batch of events sent on a watch. */
   watching(info: RequestInfo): (events: readonly { readonly chunk: Uint8Array }[]) => void;
@@ -47,13 +50,16 @@ class Series {
   readonly labels: RequestLabels;
   readonly codes = new Map<number, number>();
   readonly seconds = new Buckets(secondsBuckets);
-  /** Excludes time spent in the flow control queue and in webhooks. */
+  /**
+   * The request latency histogram for the SLI metric, which excludes time spent in the flow control queue and
+   * in webhooks.
+   */
   readonly sliSeconds = new Buckets(sliSecondsBuckets);
   /** Dry runs, kept separately for the metrics that have a `dry_run` label. */
   readonly dryRun = { codes: new Map<number, number>(), seconds: new Buckets(secondsBuckets) };
   readonly responseBytes = new Buckets(responseBytesBuckets);
   readonly eventBytes = new Buckets(eventBytesBuckets);
-  /** Open long-running requests; undefined until the first one. */
+  /** The number of open long-running requests with these labels. Undefined if there has never been one. */
   running: number | undefined;
 
   constructor(labels: RequestLabels) {
@@ -220,7 +226,7 @@ function* durations(series: ReadonlyMap<string, Series>) {
   }
 }
 
-/** Merges the namespaced and cluster-wide watches of each resource. */
+/** Yields one histogram of watch event sizes per resource, summing its namespaced and cluster-wide watches. */
 function* watchEvents(series: ReadonlyMap<string, Series>) {
   const merged = new Map<string, readonly [{ group: string; version: string; resource: string }, Buckets]>();
   for (const [{ group, version, resource }, { counts, sum, count }] of counted(series, 'eventBytes')) {

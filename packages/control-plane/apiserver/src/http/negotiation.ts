@@ -40,8 +40,9 @@ const custom: Offer = { protobuf: false, tables: true, chosen: new Map() };
 const tableless: Offer = { protobuf: true, tables: false, chosen: new Map() };
 
 /**
- * Chooses the first accepted type that a built-in kind has.
- * `application/json;as=Table;v=v1;g=meta.k8s.io,application/json` → JSON, as a table.
+ * Chooses the response format for a built-in kind: the most preferred media type in the Accept header that is
+ * supported. For example, `application/json;as=Table;v=v1;g=meta.k8s.io,application/json` selects a Table in
+ * JSON.
  * @throws StatusError NotAcceptable
  */
 export function negotiate(accept: string | undefined): Rendering {

@@ -1,12 +1,18 @@
 import { statusErrors, wholeNumber } from '@flotilla/api';
 
-/** `?watch`, `?watch=1` and `?watch=yes` are all true; undefined: not given. */
+/**
+ * Parses a boolean query parameter: `?watch`, `?watch=1` and `?watch=yes` are all true. Returns undefined if
+ * it is absent.
+ */
 export function booleanParameter(query: URLSearchParams, name: string): boolean | undefined {
   const value = query.get(name);
   return value === null ? undefined : value !== '0' && value.toLowerCase() !== 'false';
 }
 
-/** @throws StatusError BadRequest, worded like Go's error, if the value is not a 64-bit integer */
+/**
+ * Parses an integer query parameter.
+ * @throws StatusError BadRequest, worded like Go's error, if the value is not a 64-bit integer
+ */
 export function numberParameter(query: URLSearchParams, name: string): number | bigint | undefined {
   const text = query.get(name);
   if (text === null) return undefined;

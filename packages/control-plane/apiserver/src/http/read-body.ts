@@ -15,7 +15,7 @@ export async function readBody(exchange: Exchange): Promise<Buffer> {
   if (encoding !== undefined && encoding !== 'identity') {
     throw statusErrors.badRequest(`request content encoding ${JSON.stringify(encoding)} is not supported`);
   }
-  exchange.throwIfClientGone(); // a request that has already closed emits none of the events below
+  exchange.throwIfClientGone(); // check first, because an already closed request emits no more stream events
   signal.throwIfAborted();
   const chunks: Buffer[] = [];
   let length = 0;

@@ -30,27 +30,33 @@ export interface RequestInfo {
   readonly isResourceRequest: boolean;
   /** The percent-decoded path, without the query. */
   readonly path: string;
-  /** Such as `list` or `deletecollection`; for non-resource requests, the method in lower case. */
+  /** The API verb, such as `list` or `deletecollection`. For a non-resource request, the HTTP method in lower case. */
   readonly verb: string;
   /** `api` (the core group) or `apis`. */
   readonly apiPrefix: string;
   /** Empty for the core group. */
   readonly apiGroup: string;
   readonly apiVersion: string;
-  /** Empty for cluster scope and all namespaces. A Namespace counts as being in itself. */
+  /**
+   * The request's namespace, or empty for cluster-scoped and all-namespaces requests. For a Namespace object,
+   * it is the object's own name.
+   */
   readonly namespace: string;
-  /** Plural, lower case: `pods`. */
+  /** The resource's plural name in lower case, such as `pods`. */
   readonly resource: string;
   readonly subresource: string;
-  /** Empty for a collection. A list or watch with a name returns no other object. */
+  /** The object's name, or empty for a whole collection. If it is set for a list or watch, only that object is returned. */
   readonly name: string;
-  /** The query parameter, where it narrows a list, watch or deletecollection; empty otherwise. */
+  /** The `fieldSelector` query parameter of a list, watch or deletecollection request. Empty for other verbs. */
   readonly fieldSelector: string;
   /** What follows the subresource: `metrics/cadvisor` in `nodes/n/proxy/metrics/cadvisor`. */
   readonly subpath: string;
-  /** Undefined for an illegal path. As in Kubernetes, it is authorized first and then gets 404. */
+  /**
+   * The form of the URL path, such as a collection or a subresource. Undefined for an invalid path, which is
+   * authorized first and then gets 404, as in Kubernetes.
+   */
   readonly shape: PathShape | undefined;
-  /** Whether the resource follows `namespaces/NAMESPACE/`, as only a namespaced one may. */
+  /** True if the path has `namespaces/NAMESPACE/` before the resource, which is valid only for namespaced resources. */
   readonly isBelowNamespace: boolean;
 }
 
@@ -77,7 +83,10 @@ export const noResource = {
 /** `/api/v1/namespaces/x/status` is a subresource of x, not a resource called `status` in x. */
 const namespaceSubresources: ReadonlySet<string> = new Set(['status', 'finalize']);
 
-/** By the path's prefix, then by the number of segments after the resource. */
+/**
+ * The valid forms of a resource path, keyed by its verb prefix (`watch`, `proxy` or none) and indexed by the
+ * number of segments after the resource.
+ */
 const shapes: ReadonlyMap<string, readonly (PathShape | undefined)[]> = new Map([
   ['', ['collection', 'object', 'subresource', 'subpath']],
   ['watch', ['watch-collection', 'watch-object']],
@@ -86,9 +95,10 @@ const shapes: ReadonlyMap<string, readonly (PathShape | undefined)[]> = new Map(
 ]);
 
 /**
+ * Determines a request's verb and target from its method and URL.
  * @param method HTTP method, upper case
  * @param path percent-decoded path, without query
- * @param query for `watch=true` and the field selector
+ * @param query supplies the `watch` and `fieldSelector` parameters
  */
 export function parseRequestInfo(method: string, path: string, query: URLSearchParams): RequestInfo {
   const segments = path.split('/');

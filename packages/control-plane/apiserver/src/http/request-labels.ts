@@ -35,7 +35,8 @@ const verbs: Readonly<Record<string, string>> = {
 };
 
 /**
- * Label values come only from what the server serves, so clients cannot inflate the cardinality.
+ * Returns a request's metric labels. Their values come only from what the server serves, so clients cannot
+ * inflate the cardinality.
  * @param known whether the resource is served
  * @param applies whether the request is a server-side apply
  */

@@ -44,7 +44,7 @@ export async function respondObject(exchange: Exchange, definition: Definition, 
   return respondValue(exchange, answer.code, { ...value, apiVersion: `meta.k8s.io/${rendering.metaVersion}` }, rendering);
 }
 
-/** Empty for an object that was not stored and so has no resourceVersion. */
+/** Returns list metadata with the object's resourceVersion, or empty metadata if the object was never stored. */
 function versionOf({ metadata: { resourceVersion } }: KubernetesObject): ListMeta {
   return resourceVersion === undefined ? {} : { resourceVersion };
 }
@@ -105,7 +105,10 @@ function table(
   return { ...tableOf(definition, objects, Date.now(), options), apiVersion: `meta.k8s.io/${rendering.metaVersion}` };
 }
 
-/** @throws StatusError BadRequest for an invalid `includeObject` query parameter */
+/**
+ * Parses the `includeObject` query parameter, which selects how much of each object a Table row includes.
+ * @throws StatusError BadRequest for an invalid value
+ */
 export function includeObjectOf(exchange: Exchange): 'None' | 'Metadata' | 'Object' {
   const value = exchange.query.get('includeObject') ?? '';
   if (value === '' || value === 'Metadata') return 'Metadata';
@@ -152,7 +155,7 @@ function errorRendering(exchange: Exchange): Rendering {
   try {
     return negotiate(exchange.header('accept'));
   } catch {
-    return plainJson; // negotiation itself may be the failure
+    return plainJson; // fall back to JSON, because the error to send may be about the Accept header itself
   }
 }
 
@@ -162,7 +165,7 @@ export function sendStatus(response: Response, failure: StatusError, { headOnly 
     rendering.format === 'json' ? Buffer.from(`${JSON.stringify(failure.status)}\n`) : encode(failure.status, rendering);
   const { retryAfterSeconds = 0 } = failure.details ?? {};
   if (retryAfterSeconds > 0) response.setHeader('retry-after', String(retryAfterSeconds));
-  // In HTTP/1.1 the unread rest of the body would be parsed as the next request.
+  // Close an HTTP/1.1 connection whose request body is incomplete, because the unread rest would be parsed as the next request.
   const refusedHalfway = !response.req.complete && response.req.httpVersionMajor < 2;
   if (refusedHalfway) response.setHeader('connection', 'close');
   response.setHeader('content-type', rendering.contentType);
@@ -235,7 +238,7 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
   const first = pieces.next();
   const second = first.done === true ? first : pieces.next();
   if (first.done === true || second.done === true) return sendBytes(exchange, code, contentType, first.value ?? new Uint8Array());
-  // The audit log needs the whole response body.
+  // Buffer the response instead of streaming it if the audit log needs the whole body.
   if (exchange.audit?.wantsResponse === true)
     return sendBytes(exchange, code, contentType, Buffer.concat([...inOrder([first.value, second.value], pieces)]));
   const { response } = exchange;
@@ -246,7 +249,7 @@ async function sendPieces(exchange: Exchange, code: number, contentType: string,
     response.writeHead(code).end();
     return;
   }
-  exchange.throwIfClientGone(); // a closed response would never drain
+  exchange.throwIfClientGone(); // check first, because a closed response would never emit `drain`
   const all = measured(exchange, inOrder([first.value, second.value], pieces));
   if (acceptsGzip(exchange)) {
     response.setHeader('content-encoding', 'gzip');

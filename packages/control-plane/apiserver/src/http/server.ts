@@ -35,7 +35,7 @@ import { clientTrustAnchors } from './trust-anchors.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Set by the first `onRequest` hook. */
+    /** The API server's state for this request, set by the first `onRequest` hook. */
     exchange: Exchange;
   }
 }
@@ -44,13 +44,13 @@ export interface HttpServerOptions {
   readonly address: string;
   /** 0 selects a free port. */
   readonly port: number;
-  /** `ca`: the CA of client certificates. */
+  /** The serving certificate and key, and the CA that verifies client certificates. */
   readonly tls: ReloadingTls;
   /** Additional CAs, such as the front proxy's. Authentication checks which CA issued a certificate. */
   readonly moreAuthorities: readonly Pick<ReloadingFile, 'current' | 'onChange'>[];
   readonly tlsPolicy: TlsPolicy;
   readonly http2: Pick<Http2Options, 'maxStreams' | 'goawayChance'>;
-  /** `--request-timeout` */
+  /** The deadline for requests that are not long-running, from `--request-timeout`. */
   readonly requestTimeoutMs: number;
   readonly clock: Clock;
   readonly random: Random;
@@ -81,7 +81,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
       ...secureContext(options),
       ALPNProtocols: ['h2', 'http/1.1'],
       requestCert: true,
-      // An unknown client gets a 401 Status instead of a failed handshake.
+      // Complete the handshake even without a trusted client certificate, so that authentication can respond with a 401 Status.
       rejectUnauthorized: false,
       maxHeaderSize: headerBytesMax,
       headersTimeout: headersTimeoutMs,
@@ -94,9 +94,10 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   });
   configureApp(app, options);
   const answer = (request: Request, response: Response) => {
-    // HTTP/2 allows any token as a method, and fastify runs no hooks for one that Node.js does not know.
+    // Reject methods that Node.js does not know here, because fastify would run no hooks for them. HTTP/2
+    // allows any token as a method.
     if (!METHODS.includes(request.method ?? '')) sendStatus(response, statusErrors.methodNotAllowed());
-    else app.routing(request as IncomingMessage, response as ServerResponse); // Node.js's HTTP/2 compatibility API
+    else app.routing(request as IncomingMessage, response as ServerResponse); // safe casts: the HTTP/2 API is compatible
   };
   const http2 = createHttp2Server({ ...options.http2, idleMs: idleSessionMs, bodyStallMs, random: options.random, answer });
   return listen(app, options, http2);
@@ -105,10 +106,10 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
 /** The options of fastify that do not concern sockets. */
 export const commonAppOptions = {
   frameworkErrors: (_error, request, reply) => sendStatus(reply.hijack().raw, invalidUrl(request.url)),
-  // A stopping server fails /readyz and finishes what it still receives.
+  // Keep serving requests during shutdown. The failing /readyz check signals that the server is stopping.
   return503OnClosing: false,
   pluginTimeout: 0, // the default of 10 s would fail a start on an overloaded machine
-  // The Exchange parses the query as Go does.
+  // Disable fastify's query parser, because `Exchange` parses the query string itself, as Go does.
   routerOptions: { ignoreTrailingSlash: true, maxParamLength: headerBytesMax, querystringParser: () => ({}) },
 } satisfies FastifyServerOptions;
 
@@ -154,7 +155,7 @@ async function listen(app: FastifyInstance, options: HttpServerOptions, http2: H
   } catch (error) {
     throw listenError(error, options.address, options.port);
   }
-  const bound = server.address() as AddressInfo; // always AddressInfo for a TCP server
+  const bound = server.address() as AddressInfo; // safe cast: a TCP server's address is an AddressInfo
   return {
     address: bound.address,
     port: bound.port,
@@ -200,7 +201,8 @@ function createExchange(request: Request, response: Response, clock: Clock): Exc
   response.setHeader('audit-id', auditId);
   const { url = '' } = request;
   if (url.length > urlBytesMax) return new StatusError(414, '', `Request-URI Too Long: limit is ${urlBytesMax} bytes`);
-  // The router would ignore the scheme and host, or a fragment, and so see another path than authorization does.
+  // Reject absolute URLs and fragments. The router would strip the scheme, host or fragment, and so route a
+  // different path than the one that was authorized.
   if (!/^\/[^#?]*(\?|$)/.test(url)) return statusErrors.badRequest(`the request target ${JSON.stringify(url)} is not a path`);
   try {
     return new Exchange(request, response, auditId, clock, upgrades.get(request));
@@ -214,7 +216,7 @@ function invalidUrl(url: string): StatusError {
   return statusErrors.badRequest(`invalid URL escape in ${JSON.stringify(url)}`);
 }
 
-/** A client may set the audit ID, to find its request in the audit log. */
+/** Returns the client's Audit-ID header, which lets it find its request in the audit log, or else a random UUID. */
 function auditIdOf({ headers }: Request): string {
   const given = headers['audit-id'];
   return typeof given === 'string' && given !== '' ? given.slice(0, auditIdCharactersMax) : randomUUID();

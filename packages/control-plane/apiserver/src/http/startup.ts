@@ -18,7 +18,7 @@ export class Startup {
     this.#waiting = [];
   }
 
-  /** Resolves once ready, and in any case after `timeoutMs`. */
+  /** Resolves when the API server is ready or after `timeoutMs`, whichever comes first. */
   wait(clock: Clock, timeoutMs: number): Promise<void> {
     if (this.#ready) return Promise.resolve();
     return new Promise((resolve) => {

@@ -15,7 +15,10 @@ export interface BackendTls {
   readonly cert?: Buffer;
   readonly key?: Buffer;
   readonly ca?: Buffer;
-  /** Replaces the verification of Node.js. No request is sent on a connection for which it returns an error. */
+  /**
+   * Verifies the server's certificate in place of Node.js's own checks. If it returns an error, no request is
+   * sent on the connection.
+   */
   readonly verify?: (socket: TLSSocket, host: string) => Error | undefined;
 }
 
@@ -39,13 +42,14 @@ export class BackendClient {
 
   async request(url: string, { method, headers, body, signal }: BackendRequest): Promise<Dispatcher.ResponseData> {
     this.#agent ??= this.#newAgent();
-    // Not URL.origin: it drops the ports 80 and 443, and the path would begin with them.
+    // The path is sliced off by the origin's length, so do not use URL.origin: it omits `:80` and `:443`,
+    // which would end up in the path.
     const [origin = url] = /^https?:\/\/[^/?]+/.exec(url) ?? [];
     const asked = requestWith(this.#agent, {
       origin,
       path: url.slice(origin.length) || '/',
-      method: method as Dispatcher.HttpMethod, // undici accepts any method name
-      headers: { ...headers, ...this.moreHeaders() } as Record<string, string | string[]>, // undici does not mutate the headers
+      method: method as Dispatcher.HttpMethod, // safe cast: undici accepts any method name
+      headers: { ...headers, ...this.moreHeaders() } as Record<string, string | string[]>, // safe cast: undici only reads them
       body: body ?? null,
       signal,
     });
@@ -58,11 +62,11 @@ export class BackendClient {
    */
   upgrade(url: string, { method, headers, signal }: Omit<BackendRequest, 'body'>): Promise<IncomingMessage | Upgraded> {
     const send = url.startsWith('https:') ? httpsRequest : httpRequest;
-    const all = { ...headers, ...this.moreHeaders() } as OutgoingHttpHeaders; // Node.js does not mutate the headers
+    const all = { ...headers, ...this.moreHeaders() } as OutgoingHttpHeaders; // safe cast: Node.js does not mutate the headers
     const { hostname, protocol, port } = new URL(url);
     const origin = { hostname: hostname.replace(/^\[|\]$/g, ''), protocol, port };
     const createConnection = (_: unknown, created: (error: Error | null, socket: Socket) => void) => {
-      this.#connector()(origin, (error, socket) => created(error, socket as Socket)); // `socket` is null only on error
+      this.#connector()(origin, (error, socket) => created(error, socket as Socket)); // safe cast: null only with an error
       return undefined;
     };
     const connection = this.#tls.verify === undefined ? { ...this.#tls, agent: false } : { createConnection };
@@ -98,7 +102,7 @@ export class BackendClient {
     return (origin, callback) =>
       connect(origin, (error, socket) => {
         if (error !== null) return callback(error, null);
-        const problem = verify(socket as TLSSocket, origin.hostname); // only HTTPS is verified
+        const problem = verify(socket as TLSSocket, origin.hostname); // safe cast: `verify` is set only for HTTPS
         if (problem === undefined) return callback(null, socket);
         socket.destroy();
         callback(problem, null);
@@ -108,7 +112,7 @@ export class BackendClient {
   #newAgent(): LazyAgent {
     return new LazyAgent({
       headersTimeout: kubeletHeadersTimeoutMs,
-      bodyTimeout: 0, // a followed log may be silent for days
+      bodyTimeout: 0, // no timeout, because `kubectl logs --follow` may receive nothing for days
       connect: this.#connector(),
     });
   }

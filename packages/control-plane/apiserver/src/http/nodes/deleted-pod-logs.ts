@@ -6,7 +6,10 @@ import type { KubeletClient } from './kubelet-client.js';
 import { kubeletUrl } from './node-location.js';
 
 const passed = ['container', 'labelSelector', 'sinceTime', 'grep', 'tailLines'] as const;
-/** Not a valid pod name. Selects all pods, for users who may read every log in the namespace. */
+/**
+ * The placeholder in `pods/-/log` that selects all pods, for users who may read every log in the namespace.
+ * No pod can have this name.
+ */
 const allPods = '-';
 
 /**
@@ -21,10 +24,10 @@ export async function endedLogs(exchange: Exchange, registry: Registry, kubelets
     const value = query.get(name);
     if (value !== null) asked.set(name, value);
   }
-  const nodes = await registry.cached(kinds.nodes as unknown as Definition); // the cast widens the kind's type
+  const nodes = await registry.cached(kinds.nodes as unknown as Definition); // widens the definition to the generic type
   const answers = await Promise.all(
     [...nodes.list()].map(async (node) => {
-      const { name = '' } = (node as Node).metadata; // the resource determines the type
+      const { name = '' } = (node as Node).metadata; // safe cast: the cache holds only Nodes
       try {
         const url = `${await kubeletUrl(registry, kubelets, name, { user, signal })}/endedLogs/${encodeURIComponent(info.namespace)}?${asked}`;
         const answer = await kubelets.of(name).request(url, { method: 'GET', headers: {}, body: undefined, signal });

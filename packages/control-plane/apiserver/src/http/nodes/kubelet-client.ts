@@ -44,7 +44,10 @@ export class KubeletClient {
     });
   }
 
-  /** Each node has its own connections, since they are verified against its name. */
+  /**
+   * Returns the client for one node's kubelet. Nodes do not share connections, because the serving
+   * certificate is verified against the node's name.
+   */
   of(nodeName: string): BackendClient {
     const client = this.#nodes.get(nodeName) ?? this.#open(nodeName);
     this.#nodes.delete(nodeName);

@@ -5,8 +5,7 @@ import type { KubeletClient } from './kubelet-client.js';
 const kubeletPortByDefault = 10_250;
 
 /**
- * Where the kubelet of a node listens.
- * @returns `https://10.0.0.7:10250`
+ * Returns the base URL of a node's kubelet, such as `https://10.0.0.7:10250`.
  * @throws StatusError NotFound when there is no such node, ServiceUnavailable when it has no address yet
  */
 export async function kubeletUrl(
@@ -15,10 +14,10 @@ export async function kubeletUrl(
   nodeName: string,
   context: RequestContext,
 ): Promise<string> {
-  const nodes = kinds.nodes as unknown as Definition; // the cast widens the kind's type
+  const nodes = kinds.nodes as unknown as Definition; // widens the Node definition to the generic type
   const { user, signal } = context;
   const { object } = await registry.get(nodes, { user, signal, name: nodeName, resourceVersion: '0' });
-  const { status } = object as Node; // the resource determines the type
+  const { status } = object as Node; // safe cast: the object was read from `nodes`
   const address = addressTypes
     .map((type) => status?.addresses?.find((candidate) => candidate.type === type)?.address)
     .find((found) => found !== undefined && found !== '');

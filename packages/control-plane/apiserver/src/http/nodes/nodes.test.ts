@@ -103,7 +103,7 @@ for (const [query, code, message] of [
   ],
   ['web/log?sinceTime=yesterday', 400, 'parsing time "yesterday": want RFC 3339'],
 ] as const) {
-  test(`rejects the log request ${query}`, async () => {
+  test(`responds with ${code} to the pod log request pods/${query}`, async () => {
     const { json } = await server.call(`${pods}/${query}`);
     assert.deepEqual([json.code, json.message], [code, message]);
   });
@@ -184,7 +184,7 @@ test('the node proxy forwards method, path, query and body, but no credentials',
   assert.deepEqual(JSON.parse(reply.text), ['POST', '/some/path%20x?q=1', 'payload', null, null]);
 });
 
-test('the node proxy forwards the Host header without verifying the kubelet against it', async () => {
+test("the node proxy forwards the client's Host header, but does not check the kubelet's certificate against that name", async () => {
   serve = (request, response) => response.end(request.headers.host);
   const { code, text } = await server.call('/api/v1/nodes/n/proxy/metrics', { headers: { host: 'kubernetes.default.svc' } });
   assert.deepEqual([code, text], [200, 'kubernetes.default.svc']);

@@ -22,9 +22,9 @@ export function podLogHandler(registry: Registry, kubelets: KubeletClient): Subr
     if (booleanParameter(exchange.query, 'ended') === true) return endedLogs(exchange, registry, kubelets);
     const parameters = logParameters(exchange);
     const context = { user: exchange.user, signal: exchange.signal };
-    const pods = kinds.pods as unknown as Definition; // the cast widens the kind's type
+    const pods = kinds.pods as unknown as Definition; // widens the Pod definition to the generic type
     const answer = await registry.get(pods, { ...context, namespace: info.namespace, name: info.name, resourceVersion: '' });
-    const pod = answer.object as Pod; // the resource determines the type
+    const pod = answer.object as Pod; // safe cast: the object was read from `pods`
     const container = containerOf(pod, exchange.query.get('container') ?? '');
     const node = pod.spec?.nodeName ?? '';
     if (node === '') {

@@ -104,7 +104,7 @@ interface TagLocation {
   readonly attrs?: Readonly<Record<string, { readonly startOffset: number; readonly endOffset: number }>>;
 }
 
-/** Pipeline errors reach the consumer through the last stream. */
+/** A no-op callback for `pipeline`. Errors need no handling here, because the consumer gets them from the last stream. */
 const ignored = () => {};
 
 async function* bytesAsText(chunks: AsyncIterable<Buffer>): AsyncIterable<string> {

@@ -92,7 +92,7 @@ test('proxies to pods and Services on any port, including 80 and 443', lowPorts,
     });
 });
 
-test('proxies only to endpoints that are pods of the namespace, unless the cluster keeps the legacy behavior', async (t) => {
+test("services/proxy connects only to pods in the Service's namespace, unless the legacy behavior proxy-to-any-endpoint is on", async (t) => {
   const other = '127.22.7.7';
   const backend = createServer(answer).listen(0, other);
   t.after(() => {

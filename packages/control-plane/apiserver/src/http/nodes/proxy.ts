@@ -24,7 +24,7 @@ interface ProxyTarget {
 
 /** A proxy destination and the client that connects to it. */
 interface Backend {
-  /** `http://10.0.0.7:80` */
+  /** The backend's base URL, such as `http://10.0.0.7:80`. */
   readonly url: string;
   readonly client: BackendClient;
 }
@@ -67,7 +67,7 @@ function parseTarget(text: string, kind: string): ProxyTarget {
   return { scheme, name, port };
 }
 
-/** Resolves to the kubelet, or to another port on its node. */
+/** Resolves the backend of a `nodes/proxy` request: the kubelet, or another port on its node. */
 async function nodeBackend(
   registry: Registry,
   kubelets: KubeletClient,
@@ -93,9 +93,9 @@ function portNumber(text: string): number {
 }
 
 async function podUrl(registry: Registry, target: ProxyTarget, { info }: Exchange, context: RequestContext): Promise<string> {
-  const pods = kinds.pods as unknown as Definition; // the cast widens the kind's type
+  const pods = kinds.pods as unknown as Definition; // widens the Pod definition to the generic type
   const answer = await registry.get(pods, { ...context, namespace: info.namespace, name: target.name, resourceVersion: '0' });
-  const pod = answer.object as Pod; // the resource determines the type
+  const pod = answer.object as Pod; // safe cast: the object was read from `pods`
   const address = pod.status?.podIP ?? '';
   if (address === '') throw statusErrors.badRequest('address not allowed');
   const declared = pod.spec?.containers.find(({ ports = [] }) => ports.length > 0)?.ports?.[0]?.containerPort;
@@ -109,10 +109,10 @@ async function serviceUrl(
   context: RequestContext,
   random: Random,
 ): Promise<string> {
-  const services = kinds.services as unknown as Definition; // the cast widens the kind's type
+  const services = kinds.services as unknown as Definition; // widens the Service definition to the generic type
   const { namespace } = exchange.info;
   const answer = await registry.get(services, { ...context, namespace, name: target.name, resourceVersion: '0' });
-  const ports = (answer.object as Service).spec?.ports ?? []; // the resource determines the type
+  const ports = (answer.object as Service).spec?.ports ?? []; // safe cast: the object was read from `services`
   const port =
     target.port === '' ? ports[0] : ports.find((item) => item.name === target.port || String(item.port) === target.port);
   const unavailable = statusErrors.serviceUnavailable(`no endpoints available for service ${JSON.stringify(target.name)}`);
@@ -120,7 +120,8 @@ async function serviceUrl(
     throw statusErrors.serviceUnavailable(`no service port ${target.port} found for service ${JSON.stringify(target.name)}`);
   }
   const found = (await readyEndpoints(registry, namespace, target.name, port.name ?? '')) ?? [];
-  // Otherwise a user who can write EndpointSlices could reach any host from the API server's network.
+  // Proxy only to endpoints that are pods in the namespace. Otherwise a user who can write EndpointSlices
+  // could reach any host from the API server's network.
   const ofPods = await endpointsOfPods(registry, namespace, found);
   const isLenient = ofPods.length < found.length && (await keepsLegacy(registry, proxyToAnyEndpoint));
   if (isLenient) exchange.warn(legacyWarning(proxyToAnyEndpoint));

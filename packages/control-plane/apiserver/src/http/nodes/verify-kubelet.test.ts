@@ -44,7 +44,7 @@ for (const [title, issuer, extensions, isAccepted] of [
     const kubelets = new KubeletClient({ cert: undefined, key: undefined, ca: trusted.certFile }, silentLogger);
     t.after(() => server.close().closeAllConnections());
     t.after(() => kubelets.close());
-    const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/`; // always an AddressInfo for TCP
+    const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/`; // safe cast: it is a TCP server
     const request = { method: 'GET', headers: {}, body: undefined, signal: new AbortController().signal };
     const client = kubelets.of('node-0');
     const results = await Promise.allSettled([

@@ -16,15 +16,17 @@ export function verifyKubelet(socket: TLSSocket, host: string, nodeName: string,
   if (!socket.authorized && !(code === 'INVALID_PURPOSE' && isServingCertificate(new X509Certificate(certificate.raw), ca)))
     return Object.assign(new Error(`tls: failed to verify certificate: ${code}`), { code });
   const mismatch = checkServerIdentity(host, certificate);
-  // Node.js falls back to the common name, which Kubernetes never accepts.
+  // Match the node name only if the certificate has a DNS SAN. Without one, Node.js falls back to the common
+  // name, which Kubernetes never accepts.
   const namesNode =
     /(^|, )DNS:/.test(certificate.subjectaltname ?? '') && checkServerIdentity(nodeName, certificate) === undefined;
   return namesNode ? undefined : mismatch;
 }
 
 /**
- * OpenSSL rejects a server whose certificate has the obsolete extension `nsCertType = client`; Go ignores it. OpenSSL reports only its last
- * error, which can hide an unknown issuer, so everything is checked again. Intermediate CAs must be in the bundle.
+ * Verifies a certificate that OpenSSL rejected with INVALID_PURPOSE, as it does for the obsolete extension
+ * `nsCertType = client`, which Go ignores. OpenSSL reports only its last error, which can hide an unknown
+ * issuer, so everything is checked again. Intermediate CAs must be in the bundle.
  */
 function isServingCertificate(leaf: X509Certificate, ca: Buffer): boolean {
   const isCurrent = ({ validFrom, validTo }: X509Certificate) =>

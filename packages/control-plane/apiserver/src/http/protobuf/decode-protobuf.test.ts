@@ -20,7 +20,7 @@ test('every field of every request body has a unique field number', () => {
     seen.add(model);
     const names = namesOf(messageOf(model) ?? { fields: new Map() });
     const { fields } = modelSchema(model);
-    // The envelope carries the type of a top-level object.
+    // The apiVersion and kind of a top-level object need no field numbers, because the `runtime.Unknown` envelope carries them.
     const isTyped = fields.has('metadata') || model === 'DeleteOptions';
     for (const [name, schema] of fields) {
       if (isTyped && (name === 'apiVersion' || name === 'kind')) continue;
@@ -36,7 +36,7 @@ test('every field of every request body has a unique field number', () => {
 });
 
 for (const filling of ['set', 'zero'] as const) {
-  test(`every request body with every field ${filling} decodes to the JSON of a Go client`, () => {
+  test(`decodes each kind of protobuf body, with all fields ${filling}, to the JSON that a Go client would send`, () => {
     for (const model of requestModels) {
       const { wire, json } = sampleOf(model, filling);
       assert.deepEqual(decode(model, wire), json, model);
@@ -44,7 +44,7 @@ for (const filling of ['set', 'zero'] as const) {
   });
 }
 
-test('a zero is kept for a pointer or an IntOrString, and dropped for an omitempty field', () => {
+test('decoding keeps a zero in a Go pointer or IntOrString field, and drops it in an omitempty field', () => {
   const zero = [integer(1, 0), integer(2, 0), field(3)];
   const strategy = field(4, field(1), field(2, field(1, ...zero)));
   assert.deepEqual(decode('DeploymentSpec', integer(1, 0), strategy, integer(5, 0), integer(7, 0)), {
@@ -62,7 +62,7 @@ test('fields of an embedded struct are inlined', () => {
   assert.deepEqual(decode('Probe', handler, integer(4, 5)), { httpGet: { path: '/ok', port: 'http' }, periodSeconds: 5 });
 });
 
-test('a MicroTime keeps its microseconds, and the zero time is unset', () => {
+test("decoding keeps the microseconds of a MicroTime, and treats Go's zero time as unset", () => {
   const renewTime = (...parts: Buffer[]) => decode('LeaseSpec', field(4, ...parts))['renewTime'];
   assert.equal(renewTime(integer(1, 1_700_000_000), integer(2, 123_456_789)), '2023-11-14T22:13:20.123456Z');
   assert.equal(renewTime(integer(1, 0), integer(2, 0)), '1970-01-01T00:00:00.000000Z');
@@ -71,7 +71,7 @@ test('a MicroTime keeps its microseconds, and the zero time is unset', () => {
   assert.throws(() => renewTime(integer(1, 2n ** 62n)), WireError);
 });
 
-test('the unions of a JSON schema decode to their alternatives', () => {
+test('decodes the union fields of JSONSchemaProps, such as items and additionalProperties, to their JSON forms', () => {
   const text = field(5, 'string');
   const schema = decode(
     'JSONSchemaProps',

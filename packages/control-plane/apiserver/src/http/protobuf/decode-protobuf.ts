@@ -15,7 +15,10 @@ export function decodeProtobuf({ apiVersion, kind, raw }: Envelope, model: strin
   return readModel(typeMeta, raw, model, 1);
 }
 
-/** @param depth the nesting of the object in JSON */
+/**
+ * Decodes a protobuf message of the API type `model` into `target`.
+ * @param depth the nesting depth of the object in JSON
+ */
 function readModel(target: Fields, bytes: Buffer, model: string, depth: number): Fields {
   const message = messageOf(model);
   if (message === undefined) throw new WireError(`${model} has no protobuf encoding; send it as JSON`);
@@ -34,7 +37,10 @@ function readMessage(target: Fields, bytes: Buffer, message: Message, depth: num
   }
 }
 
-/** If a field occurs again, lists and maps grow, messages merge, and a scalar is replaced. */
+/**
+ * Decodes one occurrence of a field into `target`. If the field occurs again, lists and maps grow, messages
+ * merge, and a scalar is replaced.
+ */
 function readField(target: Fields, reader: WireReader, { name, type, omitsZero }: MessageField, depth: number): void {
   const before = target[name];
   if (type.type === 'list') {
@@ -51,7 +57,10 @@ function readField(target: Fields, reader: WireReader, { name, type, omitsZero }
   }
 }
 
-/** Go sends one item per field, but other encoders may pack integers. */
+/**
+ * Appends one occurrence of a repeated field to `list`. Go sends one item per occurrence, but other encoders
+ * may pack several integers into it.
+ */
 function readItems(list: unknown[], reader: WireReader, of: FieldType, depth: number): unknown[] {
   const isPacked = reader.type === wireTypes.bytes && (of.type === 'int32' || of.type === 'int64');
   if (isPacked) for (const item of reader.integers()) list.push(item);
@@ -117,7 +126,7 @@ function readDouble(reader: WireReader): number {
   return value;
 }
 
-/** A list that is a map's value is a message whose field 1 repeats. */
+/** Decodes a list that is the value of a map entry. Protobuf wraps such a list in a message whose field 1 is repeated. */
 function readWrappedList(bytes: Buffer, of: FieldType, depth: number): unknown[] {
   const items: unknown[] = [];
   const reader = new WireReader(bytes);
@@ -128,7 +137,10 @@ function readWrappedList(bytes: Buffer, of: FieldType, depth: number): unknown[]
   return items;
 }
 
-/** A schema takes precedence over the boolean, and a list over the schema. */
+/**
+ * Decodes a union such as JSONSchemaPropsOrBool or JSONSchemaPropsOrArray. If both alternatives are set, a
+ * schema wins over a boolean, and a list wins over a schema.
+ */
 function readSchemaUnion(bytes: Buffer, union: SchemaUnion, depth: number): unknown {
   const reader = new WireReader(bytes);
   const schemaNumber = union === 'schema-or-bool' ? 2 : 1;

@@ -16,7 +16,7 @@ export function readInt32(reader: WireReader): number {
   return typeof value === 'number' ? value | 0 : Number(BigInt.asIntN(32, value));
 }
 
-/** A Time is truncated to seconds and a MicroTime to microseconds, as in JSON. */
+/** Decodes a timestamp to RFC 3339 text. As in JSON, a Time is truncated to seconds and a MicroTime to microseconds. */
 export function readTime(bytes: Buffer, type: 'time' | 'micro-time'): string | null {
   if (bytes.length === 0) return null;
   const reader = new WireReader(bytes);
@@ -62,8 +62,8 @@ export function readIntOrString(bytes: Buffer): number | string {
 }
 
 /**
- * A RawExtension, FieldsV1 or JSON message, which holds JSON text.
- * @param depth the nesting of the enclosing messages, which counts toward the limit
+ * Decodes the JSON text inside a RawExtension, FieldsV1 or JSON message.
+ * @param depth the nesting depth of the enclosing messages, which counts toward the nesting limit
  */
 export function readRawJson(bytes: Buffer, depth: number): unknown {
   const reader = new WireReader(bytes);

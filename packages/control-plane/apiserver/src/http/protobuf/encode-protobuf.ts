@@ -96,7 +96,7 @@ function writeNested(writer: WireWriter, type: FieldType, value: unknown): void 
   }
 }
 
-/** An empty message is Go's zero time. */
+/** Encodes a Time or MicroTime. Text that is not a timestamp gives an empty message, which Go decodes as its zero time. */
 function writeTime(writer: WireWriter, text: string, type: 'time' | 'micro-time'): void {
   const wallMs = Date.parse(text);
   if (Number.isNaN(wallMs)) return;

@@ -6,7 +6,7 @@ const typeMeta = new Message({ apiVersion: text(1), kind: text(2) });
 /** Kubernetes' `runtime.Unknown`. */
 const unknown = new Message({ typeMeta: one(1, typeMeta), raw: bytes(2) });
 
-/** An encoded object with its type. An empty `apiVersion` or `kind` defaults to the URL's. */
+/** A protobuf-encoded object with its type. If `apiVersion` or `kind` is empty, the request URL determines it. */
 export interface Envelope {
   readonly apiVersion: string;
   readonly kind: string;
@@ -32,7 +32,10 @@ export interface TypeMeta {
   readonly kind?: string | undefined;
 }
 
-/** Returns the bytes that precede an encoded object of `rawLength` bytes. Nothing follows it. */
+/**
+ * Returns the start of Kubernetes' protobuf envelope for an object of `rawLength` bytes. Appending the
+ * encoded object completes the envelope.
+ */
 export function envelopeStart({ apiVersion = '', kind = '' }: TypeMeta, rawLength: number): Buffer {
   const writer = new WireWriter();
   writer.raw(magic);

@@ -6,7 +6,10 @@ import { extensionFieldNumbers } from './extension-field-numbers.js';
 import { metaFieldNumbers } from './meta-field-numbers.js';
 import { workloadFieldNumbers } from './workload-field-numbers.js';
 
-/** A JSON schema or an alternative. JSON tells them apart by type, protobuf by field number. */
+/**
+ * The type of a JSONSchemaProps field that holds either a schema or a list, a boolean or property names. JSON
+ * tells the alternatives apart by type, protobuf by field number.
+ */
 export type SchemaUnion = 'schema-or-list' | 'schema-or-bool' | 'schema-or-names';
 
 /** The type of a field in protobuf. `empty` is a message without fields. */
@@ -19,8 +22,8 @@ export interface MessageField {
   readonly name: string;
   readonly type: FieldType;
   /**
-   * Whether Go's JSON omits the zero value. Go's protobuf sends it for every field that is not a
-   * pointer, so there it means "unset".
+   * True if Go omits the field's zero value from JSON (`omitempty`). Go's protobuf encoder sends every
+   * non-pointer field, so a zero in this field is decoded as unset.
    */
   readonly omitsZero: boolean;
 }
@@ -30,7 +33,7 @@ export interface Message {
   readonly fields: ReadonlyMap<number, MessageField | Message>;
 }
 
-/** Fields that the models describe only as arbitrary JSON. */
+/** The protobuf types of fields that the built-in API schemas describe only as arbitrary JSON. */
 const exactTypes: ReadonlyMap<string, FieldType> = new Map<string, FieldType>([
   ['JSONSchemaProps.items', { type: 'schema-or-list' }],
   ['JSONSchemaProps.additionalItems', { type: 'schema-or-bool' }],

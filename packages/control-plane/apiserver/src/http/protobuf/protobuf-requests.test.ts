@@ -13,14 +13,14 @@ after(() => server.close());
 const send = (method: string, path: string, body: Buffer) =>
   server.call(path, { method, body, headers: { 'content-type': protobufType } });
 
-test('stores a PodDisruptionBudget with a maxUnavailable of 0', async () => {
+test('keeps a maxUnavailable of 0 in a PodDisruptionBudget sent as protobuf', async () => {
   const spec = field(2, field(3, integer(1, 0), integer(2, 0), field(3)));
   const body = protobufBody('policy/v1', 'PodDisruptionBudget', field(1, field(1, 'none')), spec);
   const { json } = await send('POST', '/apis/policy/v1/namespaces/default/poddisruptionbudgets', body);
   assert.deepEqual(json.spec, { maxUnavailable: 0 });
 });
 
-test('creates a CustomResourceDefinition', async () => {
+test('creates a CustomResourceDefinition from a protobuf body, keeping its schema and status subresource', async () => {
   const map = field(2, field(5, 'object'), field(30, integer(1, 1), field(2, field(5, 'string'))));
   const schema = field(4, field(1, field(5, 'object'), field(29, field(1, 'spec'), map)));
   const version = field(7, field(1, 'v1'), integer(2, 1), integer(3, 1), schema, field(5, field(1)));
@@ -33,7 +33,7 @@ test('creates a CustomResourceDefinition', async () => {
   assert.deepEqual(json.spec.versions[0].schema.openAPIV3Schema.properties.spec.additionalProperties, { type: 'string' });
 });
 
-test('takes the type from the URL if the envelope has none, and rejects another kind', async () => {
+test('takes apiVersion and kind from the URL if the protobuf envelope omits them, and rejects a mismatched kind', async () => {
   const path = '/api/v1/namespaces/default/configmaps';
   const raw = [field(1, field(1, 'untyped')), field(2, field(1, 'a'), field(2, 'b'))];
   assert.equal((await send('POST', path, protobufBody('v1', 'Secret', ...raw))).code, 400);

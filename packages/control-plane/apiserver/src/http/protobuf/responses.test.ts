@@ -43,7 +43,7 @@ function decodeStream(body: Buffer): Loose[] {
 }
 
 for (const filling of ['set', 'zero'] as const) {
-  test(`every kind with every field ${filling} survives encoding`, () => {
+  test(`each kind, with all fields ${filling}, is unchanged by protobuf encoding and decoding`, () => {
     for (const model of [...requestModels, 'Status']) {
       const json = sampleOf(model, filling).json as object;
       assert.deepEqual(decode(encodeObject(json, model), model), json, model);
@@ -51,7 +51,7 @@ for (const filling of ['set', 'zero'] as const) {
   });
 }
 
-test('every list survives encoding in several pieces', async () => {
+test('a long list of each kind is encoded in several buffers whose concatenation decodes to the same list', async () => {
   const metadata = { resourceVersion: '7', remainingItemCount: 0 };
   const items = Array.from({ length: 101 }, (_, index) => ({ metadata: { name: `item-${index}` } }));
   for (const { model } of definitions.filter(({ kind }) => kind !== 'Binding')) {

@@ -4,12 +4,15 @@ import { WireWriter } from '@flotilla/protobuf';
 import { writeModel } from './encode-protobuf.js';
 import { envelopeStart, type TypeMeta } from './envelope.js';
 
-/** The model of a response. For subresource and error kinds, the model name is the kind. */
+/**
+ * Returns the name of the schema with which a response is encoded. For subresource and error kinds, such as
+ * Scale and Status, it is the kind.
+ */
 export function modelOf({ kind = '' }: TypeMeta, definition?: Pick<Definition, 'kind' | 'model'>): string {
   return kind === definition?.kind ? definition.model : kind;
 }
 
-/** Encodes an object in its envelope. */
+/** Encodes an object as protobuf, wrapped in Kubernetes' `runtime.Unknown` envelope. */
 export function encodeObject(object: TypeMeta, model: string): Buffer {
   const writer = new WireWriter();
   writeObject(writer, object, model);
@@ -18,7 +21,7 @@ export function encodeObject(object: TypeMeta, model: string): Buffer {
 }
 
 function writeObject(writer: WireWriter, object: object, model: string): void {
-  const fields = object as Readonly<Record<string, unknown>>; // API objects are plain JSON records
+  const fields = object as Readonly<Record<string, unknown>>; // safe cast: API objects are plain JSON records
   if (model !== 'PartialObjectMetadata') {
     writeModel(writer, fields, model);
     return;
@@ -69,7 +72,10 @@ export async function encodeList<Item>(
   return [Buffer.concat([envelopeStart(head, length), first]), ...others];
 }
 
-/** Encodes a `WatchEvent`, which has no envelope; the object in it has one. */
+/**
+ * Encodes a `WatchEvent` as protobuf. Only the object inside it is wrapped in a `runtime.Unknown` envelope,
+ * not the event.
+ */
 export function encodeWatchEvent(type: string, object: TypeMeta, model: string): Buffer {
   const writer = new WireWriter();
   writer.text(1, type);

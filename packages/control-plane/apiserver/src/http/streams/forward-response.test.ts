@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { Exchange } from '../exchange.js';
 import { pipeBody } from './forward-response.js';
 
-test('only a long-running response reports its start to the audit log, before its body ends', async (t) => {
+test('pipeBody reports the start of a pod log response before the body ends, but not that of an ordinary response', async (t) => {
   for (const subresource of ['log', 'status']) {
     const started = t.mock.fn();
     const exchange = { info: { verb: 'get', subresource }, response: new PassThrough().resume(), started };
