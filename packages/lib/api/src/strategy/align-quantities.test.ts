@@ -27,6 +27,6 @@ for (const [definition, body] of [
   });
 }
 
-test('strings that look like equal quantities still differ', () => {
+test('a pod update may not change an env value from 1Ki to 1024, because only quantity fields are compared by value', () => {
   assert.match(validationMessage(kinds.pods, pod('1Gi', '1Ki'), pod('1Gi', '1024')), /^spec: Forbidden/);
 });

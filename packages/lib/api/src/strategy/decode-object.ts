@@ -14,9 +14,12 @@ export type FieldValidation = 'Ignore' | 'Warn' | 'Strict';
 
 export interface DecodedObject {
   readonly object: Draft<KubernetesObject>;
-  /** For the response's Warning headers. */
+  /** Messages about unknown and duplicate fields, for the response's Warning headers. */
   readonly warnings: readonly string[];
-  /** Warnings about valid fields that will be dropped. Strict validation accepts them. */
+  /**
+   * Warnings about fields of disabled features, which will be dropped. They are not errors, even with
+   * `fieldValidation=Strict`.
+   */
   readonly disabledFields?: readonly string[];
 }
 
@@ -76,8 +79,9 @@ function decodeAs({ schema, model }: Decodable, input: Record<string, unknown>) 
 }
 
 /**
- * @param refuse set for a patched object, so that a mismatch is reported as an invalid patch rather
- *   than as a request for the wrong version
+ * Throws if the body's apiVersion or kind differs from the definition's.
+ * @param refuse set for a patched object, so that a mismatch is reported as an invalid patch rather than as a
+ * request for the wrong version
  */
 function checkKind(definition: Decodable, input: Record<string, unknown>, refuse: Refuse | undefined): void {
   const wanted = apiVersionOf(definition);

@@ -68,7 +68,7 @@ export function prepareForPartUpdate(
 
 function countGeneration(definition: Definition, object: AnyObject, old: KubernetesObject): void {
   const counted = (of: object) => (hasStatus(definition) ? withoutStatus(withoutMeta(of)) : withoutMeta(of));
-  // In a custom resource, an empty list differs from an absent one.
+  // Built-in kinds treat an empty list as absent. Custom resources do not, so compare them exactly.
   const isSame = definition.schema === undefined ? equalButEmptyLists : equalJson;
   if (!definition.generation || isSame(counted(object), counted(old))) return;
   const meta = object.metadata ?? {};
@@ -109,8 +109,8 @@ function keepSystemMeta(object: AnyObject, old: KubernetesObject): void {
   object.metadata = meta;
   delete meta.selfLink;
   for (const name of ['creationTimestamp', 'generation'] as const) keep(meta, old.metadata, name);
-  // An update cannot undo a deletion. A deletionTimestamp that only the client set is rejected by
-  // validation.
+  // Keep the stored deletionTimestamp, so that an update cannot undo a deletion. If only the client set one,
+  // leave it for validation to reject.
   const { deletionTimestamp, deletionGracePeriodSeconds } = old.metadata;
   if (deletionTimestamp !== undefined) meta.deletionTimestamp = deletionTimestamp;
   if (deletionGracePeriodSeconds !== undefined) meta.deletionGracePeriodSeconds ??= deletionGracePeriodSeconds;
@@ -125,13 +125,16 @@ function keep(target: object, old: object, name: string): void {
 }
 
 function withoutMeta(object: object): object {
-  // Every API object has these three fields.
+  // The cast is safe, because every API object is a JSON object.
   const { metadata, apiVersion, kind, ...rest } = object as Record<string, unknown>;
   return rest;
 }
 
-/** With a status subresource, status changes do not increment the generation. */
+/**
+ * Omits `status` from the comparison of old and new objects. With a status subresource, status changes do not
+ * increment the generation.
+ */
 function withoutStatus(object: object): object {
-  const { status, ...rest } = object as Record<string, unknown>; // every API object is a record
+  const { status, ...rest } = object as Record<string, unknown>; // safe cast: API objects are records
   return rest;
 }

@@ -22,7 +22,7 @@ function deployment(podSpec: object, more: object = {}): object {
   return { spec: { selector: { matchLabels: { app: 'a' } }, template, ...more } };
 }
 
-test('an invalid stored object can be changed, but cannot gain errors', () => {
+test('ratcheting accepts an update of an invalid stored object unless it adds validation errors', () => {
   const invalid = { hostname: 'Not_A_Label' };
   const old = stored(kinds.deployments, deployment(invalid));
   const scaled = updated(kinds.deployments, old, deployment(invalid, { replicas: 3 }));
@@ -34,7 +34,7 @@ test('an invalid stored object can be changed, but cannot gain errors', () => {
   assert.throws(() => updated(kinds.deployments, old, deployment({ hostname: 'Other_Name' })), /"Other_Name"/);
 });
 
-test('an object with invalid metadata can lose a finalizer', () => {
+test('an update can remove a finalizer from a stored object that has invalid metadata', () => {
   const metadata = { labels: { a: 'not valid' }, finalizers: ['plain', 'example.com/a'] };
   const old = stored(kinds.configMaps, {}, metadata);
   assert.deepEqual(updated(kinds.configMaps, old, { metadata: { finalizers: ['plain'] } }).metadata.finalizers, ['plain']);

@@ -5,13 +5,16 @@ import type { Draft, KubernetesObject } from '../objects.js';
 import { validateObjectMetaUpdate } from '../validation/object-meta.js';
 import { alignQuantities } from './align-quantities.js';
 
-/** An error in these fields ends the validation of a spec early, and so may hide other errors. */
+/**
+ * Fields whose existing errors are tolerated only if the spec is unchanged. Such an error ends the spec's
+ * validation early, and so may hide new errors.
+ */
 const blockingFields = /^spec\.(selector|clusterIP|ipFamil)/;
 
 /**
- * Validates an update of a built-in kind, and tolerates what is already wrong with the stored
- * object. One that an earlier release or another API server accepted thus stays updatable, and can
- * lose its finalizers. A valid update is validated only once.
+ * Validates an update of a built-in kind, and ignores the errors that the stored object already has. An
+ * object that an earlier release or another API server accepted can thus still be updated, for example to
+ * remove its finalizers. A valid update is validated only once.
  * @param validate validates the draft against the given old object
  */
 export function ratchetedErrors(
@@ -25,11 +28,11 @@ export function ratchetedErrors(
   const stored: Draft<KubernetesObject> = cloneJson(old);
   definition.defaults?.(stored);
   alignQuantities(definition.model, stored, draft);
-  const defaulted = stored as KubernetesObject; // defaulting removes no required field
+  const defaulted = stored as KubernetesObject; // safe cast: defaulting removes no required field
   // Neither a default that the stored object lacks nor another notation of a quantity is a change
   // of an immutable field.
   const errors = equalJson(stored, old) ? found : firstErrors(() => validate(defaulted));
-  // The list is cut off at the limit, so it may lack the new errors.
+  // Do not ratchet an error list that was truncated at the limit, because the update's new errors may be missing from it.
   if (errors.length >= fieldErrorsMax) return errors;
   const known = firstErrors(() => [
     ...validateObjectMetaUpdate(stored.metadata ?? {}, old.metadata, definition),
@@ -39,7 +42,10 @@ export function ratchetedErrors(
   return without(errors, keepsSpec ? known : known.filter(({ field }) => !blockingFields.test(field)));
 }
 
-/** Each known error cancels only one, because some errors name neither a list index nor a value. */
+/**
+ * Removes the stored object's `known` errors from `errors`. Each removes only one match, because errors
+ * without a list index or value can look identical.
+ */
 function without(errors: readonly FieldError[], known: readonly FieldError[]): readonly FieldError[] {
   const keyOf = ({ field, message }: FieldError) => `${field}: ${message}`;
   const counts = new Map<string, number>();

@@ -19,7 +19,7 @@ function created(definition: Definition, body: object): Loose {
   object.metadata = { namespace: 'default', ...object.metadata, uid: 'u', creationTimestamp: '2024-01-01T00:00:00Z' };
   if (!definition.namespaced) delete object.metadata.namespace;
   checkCreate(definition, object);
-  return object as Loose; // validated above
+  return object as Loose; // safe cast: checkCreate validated the object
 }
 
 function updated(definition: Definition, old: Loose, change: (object: Loose) => void): Loose {
@@ -115,7 +115,7 @@ test('a status update of a Deployment ignores changes to its spec and labels', (
   assert.deepEqual(draft, { ...old, status: { replicas: 2 } });
 });
 
-test('a status update resets the metadata fields that its kind protects', () => {
+test('a status update ignores changes to some metadata fields, such as labels or ownerReferences, depending on the kind', () => {
   const metadata = {
     labels: { a: 'b' },
     annotations: { c: 'd' },
@@ -148,7 +148,7 @@ test('derives the QoS class from container requests and limits', () => {
   assert.equal(quality({ requests: { cpu: '1' } }), 'Burstable');
 });
 
-test("a pod's deletion grace period is the requested one or its own, and 0 if it is unscheduled or terminal", () => {
+test("a pod's deletion grace period defaults to terminationGracePeriodSeconds, and is 0 for unscheduled or terminal pods", () => {
   const grace = (change: object, requested?: number) =>
     kinds.pods.gracePeriodSeconds?.({ ...created(kinds.pods, pod), ...change } as never, requested);
   const bound = { spec: { nodeName: 'n', containers: [], terminationGracePeriodSeconds: 30 } };

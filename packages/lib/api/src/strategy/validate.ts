@@ -5,7 +5,10 @@ import type { Draft, KubernetesObject } from '../objects.js';
 import { validateObjectMeta, validateObjectMetaUpdate } from '../validation/object-meta.js';
 import { ratchetedErrors } from './ratchet.js';
 
-/** @throws StatusError Invalid, with a cause for each field error */
+/**
+ * Validates a new object.
+ * @throws StatusError Invalid, with a cause for each field error
+ */
 export function checkCreate(definition: Definition, draft: Draft<KubernetesObject>): void {
   const meta = draft.metadata ?? {};
   raise(definition, meta.name ?? '', () => [
@@ -15,7 +18,10 @@ export function checkCreate(definition: Definition, draft: Draft<KubernetesObjec
   ]);
 }
 
-/** @throws StatusError Invalid */
+/**
+ * Validates an update of the main resource.
+ * @throws StatusError Invalid
+ */
 export function checkUpdate(definition: Definition, draft: Draft<KubernetesObject>, old: KubernetesObject): void {
   checkChange(definition, draft, old, (before) => [
     ...(definition.validate?.(draft, before) ?? []),
@@ -23,12 +29,18 @@ export function checkUpdate(definition: Definition, draft: Draft<KubernetesObjec
   ]);
 }
 
-/** @throws StatusError Invalid */
+/**
+ * Validates an update of the status subresource.
+ * @throws StatusError Invalid
+ */
 export function checkStatusUpdate(definition: Definition, draft: Draft<KubernetesObject>, old: KubernetesObject): void {
   checkChange(definition, draft, old, (before) => definition.validateStatusUpdate?.(draft, before) ?? []);
 }
 
-/** @throws StatusError Invalid */
+/**
+ * Validates an update of a subresource that changes part of the object, such as `/resize`.
+ * @throws StatusError Invalid
+ */
 export function checkPartUpdate(
   definition: Definition,
   part: PartUpdate,
@@ -49,7 +61,8 @@ function checkChange(
     ...validateObjectMetaUpdate(draft.metadata ?? {}, before.metadata, definition),
     ...validateKind(before),
   ];
-  // Custom resources ratchet by their schema. In a CRD, one error in a schema hides others.
+  // Skip `ratchetedErrors` for custom resources, whose schema validation does its own ratcheting, and for
+  // CRDs, where a tolerated schema error could hide new ones.
   if (definition.schema !== undefined || definition.group === 'apiextensions.k8s.io') {
     raise(definition, name, () => validate(old));
     return;
@@ -59,8 +72,8 @@ function checkChange(
 }
 
 function raise(definition: Definition, name: string, validate: () => readonly FieldError[]): void {
-  // Custom resources skip `firstErrors`, which would also count the discarded errors of anyOf and
-  // oneOf alternatives. Schema validation has its own limit.
+  // `firstErrors` caps the number of errors. Custom resources skip it, because it would also count the
+  // discarded errors of anyOf and oneOf alternatives. Schema validation has its own limit.
   const errors = definition.schema === undefined ? firstErrors(validate) : validate();
   if (errors.length > 0) throw invalidError(definition, name, errors);
 }

@@ -53,7 +53,7 @@ function checkMapItems(path: string, { items }: StructuralSchema, keys: readonly
     return [...errors, invalid(`${path}.items.type`, items.type ?? '', why)];
   }
   const strangers = keys.filter((key) => propertySchema(items, key) === undefined);
-  // Report each key error only once, because its message lists all keys.
+  // Report one error for all undeclared list map keys, because its message lists every key.
   if (strangers.length > 0) errors.push(invalid(keysAt, keys, 'entries must all be names of item properties'));
   for (const key of keys) {
     const property = propertySchema(items, key);

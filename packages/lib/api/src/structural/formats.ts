@@ -151,7 +151,7 @@ function isGoDuration(text: string): boolean {
     parseGoDuration(text);
     return true;
   } catch {
-    // Not a duration.
+    // parseGoDuration throws if the text is not a duration.
     return false;
   }
 }

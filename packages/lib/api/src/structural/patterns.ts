@@ -32,8 +32,8 @@ export function patternProblem(pattern: string): string | undefined {
 }
 
 /**
- * Limit on the total `regexpSteps` of a CRD's distinct patterns. A step takes about a microsecond
- * to compile, and each pattern is compiled twice.
+ * Limit on the total compiled size of a CRD's distinct regular expressions, as `regexpSteps` estimates it.
+ * Each unit takes about a microsecond to compile, and each pattern is compiled twice.
  */
 const stepsMax = 200_000;
 
@@ -56,7 +56,7 @@ function compile(pattern: string): RE2JS | undefined {
   try {
     return compileGoRegexp(pattern);
   } catch {
-    // Not a valid regular expression.
+    // compileGoRegexp throws if the pattern is invalid or too large.
     return undefined;
   }
 }

@@ -10,11 +10,17 @@ import type { StructuralSchema } from './structural-schema.js';
 export interface Place {
   readonly field: string;
   readonly path: string;
-  /** The field of the root value being validated. */
+  /**
+   * The field path of the root value being validated. Some errors, such as those of anyOf and oneOf, are
+   * reported there instead of on the nested value.
+   */
   readonly whole: string;
 }
 
-/** The messages are those of kube-openapi, which a Kubernetes API server passes on. */
+/**
+ * Checks a value against the schema's `type` and `nullable`. The error messages match those of Kubernetes'
+ * schema validator, kube-openapi.
+ */
 export function checkType(schema: StructuralSchema, value: unknown, place: Place): FieldError[] {
   const wanted = wantedTypes(schema);
   const actual = jsonType(value);
@@ -108,7 +114,7 @@ function checkNumberFormat({ type, format }: StructuralSchema, value: number | b
 function isMultiple(value: number | bigint, factor: number | bigint): boolean {
   if (typeof value === 'bigint' || typeof factor === 'bigint') return BigInt(value) % BigInt(factor) === 0n;
   if (isInt64(value) && isInt64(factor)) return value % factor === 0;
-  // Decimal fractions are not exact: 0.3 is a multiple of 0.1.
+  // Allow for floating-point rounding errors, so that 0.3 counts as a multiple of 0.1.
   const times = value / factor;
   return Number.isInteger(times) || Math.abs(times - Math.round(times)) < 1e-9;
 }

@@ -137,16 +137,16 @@ for (const [format, good, bad] of [
     assert.deepEqual([hasFormat(good, format), hasFormat(bad, format)], [true, false]));
 }
 
-test('a format does not make a string valid for another type', () => {
+test('a schema of type boolean rejects a string even if it also sets a format', () => {
   assert.equal(validateValue({ type: 'boolean', format: 'flag' }, 'yes').length, 1);
 });
 
-test('the int-or-string anyOf is structural without x-kubernetes-int-or-string', () => {
+test('a schema with anyOf integer or string is structural even without x-kubernetes-int-or-string', () => {
   const port = { 'x-kubernetes-preserve-unknown-fields': true, anyOf: [{ type: 'integer' }, { type: 'string' }] };
   assert.deepEqual(checkStructural('', object({ port })), []);
 });
 
-test('a fieldPath may name a property that is not an identifier', () => {
+test('the fieldPath of a CEL validation rule may refer to a property that is not an identifier, such as 802/1q', () => {
   assert.ok(isValidRulePath('.802/1q', object({ '802/1q': text })));
 });
 

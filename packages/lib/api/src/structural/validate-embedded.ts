@@ -50,7 +50,7 @@ function validateText(field: string, value: unknown, problem: (text: string) => 
 function validateMeta(field: string, value: unknown): FieldError[] {
   if (value === undefined) return [];
   try {
-    const meta = decodeModel('ObjectMeta', value).value as Draft<ObjectMeta>; // decoded as that model
+    const meta = decodeModel('ObjectMeta', value).value as Draft<ObjectMeta>; // safe cast: decoded as ObjectMeta
     const named = { ...meta, name: meta.name === undefined || meta.name === '' ? 'unnamed' : meta.name };
     const namespaced = meta.namespace !== undefined && meta.namespace !== '';
     return validateObjectMeta(named, { namespaced, plainFinalizers: true, nameProblems: pathSegmentProblems }).map((error) => ({

@@ -68,7 +68,7 @@ function validateList(schema: StructuralSchema, items: readonly unknown[], old: 
  */
 function counterparts(schema: StructuralSchema, old: unknown): ReadonlyMap<string | undefined, unknown> | undefined {
   if (schema['x-kubernetes-list-type'] !== 'map' || !Array.isArray(old)) return undefined;
-  // Reversed, so that the first of two items with the same key wins.
+  // Insert the items in reverse order, so that the map keeps the first of two with the same key.
   return new Map(
     old
       .filter(isRecord)
@@ -146,7 +146,10 @@ function isValid(result: ValueResult): boolean {
   return result.errors.length === 0;
 }
 
-/** The alternative that passed the most rules before it failed. */
+/**
+ * Among failed anyOf or oneOf alternatives, selects the one that passed the most checks. Its errors are the
+ * ones reported.
+ */
 function furthest(results: readonly ValueResult[]): readonly ValueResult[] {
   const [first, ...others] = results;
   if (first === undefined) return [];

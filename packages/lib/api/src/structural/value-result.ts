@@ -4,8 +4,8 @@ import type { FieldError } from '../errors/field-error.js';
 export interface ValueResult {
   readonly errors: readonly FieldError[];
   /**
-   * The number of checks that passed. If all alternatives fail, the errors of the one with the most
-   * are reported.
+   * The number of checks that passed. If all alternatives of an anyOf or oneOf fail, the errors of the one
+   * with the highest count are reported.
    */
   readonly matches: number;
 }

@@ -21,8 +21,8 @@ import { canonicalQuantity } from '../values/quantity.js';
 import { warnOfVolumes } from '../warnings/volume-warnings.js';
 
 /**
- * These tests measure no time: a quadratic or worse algorithm would take minutes or years on these
- * inputs.
+ * The length of the test inputs. The tests need no timing assertions, because a quadratic or worse algorithm
+ * would take minutes or years on them.
  */
 const many = 1_000_000;
 const list = <T>(count: number, item: (index: number) => T) => Array.from({ length: count }, (_, index) => item(index));
@@ -116,7 +116,7 @@ const owner = (operation: Manager['operation'], i: number): Manager => ({
   fields: { 'f:data': { [`f:k${i}`]: leaf } },
 });
 
-test('applies 50,000 fields, then prunes half of them', () => {
+test('server-side apply sets 50,000 fields, then prunes the half that the next apply omits', () => {
   const data = (from: number) => ({
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -143,7 +143,7 @@ test('computes the conflicts of 20,000 field managers whose fields change or are
   assert.deepEqual([conflicts.length, others.length], [half, 0]);
 });
 
-test('caps 20,000 Update managers at 10 entries without losing fields', () => {
+test('merges 20,000 managedFields entries with operation Update into 10 without losing fields', () => {
   const owners = list(20_000, (i) => owner('Update', i));
   const capped = capUpdateManagers(owners);
   assert.equal(capped.length, 10);

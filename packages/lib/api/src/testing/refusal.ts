@@ -12,7 +12,7 @@ import {
 } from '../strategy/prepare.js';
 import { checkCreate, checkPartUpdate, checkStatusUpdate, checkUpdate } from '../strategy/validate.js';
 
-/** The time used for all updates. */
+/** The fixed current time that these test helpers use for updates. */
 export const now = '2026-01-02T03:04:05Z';
 
 /**
@@ -25,7 +25,7 @@ export function created(definition: Definition, body: object): KubernetesObject 
   applyDefaults(definition, object);
   prepareForCreate(definition, object);
   checkCreate(definition, object);
-  return object as KubernetesObject; // validated above
+  return object as KubernetesObject; // safe cast: the object was validated above
 }
 
 /**
@@ -49,7 +49,7 @@ export function updated(definition: Definition, old: KubernetesObject, change: o
     prepareForUpdate(definition, draft, old);
     checkUpdate(definition, draft, old);
   }
-  return draft as KubernetesObject; // validated above
+  return draft as KubernetesObject; // safe cast: the draft was validated above
 }
 
 /**
@@ -67,7 +67,10 @@ export function refusal(definition: Definition, body: object, change?: object, p
   }
 }
 
-/** Like `refusal`, without the kind and name prefix. */
+/**
+ * Creates an object, and updates it if `change` is given. Returns the error message without its `<kind>
+ * "<name>" is invalid:` prefix, or an empty string on success.
+ */
 export function validationMessage(definition: Definition, body: object, change?: object, path = 'main'): string {
   return refusal(definition, body, change, path).replace(/^.*? is invalid: /, '');
 }

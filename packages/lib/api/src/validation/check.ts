@@ -33,7 +33,10 @@ export function oneOf(field: string, value: string | undefined, supported: reado
   return supported.includes(value) ? [] : [notSupported(field, value, supported)];
 }
 
-/** Like `oneOf`, for a pointer field in Go: an empty string is unsupported rather than missing. */
+/**
+ * Validates a required enum field that is a pointer in Go. An empty string is reported as unsupported rather
+ * than missing.
+ */
 export function pointsToOneOf(field: string, value: string | undefined, supported: readonly string[]): FieldError[] {
   return value === '' ? [notSupported(field, value, supported)] : oneOf(field, value, supported);
 }

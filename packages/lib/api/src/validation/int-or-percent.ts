@@ -5,7 +5,7 @@ import { nonNegative } from './check.js';
 const percentProblem =
   "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')";
 
-/** A count that is not negative, or a percentage. */
+/** Requires a non-negative integer or a percentage such as `25%`, if the field is set. */
 export function validateIntOrPercent(value: IntOrString | undefined, field: string): FieldError[] {
   if (value === undefined) return [];
   if (typeof value === 'number') return nonNegative(field, value);

@@ -15,7 +15,10 @@ export function validateLabelSelector(selector: Draft<LabelSelector> | undefined
   ];
 }
 
-/** @param newOperators whether to accept unknown operators, for forward compatibility */
+/**
+ * Validates one entry of a label selector's `matchExpressions`.
+ * @param newOperators whether to accept unknown operators, for forward compatibility
+ */
 export function validateLabelRequirement(
   { key = '', operator = '', values = [] }: Draft<LabelSelectorRequirement>,
   field: string,

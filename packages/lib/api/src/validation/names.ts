@@ -47,7 +47,7 @@ export function dns1035LabelProblems(value: string): string[] {
   ];
 }
 
-/** A label's or annotation's key: `[prefix/]name`. */
+/** Validates a qualified name, `[prefix/]name`, such as a label or annotation key. */
 export function qualifiedNameProblems(value: string): string[] {
   const parts = value.split('/');
   const name = parts.at(-1) ?? '';
@@ -87,7 +87,7 @@ export function labelValueProblems(value: string): string[] {
   ];
 }
 
-/** A key of a ConfigMap or Secret. */
+/** Validates a data key of a ConfigMap or Secret. */
 export function configKeyProblems(value: string): string[] {
   const problems = [
     ...lengthProblems(value, subdomainMax),
@@ -103,7 +103,7 @@ export function configKeyProblems(value: string): string[] {
   return problems;
 }
 
-/** A port's name, as pods and targetPort use it. */
+/** Validates a port name, as used in a container's `ports` and a Service's `targetPort`. */
 export function portNameProblems(value: string): string[] {
   const problems: string[] = [];
   if (value.length > 15) problems.push('must be no more than 15 characters');
@@ -115,8 +115,8 @@ export function portNameProblems(value: string): string[] {
 }
 
 /**
- * Validates an environment variable name by the relaxed rule, which is standard since Kubernetes
- * 1.34.
+ * Validates an environment variable name. As in Kubernetes 1.34 and later, any printable ASCII character
+ * except `=` is allowed.
  */
 export function envVarNameProblems(value: string): string[] {
   return /^[ -<>-~]+$/.test(value)
@@ -144,7 +144,7 @@ export function searchDomainProblems(value: string): string[] {
   ];
 }
 
-/** `*.example.com` */
+/** Validates a wildcard DNS name, such as `*.example.com`. */
 export function wildcardSubdomainProblems(value: string): string[] {
   return [
     ...lengthProblems(value, subdomainMax),
@@ -183,8 +183,8 @@ export function fullyQualifiedNameProblems(value: string): string[] {
 }
 
 /**
- * Masks a generateName's trailing dash, which is valid because a suffix will follow. The character
- * before the dash is masked too.
+ * Replaces a generateName's trailing dash and the character before it with `a`, so that it can be validated
+ * as a name. The dash is valid, because a random suffix will follow.
  */
 export function maskTrailingDash(name: string): string {
   return name.length > 1 && name.endsWith('-') ? `${name.slice(0, -2)}a` : name;

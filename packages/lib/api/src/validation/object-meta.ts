@@ -126,7 +126,7 @@ function validateOwnerReferences(references: readonly Draft<OwnerReference>[]): 
     if (reference.controller === true) controllers.push(`${kind}/${name}`);
   }
   if (controllers.length < 2) return errors;
-  // Report only one error, because its message includes all references.
+  // Report one error however many owner references are controllers, because its value lists all references.
   const why = `Only one reference can have Controller set to true. Found "true" in references for ${controllers.slice(0, 2).join(' and ')}`;
   return [...errors, invalid(field, references, why)];
 }
@@ -161,8 +161,8 @@ export function validateFinalizer(finalizer: string, field: string): FieldError[
 }
 
 /**
- * @param shape formats the value with Go field names, where Kubernetes' message does
- * @returns an error if the field has changed
+ * Returns an error if an update changes an immutable field.
+ * @param shape the Go field names to print the value with, if Kubernetes' message uses them
  */
 export function immutable(field: string, now: unknown, before: unknown, shape?: GoShape): FieldError[] {
   if (equalButEmptyLists(now, before)) return [];

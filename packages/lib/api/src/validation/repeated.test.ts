@@ -108,7 +108,7 @@ const large: readonly (readonly [string, () => unknown])[] = [
     },
   ],
   [
-    'indexes of a Job',
+    'the overlap check of two long Job index lists',
     () => firstCommonIndex(many(60_000, (i) => 4 * i).join(), many(60_000, (i) => 4 * i + 2).join(), 1_000_000),
   ],
   [
@@ -122,7 +122,7 @@ const large: readonly (readonly [string, () => unknown])[] = [
 ];
 for (const [name, run] of large) {
   test(`processes ${name} in linear time`, () => {
-    const before = process.cpuUsage(); // CPU time, because the machine may be busy
+    const before = process.cpuUsage(); // measure CPU time, because a busy machine inflates wall time
     run();
     const { user, system } = process.cpuUsage(before);
     const tookMs = (user + system) / 1_000;

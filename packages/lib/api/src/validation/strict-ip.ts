@@ -24,7 +24,10 @@ function spellingProblem(text: string, canonical: string): string | undefined {
   return text === canonical ? undefined : `must be in canonical form (${JSON.stringify(canonical)})`;
 }
 
-/** Why programs may disagree on which address the text means. Undefined if it is not an address. */
+/**
+ * Returns an error message for an IP address that programs may interpret differently: an IPv4-mapped one, or
+ * one with leading zeros. Returns undefined for any other text.
+ */
 export function ipAmbiguity(text: string): string | undefined {
   const address = parseAddress(text);
   if (address === undefined) return undefined;
@@ -32,7 +35,7 @@ export function ipAmbiguity(text: string): string | undefined {
   return isStandardAddress(text) ? undefined : 'must not have leading 0s';
 }
 
-/** Like `ipAmbiguity`, for a CIDR. */
+/** Returns an error message for a CIDR that programs may interpret differently, or undefined for any other text. */
 export function cidrAmbiguity(text: string): string | undefined {
   const cidr = parseCidr(text);
   if (cidr === undefined) return undefined;

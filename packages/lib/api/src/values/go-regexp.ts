@@ -1,8 +1,8 @@
 import { RE2JS } from 're2js';
 
 /**
- * Limit on the size of a compiled expression. Each step costs microseconds to compile, and to match
- * against each input character.
+ * Limit on the compiled size of a regular expression, as `regexpSteps` estimates it. Each unit costs
+ * microseconds to compile, and to match against each input character.
  */
 const stepsMax = 20_000;
 

@@ -24,8 +24,8 @@ const suffixOfExponent = new Map([...decimalSuffixes].map(([suffix, exponent]) =
 const nanoDigits = 9;
 const nanoUnit = 10n ** 9n;
 /**
- * Decimal numbers with more digits are capped at `valueMax`. Shorter ones are not, even if their
- * suffix takes them beyond it.
+ * A decimal quantity is capped at the int64 maximum only if it is written with more than this many digits. A
+ * shorter one, such as `517E`, keeps its exact value.
  */
 const exactDigits = 18;
 const valueMax = (2n ** 63n - 1n) * nanoUnit;
@@ -41,7 +41,10 @@ const cacheEntriesMax = 4_096;
 const cacheKeyLengthMax = 24;
 const cache = new Map<string, Quantity>();
 
-/** @throws RangeError with Kubernetes' message */
+/**
+ * Parses a resource quantity, such as `100m` or `1Gi`.
+ * @throws RangeError with Kubernetes' message
+ */
 export function parseQuantity(given: string | number): Quantity {
   const text = String(given);
   const known = cache.get(text);
@@ -60,7 +63,7 @@ export function parseLargeQuantity(text: string): Quantity {
 }
 
 /**
- * Longer input is rejected, because arithmetic on millions of digits takes seconds. No real
+ * The maximum length of a quantity string, because arithmetic on millions of digits takes seconds. No real
  * quantity comes close.
  */
 const lengthMax = 10_000;
@@ -88,7 +91,10 @@ function parse(text: string, decimalMax?: bigint): Quantity {
 const plainlyWhole = /^\d+(?:[kMGTPE]|[KMGTPE]i)?$/;
 const plainlyMilli = /^\d+(?:[mkMGTPE]|[KMGTPE]i)?$/;
 
-/** A fast syntactic check that a quantity is a multiple of the unit. False is inconclusive. */
+/**
+ * Returns true if the syntax alone shows that a quantity is a whole multiple of `unit`. After false, the
+ * caller must parse the quantity to find out.
+ */
 export function isPlainlyWhole(text: string, unit: 'one' | 'milli'): boolean {
   return (unit === 'one' ? plainlyWhole : plainlyMilli).test(text);
 }
@@ -124,18 +130,18 @@ export function quantityValue(text: string | number): number {
   return Number(divideUp(parseQuantity(text).nano, nanoUnit));
 }
 
-/** Thousandths, rounded up: millicores of CPU. */
+/** Returns a quantity in thousandths of a unit, such as CPU millicores, rounded up. */
 export function quantityMilliValue(text: string | number): number {
   return Number(divideUp(parseQuantity(text).nano, 10n ** 6n));
 }
 
-/** Negative, zero or positive, as for sorting. */
+/** Compares quantities by value. Returns -1 if `a` is smaller, 0 if they are equal, and 1 if `a` is larger. */
 export function compareQuantities(a: string | number, b: string | number): number {
   const difference = parseQuantity(a).nano - parseQuantity(b).nano;
   return difference < 0n ? -1 : difference > 0n ? 1 : 0;
 }
 
-/** The sum, printed in the format of the first that is not zero. */
+/** Adds quantities. The sum has the format (binary, decimal or exponent) of the first non-zero quantity. */
 export function addQuantities(quantities: readonly (string | number)[]): string {
   const parsed = quantities.map(parseQuantity);
   const format = parsed.find(({ nano }) => nano !== 0n)?.format ?? 'DecimalSI';
@@ -153,8 +159,8 @@ function binaryText(value: bigint): string {
 }
 
 function shift(digits: bigint, places: number, max: bigint): bigint {
-  // Beyond these bounds the value is clamped or rounds up to one nano anyway, and a power such as
-  // 10n ** 1000000000n is too expensive to compute.
+  // Return early for extreme exponents, because a power such as 10n ** 1000000000n is too expensive to
+  // compute. The result would be clamped, or rounded up to one nano unit, anyway.
   if (places > 100) return digits === 0n ? 0n : max;
   if (places < -400) return digits === 0n ? 0n : 1n;
   return places >= 0 ? digits * 10n ** BigInt(places) : divideUp(digits, 10n ** BigInt(-places));

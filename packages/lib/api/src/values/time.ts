@@ -31,7 +31,7 @@ export function parseTime(text: string): number | undefined {
   const [, year, month, day, hour, minute, second, fraction = '', zone] = match;
   if (Number(hour) > 23 || Number(second) > 59) return undefined;
   const wallMs = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}.${fraction.slice(0, 3).padEnd(3, '0')}${zone}`);
-  // Date.parse lets the 30th of February through as the 2nd of March.
+  // Check the day against the length of the month, because Date.parse accepts February 30 as a date in March.
   const daysOfMonth = new Date(Date.UTC(Number(year), Number(month), 0)).getUTCDate();
   return Number.isNaN(wallMs) || Number(day) > daysOfMonth ? undefined : wallMs;
 }

@@ -1,6 +1,6 @@
 /**
- * UTF-8 encoding without TextEncoder, which pure packages cannot use. An unpaired surrogate becomes
- * U+FFFD.
+ * Returns the length of the text in UTF-8 bytes. An unpaired surrogate counts as U+FFFD. Avoids TextEncoder,
+ * because this package may not use Node.js or DOM APIs.
  */
 
 export function utf8Length(text: string): number {
@@ -17,7 +17,10 @@ export function utf8Length(text: string): number {
   return length;
 }
 
-/** @returns the offset after the text */
+/**
+ * Encodes `text` as UTF-8 into `target`, starting at `offset`.
+ * @returns the offset after the last byte written
+ */
 function writeUtf8(text: string, target: Uint8Array, offset: number): number {
   let at = offset;
   for (let index = 0; index < text.length; index++) {

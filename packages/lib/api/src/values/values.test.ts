@@ -97,7 +97,8 @@ const scaled: readonly [number | string, number, 'up' | 'down', number][] = [
 ];
 
 for (const [value, total, round, wanted] of scaled) {
-  test(`${value} of ${total}, rounded ${round}, is ${wanted}`, () => assert.equal(scaledValue(value, total, round), wanted));
+  test(`scaledValue resolves ${value} of a total of ${total} to ${wanted} when rounding ${round}`, () =>
+    assert.equal(scaledValue(value, total, round), wanted));
 }
 
 test('scaledValue rejects a string that is not a percentage', () => {
