@@ -34,15 +34,15 @@ declare module 'fastify' {
 export interface PipelineOptions {
   readonly authenticators: readonly Authenticator[];
   readonly authorizer: Authorizer;
-  /** The feature gate ConstrainedImpersonation. */
+  /** Whether the ConstrainedImpersonation feature gate is enabled. */
   readonly constrainedImpersonation: boolean;
   readonly inFlight: InFlight;
   readonly requestTimeoutMs: number;
-  /** Undefined: `--enable-priority-and-fairness=false`. */
+  /** API Priority and Fairness. Undefined with `--enable-priority-and-fairness=false`. */
   readonly flowControl: FlowControl | undefined;
   readonly metrics: RequestMetrics;
   readonly audit: Audit | undefined;
-  /** Undefined: nothing is traced. */
+  /** Undefined if request tracing is disabled. */
   readonly tracer: Tracer | undefined;
   readonly clock: Clock;
   readonly log: Logger;
@@ -52,10 +52,13 @@ export interface PipelineOptions {
   serveResource(exchange: Exchange): Promise<void>;
 }
 
-/** The audited user of a request whose credential was rejected. */
+/** The user that the audit log records for a request whose credential was rejected. */
 const unauthenticated: UserInfo = { username: '', uid: '', groups: [], extra: {} };
 
-/** Probes need a response before roles are loaded, and without credentials. */
+/**
+ * Health endpoints skip authorization, because probes carry no credentials and need a response before RBAC
+ * roles are loaded.
+ */
 const alwaysAllowed = /^\/(healthz|livez|readyz)(\/|$)/;
 
 /**
@@ -71,8 +74,8 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
     await identify(exchange, options);
     if (tracer !== undefined) exchange.trace = RequestTrace.begin(tracer, exchange);
     await authorize(exchange, options);
-    // Health probes bypass the event loop iteration budget. So does the in-process transport, which
-    // may run on virtual time.
+    // The limit on requests started per event loop iteration does not apply to health probes, or to the
+    // in-process transport, which may run on virtual time.
     const isPaced = app.server.listening && !alwaysAllowed.test(exchange.info.path);
     await acquireCapacity(exchange, options, isPaced ? budget : undefined);
   });
@@ -84,7 +87,8 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
   app.decorate('handler', <Params>(serve: (exchange: Exchange, params: Params) => Promise<void>) => {
     return ({ exchange, params }: FastifyRequest, reply: FastifyReply) => {
       reply.hijack(); // watches, proxies and upgrades stream, so every handler writes to the raw response
-      const serveOther = () => serve(exchange, params as Params); // typed by the route's path
+      // The cast is safe, because the route's path defines the parameters.
+      const serveOther = () => serve(exchange, params as Params);
       void run(exchange, () => dispatch(exchange, serveOther, options), options);
     };
   });
@@ -123,7 +127,7 @@ async function acquireCapacity(exchange: Exchange, options: PipelineOptions, bud
   if (flowControl === undefined) return;
   const entering = flowControl.enter(exchange, options.requestTimeoutMs);
   const seat = entering instanceof Promise ? await exchange.elsewhere(entering) : entering;
-  // A watch holds its seat only until it is established.
+  // A watch holds its API Priority and Fairness seat only until it is established.
   exchange.onStarted = () => seat?.release();
   cleanups.push(exchange.onStarted);
   const turn = budget?.take(seat.schema, seat.seats);
@@ -167,7 +171,10 @@ async function identify(exchange: Exchange, options: PipelineOptions): Promise<v
   exchange.user = impersonated.user;
 }
 
-/** @throws UnrecordedError if the audit event cannot be stored in `blocking-strict` mode */
+/**
+ * Starts auditing the request.
+ * @throws UnrecordedError if the audit event cannot be stored in `blocking-strict` mode
+ */
 async function record(exchange: Exchange, audit: Audit): Promise<void> {
   const trail = audit.begin(exchange);
   if (trail === undefined) return;
@@ -179,7 +186,7 @@ async function record(exchange: Exchange, audit: Audit): Promise<void> {
   exchange.audit = trail;
 }
 
-/** Sent as plain text instead of a Status, as in Kubernetes. */
+/** A failure to store a request's audit event. As in Kubernetes, the client gets a plain text 500 instead of a Status. */
 class UnrecordedError extends Error {
   override readonly name = 'UnrecordedError';
 }
@@ -207,7 +214,7 @@ function fail(exchange: Exchange, error: unknown, log: Logger): void {
     log.error({ err: error, method: exchange.method, path: exchange.info.path, auditId: exchange.auditId }, 'request failed');
   }
   const { response, upgrade } = exchange;
-  // The client has disconnected, or the connection has been upgraded.
+  // No error response can be sent once the client has disconnected or the connection has been upgraded.
   if (response.destroyed || (upgrade !== undefined && response.socket === null)) return;
   if (error instanceof UnrecordedError) void respondText(exchange, 500, error.message);
   else respondError(exchange, error);

@@ -2,7 +2,7 @@ import { type Definition, pathSegmentProblems, statusErrors, type Verb } from '@
 import type { Exchange } from '../http/exchange.js';
 import type { PathShape, RequestInfo } from '../http/request-info.js';
 
-/** The part of a kind or review that determines its routes. */
+/** The fields of a resource definition that determine its routes. */
 export type Routable = Pick<Definition, 'group' | 'plural' | 'namespaced' | 'verbs' | 'subresources' | 'schema'>;
 
 const methodsOfShape: Readonly<Record<PathShape, readonly string[]>> = {
@@ -14,10 +14,13 @@ const methodsOfShape: Readonly<Record<PathShape, readonly string[]>> = {
   'watch-object': ['GET'],
 };
 
-/** Only the `proxy` subresources take these methods, and a path below them. */
+/**
+ * The methods of the `proxy` subresources. Only they accept all of these methods, and further path segments
+ * after the subresource.
+ */
 const proxyMethods: readonly string[] = ['GET', 'HEAD', 'OPTIONS', 'POST', 'PUT', 'PATCH', 'DELETE'];
 
-/** Subresources whose backends would execute a dry run for real. */
+/** Subresources that reject `dryRun`, because their backends would ignore it and execute the request. */
 const connectSubresources: ReadonlySet<string> = new Set(['exec', 'attach', 'portforward', 'proxy']);
 
 /**
@@ -47,18 +50,23 @@ function fitsScope({ shape, namespace, isBelowNamespace }: RequestInfo, resource
   const { group, plural, namespaced, schema } = resource;
   // As in Kubernetes, only a custom resource can be watched by name across all namespaces.
   if (shape === 'watch-object' && namespaced && namespace === '') return schema !== undefined;
-  // Without a namespace, or with an empty one as in `namespaces//pods`, there is only the collection.
+  // If a path to a namespaced resource has no namespace, or an empty one as in `namespaces//pods`, it can
+  // address only the collection.
   if (namespaced) return namespace === '' ? shape === 'collection' || shape === 'watch-collection' : isBelowNamespace;
-  // A RoleBinding must reach no cluster-scoped object but its own Namespace.
+  // Reject a namespaced path to a cluster-scoped object, because a RoleBinding could authorize it. The
+  // exception is the Namespace object itself.
   return !isBelowNamespace && (namespace === '' || (group === '' && plural === 'namespaces'));
 }
 
-/** @throws StatusError NotFound for an unknown subresource */
+/**
+ * Returns the verbs that the requested resource or subresource supports.
+ * @throws StatusError NotFound for an unknown subresource
+ */
 function verbsOf({ subresource, name }: RequestInfo, resource: Routable): readonly Verb[] {
   if (subresource === '') return resource.verbs;
   const found = resource.subresources.find((candidate) => candidate.name === subresource);
   if (found !== undefined) return found.verbs;
-  // For a custom resource, Kubernetes reports the object as missing.
+  // As in Kubernetes, an unknown subresource of a custom resource is reported as NotFound for the object.
   if (resource.schema !== undefined) throw statusErrors.notFound({ group: resource.group, resource: resource.plural }, name);
   throw statusErrors.notFoundPath();
 }

@@ -19,9 +19,9 @@ export interface RouterOptions extends SessionOptions {
   readonly catalogue: Catalogue;
   readonly reviews: readonly Review[];
   readonly authenticateToken: ReviewContext['authenticateToken'];
-  /** By `resource/subresource` of the core group. */
+  /** Handlers of the core group's subresources, keyed by `resource/subresource`, such as `pods/log`. */
   readonly handlers: ReadonlyMap<string, SubresourceHandler>;
-  /** The feature gate WatchList. */
+  /** Whether the WatchList feature gate is enabled. */
   readonly watchList: boolean;
   readonly watches: WatchStreams;
   readonly metrics: RequestMetrics;
@@ -48,7 +48,8 @@ export class Router {
     const review = this.#reviews.get(`${info.apiGroup}/${info.apiVersion}/${info.resource}`);
     if (review !== undefined) return this.#routeReview(exchange, review);
     if (info.apiGroup === '') return this.#options.notFound(exchange);
-    // The client may have discovered a new CRD through another API server that saw it first.
+    // Load recent CRDs before responding with 404, because the client may have discovered one through another
+    // API server that saw it first.
     await this.#options.catchUp(exchange.signal);
     const added = this.#definitionFor(info);
     return added === undefined ? this.#options.notFound(exchange) : this.#routeKind(exchange, added);
@@ -99,7 +100,10 @@ export class Router {
   }
 }
 
-/** Only a watch is served over a WebSocket; the body of any other upgraded request could not be read. */
+/**
+ * Rejects a connection upgrade with 400 unless the request is a watch. The body of any other upgraded request
+ * could not be read.
+ */
 function refuseUpgrade({ upgrade, info }: Exchange): void {
   if (upgrade === undefined || info.verb === 'watch') return;
   throw statusErrors.badRequest('you must specify watch=true to read this resource over a WebSocket');

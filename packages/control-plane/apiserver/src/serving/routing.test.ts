@@ -39,7 +39,7 @@ const codes: readonly (readonly [user: string, method: string, target: string, c
   ['owner', 'PROPFIND', `${one}/pods/one/proxy/x`, 405],
   ['owner', 'GET', `${one}/secrets/one/`, 200],
   ['owner', 'GET', one, 200],
-  // Authorization comes before routing.
+  // This invalid path gets 403 instead of 404, because authorization runs before routing.
   ['named', 'DELETE', `${one}/namespaces/two`, 403],
   ['watcher', 'DELETE', '/api/v1/watch/nodes/one/proxy/x', 404],
   ['watcher', 'DELETE', '/api/v1/watch/nodes/one', 405],
@@ -77,7 +77,7 @@ function annotate(value: string | null, to = server) {
   });
 }
 
-test('exec, attach and port-forward need create, unless the cluster keeps exec-with-get', async () => {
+test('exec, attach and port-forward require the create verb, unless the legacy behavior exec-with-get is enabled', async () => {
   // The pod is absent, so 404 means that the request was authorized.
   const open = (user: string, subresource = 'exec') => send(user, 'GET', `${one}/pods/absent/${subresource}`);
   for (const subresource of ['exec', 'attach', 'portforward']) {
@@ -93,7 +93,7 @@ test('exec, attach and port-forward need create, unless the cluster keeps exec-w
 });
 
 for (const enabled of [true, false]) {
-  test(`AuthorizePodWebsocketUpgradeCreatePermission=${enabled} overrides the cluster's setting`, async (t) => {
+  test(`AuthorizePodWebsocketUpgradeCreatePermission=${enabled} overrides the annotation that enables the legacy behavior exec-with-get`, async (t) => {
     const gated = await TestServer.start(`--feature-gates=AuthorizePodWebsocketUpgradeCreatePermission=${enabled}`);
     t.after(() => gated.close());
     await annotate(enabled ? 'true' : null, gated);
@@ -116,7 +116,7 @@ test('a webhook cannot rename the object that a PUT creates', async (t) => {
   };
   const configurations = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
   await server.call(configurations, { method: 'POST', body: { metadata: { name: 'rename' }, webhooks: [webhook] } });
-  await server.call(configurations); // a list waits for the cache that admission reads
+  await server.call(configurations); // A list waits until the watch cache, which admission reads, has the webhook.
   const { json } = await send('owner', 'PUT', `${one}/endpoints/wanted`, { metadata: { name: 'wanted' } });
   assert.equal(json.message, 'the name of the object (other) does not match the name on the URL (wanted)');
   await server.call(`${configurations}/rename`, { method: 'DELETE' });

@@ -43,7 +43,7 @@ export class RuntimeConfig {
       throw new ConfigError('--runtime-config: api/all=false alone leaves no API; enable some, as in api/all=false,v1=true');
   }
 
-  /** The most specific setting wins. */
+  /** Whether the resource is enabled. The most specific matching `--runtime-config` entry decides. */
   serves({ group, version, plural }: Resource): boolean {
     const stage = `api/${/alpha|beta/.exec(version)?.[0] ?? 'ga'}`;
     const keys = [

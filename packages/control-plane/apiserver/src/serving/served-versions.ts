@@ -7,7 +7,7 @@ import type { Discoverable } from '../catalogue/discoverable.js';
 /** The discovery information of one group version. */
 export interface ServedVersion extends GroupVersion {
   readonly resources: readonly Discoverable[];
-  /** Set while the extension API server is unavailable; `resources` is then the last known list. */
+  /** True while the extension API server is unavailable; `resources` is then the last known list. */
   readonly stale: boolean;
 }
 
@@ -45,7 +45,7 @@ export function servedVersions(
 const writeVerbs: ReadonlySet<string> = new Set(['create', 'update', 'patch']);
 
 function withStored(definitions: readonly Definition[]): readonly Discoverable[] {
-  // Virtual resources cannot be watched.
+  // A resource without the `watch` verb is virtual, so it has no storage version.
   const isStored = ({ conversion, verbs }: Definition) => conversion === undefined && verbs.includes('watch');
   const stored = new Map(definitions.filter(isStored).map((definition) => [definition.storagePath, definition]));
   return definitions.map((definition) => {
@@ -74,7 +74,8 @@ function localVersions(resources: readonly Discoverable[]): readonly Prioritized
     const [first] = own;
     if (first === undefined) return [];
     const { group, version } = first;
-    // API servers learn of CRDs in different orders, but must serve the same document and ETag.
+    // Sort custom resources by name. API servers learn of CRDs in different orders, but must serve the same
+    // discovery document and ETag.
     if (own.every(({ isCustom }) => isCustom)) own.sort((a, b) => (a.plural < b.plural ? -1 : 1));
     return [{ group, version, priority: localPriority(first), resources: own, stale: false }];
   });

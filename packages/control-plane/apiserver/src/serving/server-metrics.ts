@@ -114,7 +114,7 @@ function versionMetrics({ registry }: Metrics, { definitions, wasRequested, exte
 
 function watchCacheMetrics({ registry }: Metrics, { definitions, cacheCounts }: Counted): void {
   const registers = [registry];
-  /** Versions of a kind share one cache, and count once. */
+  /** Returns the labels and counters of each watch cache. All versions of a kind share one cache, which is reported once. */
   const caches = () => {
     const found = new Map<
       string,

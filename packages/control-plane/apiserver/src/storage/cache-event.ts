@@ -9,13 +9,13 @@ import type { EncodedObject, WatchEvent, WatchEventType } from './watch-event.js
 export class CacheEvent {
   readonly revision: number;
   readonly key: string;
-  /** Undefined for a deletion. */
+  /** The object after the change. Undefined for a deletion. */
   readonly object: StoredObject | undefined;
-  /** Undefined for a creation. */
+  /** The object before the change. Undefined for a creation. */
   readonly previous: StoredObject | undefined;
   #gone: StoredObject | undefined;
   #settled = false;
-  /** Cached watch events, one per event type and view in use. */
+  /** The watch events built from this change, cached per event type and API version view. */
   #shown: { readonly type: WatchEventType; readonly view: View; readonly event: WatchEvent }[] = [];
 
   constructor(revision: number, key: string, object: StoredObject | undefined, previous: StoredObject | undefined) {
@@ -33,8 +33,8 @@ export class CacheEvent {
   }
 
   /**
-   * Prepares the event for long retention: copies its objects out of the shared slabs and drops the
-   * cached watch events.
+   * Reduces the memory that a long-lived event retains: copies its objects out of the shared slab buffers,
+   * and drops the cached watch events.
    */
   settle(): void {
     this.#settled = true;
@@ -71,7 +71,8 @@ export function watchEvent(type: WatchEventType, encoded: EncodedObject): WatchE
 
 /** Creates the ERROR event that ends a failed watch. */
 export function errorEvent({ status }: StatusError): WatchEvent {
-  return watchEvent('ERROR', encodedOnce(status as KubernetesObject)); // the encoders also accept a Status
+  // The cast is safe, because the encoders also accept a Status.
+  return watchEvent('ERROR', encodedOnce(status as KubernetesObject));
 }
 
 class EncodedEvent implements WatchEvent {
@@ -79,8 +80,8 @@ class EncodedEvent implements WatchEvent {
   readonly encoded: EncodedObject;
   #chunk: Buffer | undefined;
   /**
-   * Whether the event lives about as long as its object. If so, the object's bytes are repointed
-   * into the chunk, so that only one copy exists.
+   * Whether the event lives about as long as its object. If so, the object's JSON becomes a view into the
+   * event's encoded HTTP chunk, so that only one copy exists.
    */
   readonly #isLongLived: boolean;
   readonly #before: (() => EncodedObject) | undefined;
@@ -101,7 +102,7 @@ class EncodedEvent implements WatchEvent {
     return this.encoded.object;
   }
 
-  /** A view into `chunk`. */
+  /** The event's JSON line, as a view into `chunk` without the HTTP chunk framing. */
   get bytes(): Uint8Array {
     const { chunk } = this;
     return chunk.subarray(this.#lineStart, chunk.length - chunkEnd.length);

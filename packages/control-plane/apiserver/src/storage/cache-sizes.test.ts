@@ -11,8 +11,8 @@ import { RecentWrites } from './recent-writes.js';
 import { selectionOf } from './selection.js';
 import type { WatchEvent } from './watch-event.js';
 
-const secrets = kinds.secrets as unknown as Definition; // the cast widens the kind's type
-const configMaps = kinds.configMaps as unknown as Definition; // the cast widens the kind's type
+const secrets = kinds.secrets as unknown as Definition; // The cast only widens the type to a generic Definition.
+const configMaps = kinds.configMaps as unknown as Definition; // The cast only widens the type to a generic Definition.
 
 test('a watch cache of size 0 replays history from the store until it is compacted', async () => {
   const tools = { clock: systemClock, random: seededRandom(1), log: silentLogger };

@@ -25,7 +25,7 @@ export interface WatcherOptions {
   onClose(watcher: CacheWatcher): void;
   /** Called when the watcher is terminated because its queue is full. */
   onSlow(): void;
-  /** Asks the source of the events to call `bookmark` with its revision. */
+  /** Asks the watch cache or store watch to call `watcher.bookmark` with its current revision. */
   onBookmarkRequest(watcher: CacheWatcher): void;
 }
 

@@ -14,7 +14,7 @@ import type { IndexedField } from './watcher-index.js';
 /** Events kept per watch cache. With 0, lists and watches go directly to the store. */
 export interface WindowSizes {
   readonly byDefault: number;
-  /** Keyed by resource, such as `deployments.apps`. */
+  /** Watch cache sizes of individual resources, keyed by a name such as `deployments.apps`. */
   readonly byResource: ReadonlyMap<string, number>;
 }
 
@@ -36,8 +36,8 @@ export interface CachesOptions {
 const uncachedByDefault = 'events';
 
 /**
- * Fields that index watchers, in addition to the name. A pod event then reaches only its own
- * kubelet's watch instead of being checked against all of them.
+ * The field selector fields by which watchers are indexed, in addition to `metadata.name`. A pod event then
+ * goes straight to its kubelet's watch instead of being checked against every kubelet's.
  */
 const indexedFields: Readonly<Record<string, readonly string[]>> = { pods: ['spec.nodeName'] };
 
@@ -92,7 +92,7 @@ export class Caches {
     return view;
   }
 
-  /** Closes the cache and watches of a changed resource. The next list refills it. */
+  /** Closes the watch cache and the watches of a resource whose definition has changed. The next list creates a new cache. */
   drop({ storagePath }: Definition): void {
     const cache = this.#byPath.get(storagePath);
     if (cache === undefined) return;

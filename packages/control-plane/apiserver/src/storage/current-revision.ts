@@ -13,13 +13,13 @@ export class CurrentRevision {
   #running: Promise<number> | undefined;
   #next: Promise<number> | undefined;
 
-  /** @param prefix the store's key prefix, under which a nonexistent key is read */
+  /** @param prefix the store's key prefix; the revision is obtained by reading a nonexistent key under it */
   constructor(store: KeyValueStore, prefix: string) {
     this.#store = store;
     this.#probe = keyBytes(`${prefix}/revision-probe`);
   }
 
-  /** At least the revision of every write that was acknowledged before the call. */
+  /** Returns a store revision that includes every write acknowledged before the call. */
   read(): Promise<number> {
     if (this.#running === undefined) {
       this.#running = this.#fetch();

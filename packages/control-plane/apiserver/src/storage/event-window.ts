@@ -12,7 +12,10 @@ export class EventWindow {
   #floor: number;
   /** How many of the events were already present at the last `age` call. */
   #aged = 0;
-  /** How many leading events have had their objects copied out of the shared slabs. */
+  /**
+   * How many of the oldest events have had their objects copied out of the shared slab buffers, so that those
+   * can be freed.
+   */
   #settled = 0;
 
   constructor(capacity: number, floor: number, onForget: (event: CacheEvent) => void = () => {}) {
@@ -21,12 +24,12 @@ export class EventWindow {
     this.#floor = floor;
   }
 
-  /** The window has every event after this revision. */
+  /** The revision after which the event history is complete. */
   get floor(): number {
     return this.#floor;
   }
 
-  /** Whether any event still uses the shared slabs, so that `age` must be called again. */
+  /** Whether any event still references a shared slab buffer. If so, `age` must be called again to release it. */
   get isFresh(): boolean {
     return this.#settled < this.#events.length;
   }

@@ -23,7 +23,10 @@ export class FreshWaiters {
     this.#requestProgress = requestProgress;
   }
 
-  /** @throws StatusError Timeout when the revision is not reached in time; the signal's reason */
+  /**
+   * Waits until the watch cache reaches `revision`.
+   * @throws StatusError Timeout if that takes too long, or the signal's reason if it aborts
+   */
   wait(revision: number, current: () => number, signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) {

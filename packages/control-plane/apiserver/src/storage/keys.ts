@@ -7,12 +7,12 @@ import type { Definition } from '@flotilla/api';
 export class Keys {
   readonly #prefix: string;
 
-  /** @param prefix `/registry`, from --etcd-prefix */
+  /** @param prefix the value of `--etcd-prefix`, such as `/registry` */
   constructor(prefix: string) {
     this.#prefix = `/${prefix.split('/').filter(Boolean).join('/')}/`;
   }
 
-  /** Ends with a slash, so that `pods` does not cover `podtemplates`. */
+  /** Returns a resource's key prefix. It ends with a slash, so that it does not match a resource with a longer name. */
   resource(storagePath: string): string {
     return `${this.#prefix}${storagePath}/`;
   }

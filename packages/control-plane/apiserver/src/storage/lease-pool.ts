@@ -30,7 +30,8 @@ export class LeasePool {
     try {
       return await write(await lease.id);
     } catch (error) {
-      // A store that was restored from a backup may not know the lease: the next write gets another.
+      // Discard the lease after a failed write, because a store that was restored from a backup may not know
+      // it. The next write gets a new one.
       if (this.#current === lease) this.#current = undefined;
       throw error;
     }
@@ -39,7 +40,8 @@ export class LeasePool {
   #lease() {
     const nowMs = this.#clock.monotonicMs();
     if (this.#current === undefined || nowMs >= this.#current.untilMs || this.#current.objects >= leaseObjectsMax) {
-      const ttlSeconds = this.#ttlSeconds + leaseReuseMs / 1_000; // so that the last object to use the lease gets its full TTL
+      // Add the reuse period, so that the lease's last object gets its full TTL.
+      const ttlSeconds = this.#ttlSeconds + leaseReuseMs / 1_000;
       const id = throughStore(this.#store.leaseGrant(ttlSeconds)).then((granted) => granted.id);
       this.#current = { id, untilMs: nowMs + leaseReuseMs, objects: 0 };
     }

@@ -20,7 +20,7 @@ const stored = (name: string, revision: number) => {
 };
 const ownMemory = ({ bytes }: StoredObject) => bytes.buffer.byteLength === bytes.length;
 
-test("an object's bytes share a slab until settle copies them out", () => {
+test("a stored object's bytes stay in a shared slab buffer until settle() copies them to their own buffer", () => {
   const object = stored('a', 7);
   const before = String(object.bytes);
   assert.equal(ownMemory(object), false);
@@ -33,7 +33,7 @@ test("an object's bytes share a slab until settle copies them out", () => {
   assert.equal(object.bytes, bytes, 'once');
 });
 
-test('the watch cache copies objects out of shared slabs when it fills, and when their last event ages', async () => {
+test('the watch cache copies objects out of shared slab buffers after its initial list, and once their latest event is no longer recent', async () => {
   const tools = { clock: new ManualClock(), random: seededRandom(1), log: silentLogger };
   const store = openLocal(tools);
   const windowSizes = { byDefault: 100, byResource: new Map() };
@@ -44,7 +44,7 @@ test('the watch cache copies objects out of shared slabs when it fills, and when
     return store.put({ key: Buffer.from(`/registry/configmaps/default/${name}`), value });
   };
   await put('old');
-  const cache = caches.of(kinds.configMaps as unknown as Definition); // the cast widens the kind's type
+  const cache = caches.of(kinds.configMaps as unknown as Definition); // The cast only widens the type to a generic Definition.
   await cache.snapshot();
   const { revision } = await put('new');
   const { objects } = await cache.snapshotAt(revision, new AbortController().signal);

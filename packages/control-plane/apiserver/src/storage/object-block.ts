@@ -34,7 +34,10 @@ export class ObjectBlock {
     return this.#text;
   }
 
-  /** @returns the replaced object, if any */
+  /**
+   * Inserts the object, or replaces the one with the same key.
+   * @returns the replaced object, if any
+   */
   set(object: StoredObject): StoredObject | undefined {
     const i = this.lowerBound(object.key);
     const there = this.#objects[i];

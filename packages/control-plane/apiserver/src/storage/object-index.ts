@@ -30,7 +30,7 @@ export class ObjectIndex {
     this.#remove(this.#read(object), object.key);
   }
 
-  /** In key order. */
+  /** Returns the objects whose indexed label or field equals `value`, in key order. */
   find(value: string): readonly StoredObject[] {
     return [...(this.#byValue.get(value)?.values() ?? [])].sort((a, b) => (a.key < b.key ? -1 : 1));
   }

@@ -22,7 +22,7 @@ export const alone: Companion = { compare: [], operations: [] };
  * The outcome of a write. `written` is the stored or deleted object at the write's revision.
  *
  * On `conflict` nothing was written, and `current` is the stored object. If that is the one the
- * caller expected, a compare of the companion failed.
+ * caller expected, another compare in the transaction failed, such as that of an IP allocation.
  */
 export type WriteResult =
   | { readonly written: StoredObject }
@@ -90,6 +90,7 @@ export class ObjectStore {
   }
 
   /**
+   * Reads one page of the objects under a key prefix.
    * @param revision 0 for the latest
    * @throws StatusError Expired if the revision has been compacted
    */
@@ -145,7 +146,8 @@ export class ObjectStore {
   }
 
   /**
-   * Awaits a transaction. If it fails, drops its recent writes, whose watch events may never come.
+   * Awaits a transaction. Unless it succeeds, removes `writes` from the table of writes that await a watch
+   * event, because their events may never come.
    */
   async #watched(writes: readonly RecentWrite[], answering: Promise<TxnResponse>): Promise<TxnResponse> {
     let succeeded = false;

@@ -11,8 +11,8 @@ export class RecentWrites {
   readonly #followed = new Set<string>();
 
   /**
-   * Registers a watch cache's key prefix. Other writes are not tracked, since nothing would take
-   * them.
+   * Starts tracking writes under a watch cache's key prefix. Other writes are not tracked, because no watch
+   * event would consume them.
    */
   follow(prefix: string): void {
     this.#followed.add(prefix);
@@ -22,7 +22,7 @@ export class RecentWrites {
     this.#followed.delete(prefix);
   }
 
-  /** Call before sending the write. */
+  /** Tracks a write until its watch event arrives. Call this before sending the write to the store. */
   add(key: string, content: Storable): RecentWrite {
     const write = new RecentWrite(key, content);
     if (!this.#isFollowed(key)) return write;

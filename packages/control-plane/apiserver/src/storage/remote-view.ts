@@ -8,7 +8,10 @@ import type { EncodedObject, WatchEvent } from './watch-event.js';
 
 type Matches = (object: KubernetesObject) => boolean;
 
-/** A view through a conversion webhook. Each object is converted once for all readers. */
+/**
+ * Presents stored objects in another API version by calling a conversion webhook. Each object is converted
+ * once for all readers.
+ */
 export class RemoteView implements View {
   readonly #conversion: RemoteConversion;
   /**

@@ -4,7 +4,7 @@ import { kinds } from '@flotilla/api';
 import { configMap, Registries } from '../testing/registries.js';
 import { eventOf, replayEvents } from './replay.js';
 
-test('a replay that starts with a deletion at the compaction revision does not skip it', async (t) => {
+test('a watch replay that starts with a deletion at the compaction revision fails with 410 instead of skipping the deletion', async (t) => {
   const registries = new Registries();
   t.after(() => registries.close());
   const { store } = registries;
@@ -16,7 +16,7 @@ test('a replay that starts with a deletion at the compaction revision does not s
   await assert.rejects(replayEvents(store, '/registry/configmaps/', revision - 1, revision, client.signal), { code: 410 });
 });
 
-test('only the event of a creation may lack the previous value', () => {
+test('replaying a store event without its previous value fails with 410, unless the event is a creation', () => {
   const value = Buffer.from('{"metadata":{"name":"a"}}');
   const kv = { key: Buffer.from('a'), value, createRevision: 5, modRevision: 5, version: 1, lease: 0n };
   assert.equal(eventOf({ type: 'put', kv })?.revision, 5);

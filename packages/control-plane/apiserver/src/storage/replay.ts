@@ -26,12 +26,12 @@ export async function replayEvents(
 ): Promise<readonly CacheEvent[]> {
   const key = keyBytes(prefix);
   const stream = store.watch({ key, rangeEnd: prefixEnd(key), startRevision: after + 1, prevKv: true });
-  stream.created.catch(() => undefined); // the iteration throws the same error
+  stream.created.catch(() => undefined); // Ignored here, because iterating the stream throws the same error.
   const onAbort = () => stream.cancel();
   signal.addEventListener('abort', onAbort, { once: true });
   const events: CacheEvent[] = [];
-  // There may be no more events, in which case the progress notification ends the loop.
-  // A broken stream fails the iteration.
+  // Request a progress notification, which ends the loop below if there are no more events. Errors are
+  // ignored here, because a broken stream also fails that loop.
   void stream.created.then(() => stream.requestProgress()).catch(() => undefined);
   try {
     for await (const response of stream) {

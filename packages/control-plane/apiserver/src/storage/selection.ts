@@ -16,7 +16,7 @@ import type { View } from './view.js';
 
 /** An equality requirement on a label or field, which the watch cache can serve from an index. */
 interface ExactMatch {
-  /** The index name, which identifies `read`. */
+  /** The name under which the index is cached. Equal names must have equivalent `read` functions. */
   readonly name: string;
   readonly read: ReadIndexed;
   readonly value: string;
@@ -26,15 +26,15 @@ interface ExactMatch {
 export interface Selection {
   /** The storage key prefix. */
   readonly prefix: string;
-  /** Whether selectors narrow it beyond the prefix. */
+  /** Whether a label or field selector filters the objects under the key prefix. */
   readonly filtered: boolean;
   readonly fields: readonly FieldRequirement[];
   /**
-   * Set if the field selector needs more than metadata from objects that a webhook converts. Must
-   * be awaited before `matches`.
+   * Converts objects through the conversion webhook, and must be awaited before `matches`. Defined only if
+   * the field selector needs converted fields outside `metadata`.
    */
   readonly prepare: ((objects: readonly StoredObject[]) => Promise<void>) | undefined;
-  /** An indexable requirement, if there is one. */
+  /** An equality requirement of the selectors that a watch cache index can serve, if there is one. */
   readonly exact: ExactMatch | undefined;
   matches(object: StoredObject): boolean;
 }
@@ -44,7 +44,10 @@ interface SelectorTexts {
   readonly fieldSelector: string;
 }
 
-/** @throws StatusError BadRequest if a selector is invalid */
+/**
+ * Builds the object filter of a list or watch from its key prefix and selectors.
+ * @throws StatusError BadRequest if a selector is invalid
+ */
 export function selectionOf(definition: Definition, view: View, prefix: string, selectors: SelectorTexts): Selection {
   const { labels, fields, matches } = selectorsOf(definition, selectors);
   const inMetadata = fields.every(({ field }) => field.startsWith('metadata.'));
@@ -62,7 +65,10 @@ export function selectionOf(definition: Definition, view: View, prefix: string, 
   };
 }
 
-/** Fields that are stored verbatim, and values that JSON never escapes. */
+/**
+ * The selector fields and values that can be searched for as a substring of the stored JSON: fields that are
+ * stored verbatim, and values that JSON never escapes.
+ */
 const literalFields = /^(metadata|involvedObject|regarding)\.(name|namespace|uid)$/;
 const literalValue = /^[\w.:-]+$/;
 
@@ -86,7 +92,10 @@ interface Selectors {
   matches(object: KubernetesObject, shown?: () => KubernetesObject): boolean;
 }
 
-/** @throws StatusError BadRequest if a selector is invalid */
+/**
+ * Parses a request's label and field selectors.
+ * @throws StatusError BadRequest if a selector is invalid
+ */
 export function selectorsOf(definition: Definition, { labelSelector, fieldSelector }: SelectorTexts): Selectors {
   try {
     const labels = labelSelector === '' ? [] : parseLabelSelector(labelSelector);

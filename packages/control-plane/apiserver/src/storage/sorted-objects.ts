@@ -43,7 +43,7 @@ export class SortedObjects {
     for (const index of this.#indexes.values()) index.delete(object);
   }
 
-  /** In key order. The objects must not change while this runs. */
+  /** Yields the objects under a key prefix in key order. The collection must not change during the iteration. */
   *withPrefix(prefix: string): Generator<StoredObject> {
     for (let i = Math.max(0, this.#firstAfter(prefix) - 1); i < this.#blocks.length; i++) {
       const block = this.#blocks[i];

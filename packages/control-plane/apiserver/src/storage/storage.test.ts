@@ -103,7 +103,7 @@ describe('sorted objects', () => {
   });
 });
 
-test('RecentWrites shares one object between cache and writer in either order, only for matching bytes', () => {
+test('a write and its watch event share one object, whichever completes first, but only if their bytes match', () => {
   const recent = new RecentWrites();
   const one = storable(object);
   const other = storable({ ...object, kind: 'Other' });
@@ -143,7 +143,7 @@ test('the event window returns all events after a revision, or undefined if some
   }
 });
 
-test('aging evicts old events from the window, but keeps the last 100 and copies them out of shared slabs', () => {
+test('EventWindow.age() evicts old events, but keeps the last 100 and copies them out of shared slab buffers', () => {
   const window = new EventWindow(4_096, 0);
   const push = (from: number, to: number) => {
     for (let revision = from; revision <= to; revision++)

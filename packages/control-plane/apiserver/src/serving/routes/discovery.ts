@@ -9,12 +9,12 @@ import type { Discovery } from '../discovery.js';
 
 interface DiscoveryRoutesOptions {
   readonly discovery: Discovery;
-  /** Listed in the index at `/`. */
+  /** The health checks whose paths the index at `/` lists. */
   readonly checks: HealthChecks;
   readonly zPages: ZPages;
 }
 
-/** The served groups, versions and resources, and the index of paths. */
+/** Registers the discovery routes for groups, versions and resources, and the path index at `/`. */
 export async function discoveryRoutes(app: FastifyInstance, options: DiscoveryRoutesOptions): Promise<void> {
   const document = app.handler((exchange) => serveDocument(exchange, options.discovery));
   for (const path of ['/api', '/api/:version', '/apis', '/apis/:group', '/apis/:group/:version']) app.get(path, document);
@@ -22,7 +22,10 @@ export async function discoveryRoutes(app: FastifyInstance, options: DiscoveryRo
   app.get('/', index);
 }
 
-/** As in Kubernetes, an unknown path gets a Status below a served group, and plain text elsewhere. */
+/**
+ * Responds with 404. As in Kubernetes, the body is a Status if the path is under a served API group, and
+ * plain text otherwise.
+ */
 export function respondNotFound(exchange: Exchange, discovery: Discovery): Promise<void> {
   const [, prefix, group = ''] = exchange.info.path.split('/');
   if (prefix === 'api' || (prefix === 'apis' && discovery.groups.includes(group))) throw statusErrors.notFoundPath();

@@ -3,7 +3,10 @@ import type { FastifyInstance } from 'fastify';
 import type { HealthChecks } from '../../http/health.js';
 import { respondText } from '../../http/respond.js';
 
-/** `/healthz`, `/livez` and `/readyz`, and each of their checks, such as `/readyz/etcd`; and their metrics. */
+/**
+ * Registers `/healthz`, `/livez` and `/readyz`, the routes of their individual checks, such as
+ * `/readyz/etcd`, and their metrics.
+ */
 export async function healthRoutes(app: FastifyInstance, { checks }: { readonly checks: HealthChecks }): Promise<void> {
   const slis = new HealthMetrics();
   const scrape = app.handler((exchange) => respondText(exchange, 200, slis.text(), HealthMetrics.contentType));

@@ -4,8 +4,8 @@ import type { Discovery } from '../discovery.js';
 import { respondNotFound } from './discovery.js';
 
 /**
- * Everything below a group and version, and unknown paths. The pipeline passes resource requests to
- * the `Router`, so the handler sees only the rest.
+ * Registers catch-all routes for paths under a group version and for unknown paths. Resource requests go to
+ * the `Router` instead of this handler, so it only responds with 404 or 405.
  */
 export async function resourceRoutes(app: FastifyInstance, { discovery }: { readonly discovery: Discovery }): Promise<void> {
   const handler = app.handler((exchange) => {

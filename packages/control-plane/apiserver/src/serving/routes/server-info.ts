@@ -8,7 +8,10 @@ import { versionInfo } from '../../version.js';
 interface ServerInfoOptions {
   readonly metrics: Metrics;
   readonly zPages: ZPages;
-  /** Undefined without service account keys. */
+  /**
+   * The OpenID discovery document and key set of the service account issuer. Undefined if no service account
+   * keys are configured.
+   */
   readonly issuerDocuments: IssuerDocuments | undefined;
 }
 

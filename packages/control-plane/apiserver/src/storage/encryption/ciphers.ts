@@ -11,7 +11,8 @@ const secretboxNonceBytes = 24;
  * AES-GCM, stored as nonce, ciphertext, tag. The storage key is the additional authenticated data.
  */
 export function aesGcm(name: string, secret: Buffer): ProviderKey {
-  const algorithm = `aes-${secret.length * 8}-gcm` as 'aes-256-gcm'; // all three sizes have the same interface
+  // The cast is safe, because all AES key sizes have the same interface.
+  const algorithm = `aes-${secret.length * 8}-gcm` as 'aes-256-gcm';
   return {
     name,
     seal(value, key) {

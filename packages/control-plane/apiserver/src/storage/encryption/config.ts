@@ -28,7 +28,7 @@ const versions = ['apiserver.config.k8s.io/v1'];
  * @throws ConfigError
  */
 export function readEncryptionConfig(path: string, clock: Clock): EncryptionConfig {
-  // Kubernetes also accepts this older name, which many guides use.
+  // Like Kubernetes, also accept the older kind `EncryptionConfig`, which many guides use.
   const hasOldKind = readConfigMapping(path).text('kind') === 'EncryptionConfig';
   const document = hasOldKind
     ? readConfigDocument(path, 'EncryptionConfig', ['v1'])
@@ -135,19 +135,20 @@ function pluginOf(node: ConfigNode, clock: Clock): KmsPlugin {
   return new KmsPlugin(name, socketPath, timeoutMs, clock);
 }
 
-/** @returns 0 if the duration is invalid */
+/** Parses a Go duration into milliseconds. Returns 0 if it is invalid. */
 function durationOf(text: string): number {
   try {
     return parseGoDuration(text);
   } catch {
-    // The caller rejects 0 with the field's name.
+    // Return 0 for an invalid duration. The caller rejects it with an error that names the field.
     return 0;
   }
 }
 
 function keyOf(node: ConfigNode, provider: string): ProviderKey {
   const name = node.requiredText('name');
-  const text = node.requiredText('secret').replaceAll(/[\r\n]/g, ''); // a YAML block scalar ends with a newline
+  // Strip line breaks, such as the one that ends a YAML block scalar.
+  const text = node.requiredText('secret').replaceAll(/[\r\n]/g, '');
   if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text))
     throw node.problem('secret: Invalid value: "REDACTED": secrets must be base64 encoded');
   const secret = Buffer.from(text, 'base64');

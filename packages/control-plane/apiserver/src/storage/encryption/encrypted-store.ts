@@ -15,7 +15,7 @@ import { keyText } from '../keys.js';
 import { DecryptionError } from './decryption-error.js';
 import type { Transformer } from './transformer.js';
 
-/** Returns undefined for a key whose value is not encrypted. */
+/** Returns the encryption transformer for a storage key, or undefined if its value is not encrypted. */
 export type TransformerOfKey = (key: string) => Transformer | undefined;
 
 /**
@@ -25,7 +25,8 @@ export class StaleValues {
   readonly #revisions = new Map<string, number>();
 
   record(key: string, modRevision: number, stale: boolean): void {
-    // Watches also decrypt previous values, which say nothing about the latest one.
+    // Ignore older revisions. Watches also decrypt previous values, which do not show whether the latest
+    // value needs re-encryption.
     if (modRevision < (this.#revisions.get(key) ?? 0)) return;
     if (stale) this.#revisions.set(key, modRevision);
     else this.#revisions.delete(key);

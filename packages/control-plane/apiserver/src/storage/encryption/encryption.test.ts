@@ -63,7 +63,7 @@ for (const [name, size] of [
     assert.equal(await read(store), value);
     const other = opened(plain, configText(provider(name, ['key1', secretText(size)]), identity)).store;
     const outcome = await read(other).catch(String);
-    // AES-CBC is unauthenticated: one wrong key in 256 yields valid padding.
+    // AES-CBC may return garbage instead of an error: it is unauthenticated, and one wrong key in 256 yields valid padding.
     if (name === 'aescbc') assert.notEqual(outcome, value);
     else assert.match(outcome, /unable to transform key "\/registry\/secrets\/default\/top"/);
   });
@@ -79,7 +79,7 @@ test('AES-GCM rejects a value that was moved to another storage key', async (t) 
   await assert.rejects(read(store, stolen), /unable to transform key/);
 });
 
-test('during key rotation the first key encrypts, all keys decrypt, and old values are marked stale', async (t) => {
+test('during key rotation the first key encrypts, all keys decrypt, and old values are marked for re-encryption', async (t) => {
   const plain = openLocal({ clock: systemClock, random: seededRandom(1) });
   t.after(() => plain.close());
   await plain.put({ key, value: bytes(value) });
@@ -182,7 +182,7 @@ test('encrypts only the configured resources, transparently to clients and cache
   assert.match(await read(registries.store, bytes('/registry/configmaps/default/plain')), /^\{"kind":"ConfigMap"/);
 });
 
-test('a no-op update rewrites a stale object with the new key', async (t) => {
+test('a no-op update encrypts an object that was stored before encryption was enabled', async (t) => {
   const plain = testFile('encryption-2.yaml', configText(identity));
   const encrypts = testFile('encryption-3.yaml', configText(provider('aesgcm', ['a', one]), identity));
   const before = new Registries(1, systemClock, (store) => store, undefined, plain);
@@ -213,7 +213,7 @@ const readable: readonly (readonly [name: string, writer: string, config: string
   ],
 ];
 for (const [name, writer, config] of readable) {
-  test(`decrypts with ${name}`, async (t) => {
+  test(`decrypts a stored value with a configuration that uses ${name}`, async (t) => {
     const plain = openLocal({ clock: systemClock, random: seededRandom(1) });
     t.after(() => plain.close());
     await opened(plain, configText(writer)).store.put({ key, value: bytes(value) });
@@ -221,7 +221,7 @@ for (const [name, writer, config] of readable) {
   });
 }
 
-test('warns of listed resources that have no effect', () => {
+test('warns about resources in the EncryptionConfiguration whose listing has no effect', () => {
   const resources = ['pods.', '*.', 'configmaps', 'events.events.k8s.io', '*.extensions', '*.apps', '*.*', '*.batch'];
   const text = configText(oldKey) + resources.map((resource) => entry(resource, identity)).join('');
   const { warnings } = readEncryptionConfig(testFile('encryption.yaml', text), systemClock);
@@ -231,7 +231,7 @@ test('warns of listed resources that have no effect', () => {
   );
 });
 
-test('a value stays stale when an earlier revision is decrypted', () => {
+test('a value stays marked for re-encryption when an earlier revision of it is decrypted', () => {
   const stale = new StaleValues();
   stale.record('key', 7, true);
   stale.record('key', 6, false);

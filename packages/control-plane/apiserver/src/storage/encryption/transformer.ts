@@ -5,7 +5,10 @@
 export interface Transformer {
   /** Encrypts with the first provider. */
   toStorage(value: Uint8Array, key: Uint8Array): Uint8Array;
-  /** @throws Error if no provider can read the value, or it has been tampered with */
+  /**
+   * Decrypts a stored value.
+   * @throws Error if no provider can read the value, or it has been tampered with
+   */
   fromStorage(stored: Uint8Array, key: Uint8Array): Decrypted;
   /**
    * For KMS: resolves once `toStorage` has a key.
@@ -34,7 +37,10 @@ export interface Provider {
 export interface ProviderKey {
   readonly name: string;
   seal(value: Uint8Array, key: Uint8Array): Uint8Array;
-  /** @throws Error if the value is malformed or fails authentication */
+  /**
+   * Decrypts a value that is stored under the storage key `key`.
+   * @throws Error if the value is malformed or fails authentication
+   */
   open(sealed: Uint8Array, key: Uint8Array): Uint8Array;
   /** Implements `Transformer.ready` for a KMS plugin. Absent for local keys. */
   ready?(): Promise<void>;
@@ -87,7 +93,7 @@ export function transformerOf(providers: readonly Provider[]): Transformer {
     async fetchKey(stored) {
       const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength);
       for (const { cipher, prefix } of readers) {
-        // `fromStorage` reports a malformed value, and its caller names the storage key.
+        // Ignore errors here. `fromStorage` reports a malformed value later, and its caller adds the storage key to the error.
         if (startsWith(bytes, prefix)) await cipher.fetchKey?.(bytes.subarray(prefix.length)).catch(() => {});
       }
     },

@@ -14,7 +14,7 @@ const infoBytes = 32;
 /** The EncryptedObject's source type for a DEK that is derived from an encrypted seed. */
 const seedSourceType = 1;
 
-/** A seed as encrypted by the KMS plugin. It is stored with each value. */
+/** The seed from which data encryption keys are derived, as encrypted by the KMS plugin. It is stored with each value. */
 interface EncryptedSeed {
   readonly keyId: string;
   readonly source: Buffer;
@@ -81,7 +81,8 @@ export class KmsPlugin implements ProviderKey {
     await this.#refreshKeyId();
     const { encryptedSeed, seeded } = readSealed(sealed);
     const id = idOf(encryptedSeed);
-    // The call that started the decryption reports its failure.
+    // If the seed is cached or already being decrypted, only wait for it. The call that started the
+    // decryption records any failure.
     if (this.#seeds.has(id)) return void (await Promise.resolve(this.#seeds.get(id)).catch(() => {}));
     const seed = this.#decryptSeed(encryptedSeed, seeded);
     this.#cacheSeed(id, seed);
@@ -110,7 +111,10 @@ export class KmsPlugin implements ProviderKey {
     return aesGcm('', derivedKey(seed, data.subarray(0, infoBytes))).open(data.subarray(infoBytes), key);
   }
 
-  /** Whether the value is not known to be encrypted with a seed under the current key ID. */
+  /**
+   * Whether the value should be re-encrypted, which is true unless its seed is known to be encrypted with the
+   * plugin's current key.
+   */
   isStale(sealed: Uint8Array): boolean {
     const { encryptedSeed, seeded } = readSealed(sealed);
     return !seeded || encryptedSeed.keyId !== this.#current?.keyId;
@@ -121,13 +125,13 @@ export class KmsPlugin implements ProviderKey {
   }
 
   /**
-   * Checks the status if a check is due, without waiting for a plugin that is known to be failing.
-   * Reads need the current key ID too, because the no-op updates that re-encrypt objects after a
-   * rotation write nothing until a value is stale.
+   * Refreshes the key ID if a status check is due, without waiting for a plugin that is known to be failing.
+   * Reads need the current key ID too: after a rotation, a no-op update re-encrypts an object only if reading
+   * it showed an old key ID.
    */
   async #refreshKeyId(): Promise<void> {
     if (this.#clock.monotonicMs() < this.#nextCheckMs) return;
-    const checked = this.#checkStatus().catch(() => {}); // writes report the failure once the seed expires
+    const checked = this.#checkStatus().catch(() => {}); // Ignore a failure here. Writes report it once the seed expires.
     if (!this.#hasCheckFailed) await checked;
   }
 
@@ -150,7 +154,8 @@ export class KmsPlugin implements ProviderKey {
     if (version !== 'v2' && version !== 'v2beta1') throw new Error(`expected KMS API version v2, got ${version}`);
     if (healthz !== 'ok') throw new Error(`unexpected healthz status: ${healthz}`);
     const next = this.#current?.keyId === keyId ? this.#current : await this.#generateSeed();
-    // Encrypt may still use the old key. Another seed for it would cost every reader a Decrypt call.
+    // The plugin's Encrypt call may still use the old key after Status reports a new one. Keep the current
+    // seed then, because another one would cost every reader a Decrypt call.
     if (next.keyId !== this.#current?.keyId) {
       this.#current = next;
       this.#cacheSeed(idOf(next), next.seed);

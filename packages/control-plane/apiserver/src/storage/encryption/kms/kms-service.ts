@@ -14,7 +14,7 @@ function method<Q extends Fields, A extends Fields>(name: string, request: Messa
   return { path: `/v2.KeyManagementService/${name}`, request, response };
 }
 
-/** KMS v2 (KEP-3299). */
+/** The gRPC service of a KMS v2 plugin (KEP-3299). */
 export const kmsService = {
   status: method('Status', new Message({}), new Message({ version: text(1), healthz: text(2), keyId: text(3) })),
   encrypt: method(

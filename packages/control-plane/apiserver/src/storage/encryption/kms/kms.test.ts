@@ -73,7 +73,7 @@ test('rejects a value that was moved to another storage key', async (t) => {
   await assert.rejects(read(store, stolen), /unable to transform key "\/registry\/secrets\/default\/other"/);
 });
 
-test('after a KMS key rotation, new values use the new key and older ones are stale', async (t) => {
+test('after a KMS key rotation, new values use the new key and older ones are marked for re-encryption', async (t) => {
   const { kms, clock, open } = await setUp(t);
   const { store, staleValues } = open();
   const isStale = async () => {
@@ -89,7 +89,7 @@ test('after a KMS key rotation, new values use the new key and older ones are st
   assert.equal(await isStale(), false);
 });
 
-test('while the plugin is unhealthy, cached seeds still decrypt, and encrypt until kmsKeyUsableMs', async (t) => {
+test('while the KMS plugin is unhealthy, reads with cached seeds succeed, and writes succeed until kmsKeyUsableMs has passed', async (t) => {
   const { kms, clock, open } = await setUp(t);
   const { store } = open();
   await store.put({ key, value });
@@ -106,7 +106,7 @@ test('while the plugin is unhealthy, cached seeds still decrypt, and encrypt unt
   );
 });
 
-test('a restarted server marks values of an old KMS key as stale before its first write', async (t) => {
+test('a restarted server marks values of an old KMS key for re-encryption even before its first write', async (t) => {
   const { kms, open } = await setUp(t);
   await open().store.put({ key, value });
   kms.keyId = 'second';
@@ -149,7 +149,7 @@ async function storedEnvelope(plain: KeyValueStore) {
   return encryptedObject.decode(Buffer.from(await read(plain), 'latin1').subarray(prefix.length));
 }
 
-test('keeps its seed while Status reports a key ID that Encrypt does not use yet', async (t) => {
+test("keeps the current DEK seed while the plugin's Status call reports a key ID that its Encrypt call does not use yet", async (t) => {
   const { kms, clock, plain, open } = await setUp(t);
   const { store } = open();
   const write = async () => {
@@ -164,7 +164,7 @@ test('keeps its seed while Status reports a key ID that Encrypt does not use yet
   assert.equal((await write()).keyId, 'second');
 });
 
-test('a value that was encrypted with a DEK instead of a seed is readable and stale', async (t) => {
+test('a value that was encrypted with a DEK instead of a seed is readable and marked for re-encryption', async (t) => {
   const { kms, plain, open } = await setUp(t);
   const { store, staleValues } = open();
   await store.put({ key, value });
