@@ -15,7 +15,7 @@ function unreachable(failures: number, clock: ManualClock): KeyValueStore {
     if (++attempts > failures) return local.range(request);
     return Promise.reject(new StoreError('unavailable', 'etcdserver: no member reachable: connect ECONNREFUSED'));
   };
-  return Object.assign(Object.create(local) as KeyValueStore, { range }); // the other methods are the local store's
+  return Object.assign(Object.create(local) as KeyValueStore, { range }); // Inherit all other methods from the in-memory store.
 }
 
 async function outcome(store: KeyValueStore, clock: ManualClock): Promise<unknown> {

@@ -15,7 +15,7 @@ import {
   rejectedFlags,
 } from '@flotilla/process';
 
-/** Durations are milliseconds. */
+/** The parsed flags of the cloud-controller-manager. Durations are in milliseconds. */
 export interface Flags extends ElectedDaemonFlags {
   readonly cloudProvider: string;
   readonly cloudConfig?: string;
@@ -31,7 +31,10 @@ export interface Flags extends ElectedDaemonFlags {
   readonly routeReconciliationPeriod: number;
 }
 
-/** @param lease `namespace/name` of the Lease that candidates share */
+/**
+ * Registers the cloud-controller-manager's flags.
+ * @param lease `namespace/name` of the leader election Lease
+ */
 export function addFlags(command: Parameters<typeof booleanFlag>[0], lease: string): void {
   command
     .option('--kubeconfig <file>', 'kubeconfig with the API server address and credentials')
@@ -94,8 +97,9 @@ export const flagTable: FlagTable = [
 ];
 
 /**
- * As in Kubernetes, the first entry that names a controller decides.
- * @throws ConfigError
+ * Returns the controllers that `--controllers` enables. As in Kubernetes, the first entry that names a
+ * controller decides.
+ * @throws ConfigError for an unknown controller
  */
 export function selectControllers(entries: readonly string[]): readonly CloudController[] {
   const names = ({ names: own }: CloudController, entry: string) => own.includes(entry.replace(/^-/, ''));

@@ -12,7 +12,7 @@ import { createMetrics, daemonCommand } from '@flotilla/process';
 import { eventually } from '@flotilla/testing';
 import { daemon } from './main.js';
 
-test('the leader assigns addresses, writes its Lease with a separate client, and releases it on shutdown', async (t) => {
+test('the leader assigns load balancer IPs, writes its Lease with a separate client, and releases the Lease on shutdown', async (t) => {
   const cluster = await FakeCluster.start();
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-ccm-'));
   const stop = new AbortController();

@@ -16,7 +16,8 @@ export const daemon = defineDaemon<Flags>({
     const { clock, log, metrics } = context;
     const settings = settingsOf(flags);
     const controllers = selectControllers(flags.controllers);
-    // Addresses expire before another candidate can take the lease of a leader that has stopped.
+    // Announced load balancer IPs expire after the renew deadline, so a stopped leader loses them before
+    // another replica can acquire its Lease.
     const announce = { interfaceName: flags.announceInterface, lifetimeMs: flags.leaderElectRenewDeadline };
     const provider = openLocalProvider({
       cloudConfig: flags.cloudConfig,

@@ -1,6 +1,9 @@
 import type { IgnoredSetting } from '@flotilla/process';
 
-/** By reason, the names and aliases that `--controllers` accepts for controllers that do not run in this process. */
+/**
+ * The names and aliases that `--controllers` accepts for controllers that do not run in this process, grouped
+ * by the reason why they do not.
+ */
 export const absentByReason: Readonly<Record<string, readonly string[]>> = {
   'it runs in the cloud-controller-manager': [
     'node-route-controller',
@@ -21,12 +24,12 @@ export const absentByReason: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** @returns why the controller does not run here, or undefined if it is not an absent controller */
+/** Returns why a Kubernetes controller does not run in this process, or undefined if it does run or the name is unknown. */
 export function whyAbsent(name: string): string | undefined {
   return Object.entries(absentByReason).find(([, names]) => names.includes(name))?.[0];
 }
 
-/** The absent controllers that `--controllers` enables by name. */
+/** Returns the `--controllers` entries that are ignored because they name a controller that does not run in this process. */
 export function absentControllers(patterns: readonly string[]): readonly IgnoredSetting[] {
   return patterns.flatMap((name) => {
     const reason = whyAbsent(name);

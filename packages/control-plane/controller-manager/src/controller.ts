@@ -4,7 +4,7 @@ import type { ServedResources } from './shared/served-resources.js';
 
 /** The dependencies that every controller receives. */
 export interface ControllerContext extends ManagerContext {
-  /** The resources in discovery. It is filled only once the controllers run. */
+  /** The resources that API discovery lists. Empty until the controllers run. */
   readonly served: ServedResources;
   readonly settings: ManagerSettings;
   /** The context with another controller's credentials. Absent if all controllers share one identity. */
@@ -13,11 +13,11 @@ export interface ControllerContext extends ManagerContext {
 
 /** To add a controller, export one of these from a directory in `controllers/`, and list it in `controllers.ts`. */
 export interface Controller {
-  /** Its name in Kubernetes, as `--controllers` takes it. */
+  /** The controller's name in Kubernetes, as `--controllers` accepts it. */
   readonly name: string;
-  /** Its name before Kubernetes 1.28, which many guides still use. */
+  /** The controller's name before Kubernetes 1.28, which many guides still use. */
   readonly alias?: string;
-  /** Whether `*` omits it, so that it runs only when it is named. */
+  /** If true, `--controllers=*` omits the controller, so it runs only when it is named explicitly. */
   readonly offByDefault?: boolean;
   /**
    * Requests informers and declares what the controller watches. It must not call the API yet.

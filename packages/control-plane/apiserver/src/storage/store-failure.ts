@@ -34,7 +34,8 @@ export function statusOfStoreFailure(error: unknown): unknown {
 
 /**
  * The 410 Expired error for a revision that the store or the watch cache no longer has.
- * @param detail such as `: 5 (80)`
+ * @param detail the text to append to "too old resource version", such as `: 5 (80)`; empty for the message
+ * that a list gets
  */
 export function tooOld(detail: string): StatusError {
   return statusErrors.expired(

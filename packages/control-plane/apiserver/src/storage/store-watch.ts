@@ -14,7 +14,7 @@ export type StoreWatchOptions = Omit<WatcherOptions, 'onClose' | 'onSlow' | 'onB
 export function watchStore(store: KeyValueStore, clock: Clock, options: StoreWatchOptions): WatchAnswer {
   const key = keyBytes(options.selection.prefix);
   const stream = store.watch({ key, rangeEnd: prefixEnd(key), startRevision: options.after + 1, prevKv: true });
-  stream.created.catch(() => undefined); // the iteration throws the same error
+  stream.created.catch(() => undefined); // Ignored here, because iterating the stream throws the same error.
   let cancelProgress = () => {};
   const onClose = () => {
     cancelProgress();

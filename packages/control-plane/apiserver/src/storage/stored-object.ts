@@ -15,15 +15,17 @@ export const shortLivedSlabs = new Slabs();
 
 /** An object encoded for the store. */
 export interface Storable {
-  /** Without resourceVersion, in the same field order as `bytes`. Must not be mutated. */
+  /** The object without its resourceVersion, with fields in the same order as in `bytes`. Must not be mutated. */
   readonly object: KubernetesObject;
   readonly bytes: Uint8Array;
 }
 
 /** Encodes an object for the store. Type and metadata come first, as `StoredObject` requires. */
 export function storable({ apiVersion, kind, metadata, ...rest }: KubernetesObject): Storable {
-  const { resourceVersion: _revision, selfLink: _link, ...kept } = metadata as Record<string, unknown>; // read as plain JSON
-  const object = { kind, apiVersion, metadata: kept, ...rest } as KubernetesObject; // only resourceVersion and selfLink were removed
+  // The cast treats the metadata as plain JSON.
+  const { resourceVersion: _revision, selfLink: _link, ...kept } = metadata as Record<string, unknown>;
+  // The cast is safe, because only resourceVersion and selfLink were removed.
+  const object = { kind, apiVersion, metadata: kept, ...rest } as KubernetesObject;
   return { object, bytes: encode(object) };
 }
 
@@ -57,7 +59,7 @@ export class StoredObject {
   readonly key: string;
   readonly modRevision: number;
   #bytes: Buffer;
-  /** The byte range of the spliced resourceVersion. */
+  /** The byte range of the resourceVersion field that was inserted into the stored JSON. */
   readonly #versionStart: number;
   readonly #versionEnd: number;
   /** A weak reference: all objects stay in memory as bytes, but only those in use stay decoded. */
@@ -85,11 +87,12 @@ export class StoredObject {
     return this.#bytes;
   }
 
-  /** Shared by all readers; must not be mutated. */
+  /** The decoded object. All readers share it, so it must not be mutated. */
   get object(): KubernetesObject {
     const known = this.#decoded?.deref();
     if (known !== undefined) return known;
-    const object = parseJson(this.#bytes.toString('utf8')) as KubernetesObject; // only Storables are written under these prefixes
+    // The cast is safe, because resource keys hold only API objects.
+    const object = parseJson(this.#bytes.toString('utf8')) as KubernetesObject;
     this.#decoded = new WeakRef(object);
     return object;
   }
@@ -124,7 +127,8 @@ export class StoredObject {
   }
 
   /**
-   * Repoints the bytes to their copy at `offset` in a larger buffer.
+   * Replaces this object's JSON buffer with a view of the identical bytes at `offset` in `text`, so that only
+   * one copy stays in memory.
    * @returns the end offset
    */
   repointTo(text: Buffer, offset: number): number {
@@ -140,8 +144,9 @@ function isStoredObject(bytes: Uint8Array): boolean {
 }
 
 /**
- * @returns undefined for a foreign value, so that one bad value cannot break the whole resource
- * @throws DecryptionError for an encrypted value, which clients must not take for a deleted object
+ * Wraps a store value as a StoredObject.
+ * @returns undefined if the value is not an API object, so that one bad value cannot break the whole resource
+ * @throws DecryptionError for an encrypted value, which clients must not mistake for a deleted object
  */
 export function readObject(key: string, { value, modRevision }: KeyValue): StoredObject | undefined {
   if (isStoredObject(value)) return new StoredObject(key, value, modRevision);

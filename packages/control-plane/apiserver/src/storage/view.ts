@@ -8,7 +8,8 @@ import type { EncodedObject } from './watch-event.js';
 export interface View {
   of(stored: StoredObject): EncodedObject;
   /**
-   * Set if a conversion webhook is involved. Must be awaited before `of`.
+   * Converts objects through the conversion webhook, and must be awaited before they are passed to `of`.
+   * Absent if no webhook is needed.
    * @throws StatusError
    */
   readonly prepare?: (stored: readonly StoredObject[]) => Promise<void>;

@@ -66,7 +66,9 @@ test('a watch that starts while the cache relists misses no event', { timeout: 3
   assert.deepEqual(seen(await take(watch, 2)).slice(0, 2), ['ADDED b', 'ADDED c']);
 });
 
-test('a watcher whose backlog overflows its queue is not indexed', { timeout: 30_000 }, async (t) => {
+test('a new watcher whose past events overflow its queue is not registered for further events', {
+  timeout: 30_000,
+}, async (t) => {
   const { client } = await open(t);
   await client.list(kinds.configMaps);
   const { resourceVersion } = (await client.create(kinds.configMaps, configMap('a'))).metadata;

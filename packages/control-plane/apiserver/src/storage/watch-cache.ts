@@ -44,7 +44,10 @@ export interface Snapshot {
   readonly revision: number;
 }
 
-/** Replaced on a relist, so a reader that holds the old state still sees a consistent snapshot. */
+/**
+ * The watch cache's objects, revision and event history. A relist replaces the instance, so a reader that
+ * holds the old one still sees a consistent snapshot.
+ */
 class State implements Snapshot {
   readonly #windowEventsMax: number;
   readonly objects = new SortedObjects();
@@ -56,7 +59,7 @@ class State implements Snapshot {
     this.window = this.windowAfter(0);
   }
 
-  /** Creates an empty window for the events after `revision`. */
+  /** Creates an empty event history that starts after `revision`. */
   windowAfter(revision: number): EventWindow {
     return new EventWindow(this.#windowEventsMax, revision, ({ key, object }) => {
       if (object !== undefined && this.objects.get(key) === object) object.settle();
@@ -115,7 +118,7 @@ export class WatchCache {
     return this.#state;
   }
 
-  /** The state at `revision` or later. */
+  /** Waits until the cache has reached at least `revision`, and returns its snapshot. */
   async snapshotAt(revision: number, signal: AbortSignal): Promise<Snapshot> {
     await this.#filled;
     if (this.#state.revision < revision) await this.#fresh.wait(revision, () => this.#state.revision, signal);
@@ -150,7 +153,7 @@ export class WatchCache {
       if (recent !== undefined) return this.#register({ ...options, initial: [], after: revision }, recent);
       const until = this.#state.revision;
       const past = await replayEvents(store, prefix, revision, until, options.signal);
-      // If a relist began meanwhile, the event window is empty, and earlier events will never arrive.
+      // Start over if a relist began during the replay: the event history is then empty, and earlier events will never arrive.
       const since = this.#isFilled ? this.#state.window.after(until) : undefined;
       if (since !== undefined) return this.#register({ ...options, initial: [], after: revision }, [...past, ...since]);
     }
@@ -158,7 +161,7 @@ export class WatchCache {
 
   /** Closes the cache once it reaches `revision`. Its watches end after their queued events. */
   async closeAt(revision: Promise<number>): Promise<void> {
-    // Unregister the prefix before waiting, because a new cache may register it meanwhile.
+    // Stop tracking writes under this key prefix now, because a new cache may start tracking the same prefix during the wait.
     this.#options.recent.unfollow(this.#options.prefix);
     try {
       await this.snapshotAt(await revision, this.#stop.signal);
@@ -192,9 +195,10 @@ export class WatchCache {
       onBookmarkRequest: (asking) => asking.bookmark(this.#state.revision),
     });
     for (const event of backlog) watcher.offer(event);
-    // The request was aborted or the backlog overflowed the queue, so `onClose` has already run.
+    // Do not register a watcher that has already ended, through an aborted request or a queue overflow:
+    // `onClose` has run and would not remove it.
     if (watcher.hasEnded) return watcher;
-    // The cache was closed while the watch started, as when its CRD changes. The client resumes.
+    // End the watch if the cache was closed while it started, as when a CRD changes. The client then resumes it.
     if (this.#stop.signal.aborted) {
       watcher.close();
       return watcher;
@@ -250,13 +254,16 @@ export class WatchCache {
     this.#settleFilled.resolve();
   }
 
-  /** Ends only by throwing: the stream itself survives reconnects. */
+  /**
+   * Applies the store's watch events to the cache until it is closed, resuming after failures. Throws if the
+   * cache must relist, after a compaction or a decryption error.
+   */
   async #follow(): Promise<void> {
     const { store, prefix, clock, log } = this.#options;
     const key = keyBytes(prefix);
     while (!this.#stop.signal.aborted) {
       this.#stream = store.watch({ key, rangeEnd: prefixEnd(key), startRevision: this.#state.revision + 1 });
-      this.#stream.created.catch(() => undefined); // the iteration throws the same error
+      this.#stream.created.catch(() => undefined); // Ignored here, because iterating the stream throws the same error.
       try {
         for await (const response of this.#stream) {
           for (const event of response.events) this.#apply(event);
@@ -264,7 +271,8 @@ export class WatchCache {
         }
       } catch (error) {
         if (isStoreError(error, 'compacted')) throw error;
-        // Resuming would fail on the same event again, even after the value is rewritten or deleted.
+        // Throw to force a relist. Resuming would fail on the same undecryptable event, even after the value
+        // is rewritten or deleted.
         if (error instanceof DecryptionError) throw error;
         if (this.#stop.signal.aborted) return;
         log.warn({ err: error, prefix }, 'store watch failed; resuming from the last revision seen');
@@ -302,7 +310,10 @@ export class WatchCache {
     this.#fresh.reached(revision);
   }
 
-  /** The state may be stale: closes every watch, and makes reads wait for the relist. */
+  /**
+   * Prepares a relist because the cache may have missed events: closes every watch, and makes reads wait
+   * until the cache is refilled.
+   */
   #reset(reason: unknown): void {
     this.#settleFilled.reject(reason);
     this.#isFilled = false;
@@ -332,7 +343,7 @@ export class WatchCache {
       const watchers = this.#watchers.all();
       this.#cancelBookmarks = watchers.length === 0 ? undefined : this.#scheduleBookmarks();
       for (const watcher of watchers) watcher.bookmark(this.#state.revision);
-      this.#stream?.requestProgress(); // so that the next bookmarks have a newer revision
+      this.#stream?.requestProgress(); // Request progress, so that the next bookmarks have a newer revision.
     });
   }
 }

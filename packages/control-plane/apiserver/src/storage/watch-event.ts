@@ -14,13 +14,16 @@ export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ER
 
 export interface WatchEvent {
   readonly type: WatchEventType;
-  /** A Status when the type is ERROR; after it the stream ends. */
+  /** The event's object, or a Status for an ERROR event, which ends the stream. */
   readonly object: KubernetesObject | Status;
   /** The encoded form of `object`. */
   readonly encoded: EncodedObject;
   /** For a MODIFIED event, the previous object with this event's resourceVersion. */
   readonly before: EncodedObject | undefined;
-  /** `{"type":"ADDED","object":{…}}` and a newline, encoded at most once for all watchers. */
+  /**
+   * The event as one line of JSON, such as `{"type":"ADDED","object":{…}}`, with its newline. It is encoded
+   * at most once for all watchers.
+   */
   readonly bytes: Uint8Array;
   /** `bytes` framed as an HTTP/1.1 chunk, ready to write to a socket. */
   readonly chunk: Uint8Array;

@@ -3,7 +3,7 @@ import type { CacheEvent } from './cache-event.js';
 import type { CacheWatcher } from './cache-watcher.js';
 import type { StoredObject } from './stored-object.js';
 
-/** A field by which watchers commonly select one value, such as the node of a kubelet's pods. */
+/** A field that many watches filter on with an equality selector, such as `spec.nodeName` in the kubelets' pod watches. */
 export interface IndexedField {
   readonly name: string;
   read(object: StoredObject): string;
@@ -49,7 +49,7 @@ export class WatcherIndex {
     }
   }
 
-  /** Returns a copy, because closing a watcher removes it from the index. */
+  /** Returns all watchers in a new array, because closing a watcher removes it from the index. */
   all(): readonly CacheWatcher[] {
     return [...this.#others, ...this.#fields.flatMap(({ byValue }) => [...byValue.values()].flatMap((set) => [...set]))];
   }

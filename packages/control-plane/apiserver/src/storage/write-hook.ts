@@ -4,7 +4,8 @@ import type { Companion } from './object-store.js';
 /** Adds compares and operations to the transactions that write one resource's objects. */
 export interface WriteHook {
   /**
-   * May fill in the draft. Called again with a fresh draft if one of the returned compares fails.
+   * Returns additional compares and operations for a create transaction, and may set fields of the new
+   * object, such as a cluster IP. Called again with a fresh copy if one of those compares fails.
    */
   create(draft: Draft<KubernetesObject>): Promise<Companion>;
   update(draft: Draft<KubernetesObject>, old: KubernetesObject): Promise<Companion>;

@@ -12,6 +12,7 @@ import type { SubresourceHandler } from './subresource.js';
 const handlers: Readonly<Record<string, SubresourceHandler>> = { scale, binding, eviction };
 
 /**
+ * Returns the handler of a subresource that has its own kind, such as `scale`.
  * @returns undefined for the main resource and for subresources that update a part of it
  * @throws StatusError NotFound if the kind lacks the subresource, or it has no handler here
  */

@@ -109,7 +109,8 @@ export class TestServer {
 
   /** @param more additional API server flags */
   static async start(...more: readonly string[]): Promise<TestServer> {
-    // The daemon framework parses this flag, not the server's own table.
+    // Handle `--feature-gates` separately, because the code that all daemons share parses it, and the API
+    // server's own flags do not include it.
     const gatesFlag = '--feature-gates=';
     const flags = testFlags(more.filter((flag) => !flag.startsWith(gatesFlag)));
     const { authorizer, load, complete } = authorization(readAuthorizationModes(flags), systemClock);

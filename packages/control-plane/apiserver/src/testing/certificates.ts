@@ -6,7 +6,7 @@ export interface KeyPair {
   readonly key: string;
 }
 
-// Generated on import, since test tables use them. Only tests import this file.
+// The test CA. It is generated on import, because test tables use its certificates. Only tests import this file.
 export const authority = new TestAuthority('test-ca');
 
 export const testCa = authority.pair.cert;
@@ -43,4 +43,4 @@ export const untrustedPair: KeyPair = new TestAuthority('other-ca').issue({
 export const serviceAccountKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({
   type: 'pkcs8',
   format: 'pem',
-}) as string; // PEM is text
+}) as string; // The cast is safe, because a PEM export is a string.

@@ -7,7 +7,7 @@ export interface HttpsRequest {
   readonly method?: string;
   /** Path and query, sent verbatim in place of the URL's, whose dot segments would be resolved. */
   readonly target?: string;
-  /** Reuses connections. */
+  /** An agent for reusing connections. Without one, the request opens its own connection. */
   readonly agent?: Agent;
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string | readonly string[]>>;

@@ -29,7 +29,7 @@ export async function startOidcIssuer(options: { readonly name?: string; readonl
     response.end(JSON.stringify(document ?? {}));
   });
   await new Promise<void>((resolve) => server.listen(0, host, resolve));
-  const url: string = `https://${host}:${(server.address() as AddressInfo).port}`; // always an AddressInfo for TCP
+  const url: string = `https://${host}:${(server.address() as AddressInfo).port}`; // The cast is safe for a TCP server.
   return {
     url,
     caFile: authority.pair.certFile,

@@ -3,7 +3,7 @@ import { definitions, modelSchema } from '@flotilla/api';
 import { WireWriter } from '@flotilla/protobuf';
 import { type FieldType, type Message, messageOf } from '../http/protobuf/messages.js';
 
-/** The models of every built-in request body. */
+/** The schema names of all built-in request bodies. */
 export const requestModels: readonly string[] = [
   ...definitions.map(({ model }) => model),
   'DeleteOptions',
@@ -101,7 +101,10 @@ function sampleField(number: number, type: FieldType, filling: Filling, depth: n
   }
 }
 
-/** Values depend on the field number, so that two fields cannot be mixed up unnoticed. */
+/**
+ * Builds a non-zero sample of a scalar field. Values depend on the field number, so that two fields cannot be
+ * mixed up unnoticed.
+ */
 function setScalar(number: number, type: FieldType['type']): Sample {
   const seconds = integer(1, 1_700_000_000);
   const large = 2n ** 60n + BigInt(number);

@@ -27,7 +27,7 @@ import { WebhookClient } from '../webhooks/webhook-client.js';
 export class Registries {
   readonly store: KeyValueStore;
   readonly all: readonly Registry[];
-  /** One per registry, in the same order as `all`. */
+  /** The catalogue of served kinds of each registry, in the same order as `all`. */
   readonly catalogues: readonly LiveCatalogue[];
   readonly #webhooks = new WebhookClient(systemClock, seededRandom(5));
   readonly #stop = new AbortController();
@@ -38,7 +38,8 @@ export class Registries {
     wrap: (store: KeyValueStore) => KeyValueStore = (store) => store,
     authorizer = authorization(['AlwaysAllow'], clock).authorizer,
     encryptionProviderConfig?: string,
-    // No controller runs here to create the accounts that the ServiceAccount plugin requires.
+    // The ServiceAccount plugin is disabled by default, because no controller runs here to create the
+    // accounts that it requires.
     disableAdmissionPlugins: readonly string[] = ['ServiceAccount'],
     watchCacheSize = watchWindowEventsMax,
   ) {
@@ -194,7 +195,7 @@ export async function take(watch: WatchAnswer, count: number): Promise<WatchEven
   return events;
 }
 
-/** `ADDED web-1`, for comparison. */
+/** Summarizes watch events for assertions as strings such as `ADDED web-1`. */
 export function seen(events: readonly WatchEvent[]): string[] {
   return events.map((event) => {
     const line: Loose = JSON.parse(Buffer.from(event.bytes).toString());

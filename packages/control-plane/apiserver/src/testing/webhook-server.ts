@@ -23,10 +23,10 @@ export class WebhookServer {
   readonly reviews: Loose[] = [];
   /** The Authorization header of each review. */
   readonly authorizations: (string | undefined)[] = [];
-  /** The `traceparent` headers. */
+  /** The `traceparent` headers of the requests received. */
   readonly traceparents: unknown[] = [];
   answer: Answerer = () => ({ allowed: true });
-  /** The `Retry-After` header of responses that are given as text, until the next `reset`. */
+  /** The `Retry-After` header to send when the handler returns a raw response string. `reset()` clears it. */
   retryAfter: string | undefined;
   readonly #server: Server;
 
@@ -62,7 +62,7 @@ export class WebhookServer {
   }
 
   get port(): number {
-    return (this.#server.address() as AddressInfo).port; // always an AddressInfo for TCP
+    return (this.#server.address() as AddressInfo).port; // The cast is safe, because this is a TCP server.
   }
 
   get address(): string {

@@ -102,7 +102,7 @@ test("exports a watch's span as soon as the watch starts", { timeout: 20_000 }, 
   assert.deepEqual([span.attributes['verb'], span.attributes['http.status_code']], ['watch', 200]);
 });
 
-test('probes are not traced', { timeout: 20_000 }, async () => {
+test('health probes are not traced', { timeout: 20_000 }, async () => {
   await server.call('/readyz');
   await spanOf((await server.call('/version')).headers['audit-id']);
   assert.deepEqual(

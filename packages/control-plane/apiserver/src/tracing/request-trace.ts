@@ -14,7 +14,7 @@ export class RequestTrace {
   readonly #beginTrace: () => Span;
   /** Additional root spans of this request, each starting the trace of a created object. */
   readonly #others: Span[] = [];
-  /** The request's span, if it is a root whose trace ID no object has taken yet. */
+  /** The request's span, if it is a root span whose trace ID has not yet been used as a new object's UID. */
   #beginning: Span | undefined;
 
   private constructor(tracer: Tracer, span: Span, beginTrace: () => Span) {
@@ -102,12 +102,12 @@ function isTrusted({ username, groups }: UserInfo): boolean {
   );
 }
 
-/** Every object has its own trace, which starts with the request that creates it. */
+/** Whether the request creates an object, and so starts that object's own trace. */
 function createsObject({ verb, subresource }: RequestInfo): boolean {
   return verb === 'create' && subresource === '';
 }
 
-/** Kubernetes' names of spans: `/api/v1/namespaces/{:namespace}/pods/{:name}/binding`. */
+/** Returns the span name in Kubernetes' format, such as `/api/v1/namespaces/{:namespace}/pods/{:name}/binding`. */
 function spanNameOf(info: RequestInfo): string {
   if (!info.isResourceRequest) return info.path;
   const { apiPrefix, apiGroup, apiVersion, namespace, resource, name, subresource } = info;

@@ -3,7 +3,8 @@ import type { Tracer } from '@flotilla/tracing';
 import type { ApiServerFlags } from '../config.js';
 
 /**
- * @returns undefined without `--tracing-config-file`
+ * Creates the tracer from `--tracing-config-file`.
+ * @returns undefined if the flag is not set
  * @throws ConfigError if the file is invalid
  */
 export async function tracerOf(

@@ -1,12 +1,12 @@
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** As in client-go. */
+/** The limit on retries of a webhook that responds with Retry-After, as in client-go. */
 const retryAfterAttemptsMax = 10;
 
 /** A webhook's response with a status other than 2xx. */
 export class HttpStatusError extends Error {
   readonly code: number;
-  /** Set if the webhook is overloaded or failing, and says when to try again. */
+  /** The delay from the Retry-After header of a 429 or 5xx response. Undefined for other responses. */
   readonly retryAfterMs: number | undefined;
 
   constructor(message: string, code: number, headers: IncomingHttpHeaders) {

@@ -5,7 +5,7 @@ import { type ConfigNode, readConfigMapping, readConfigText } from '../config-do
 /** The server URL and credentials from a kubeconfig. */
 export interface RemoteServer {
   readonly url: string;
-  /** For `tls.connect`. */
+  /** The options to pass to `tls.connect`. */
   readonly tls: {
     readonly ca?: string;
     readonly allowPartialTrustChain?: boolean;
@@ -49,7 +49,7 @@ export function readRemoteServer(path: string): RemoteServer {
       try {
         if (user?.text('tokenFile')) authorization = authorizationOf(user, folder) ?? authorization;
       } catch {
-        // As in client-go, the last token is used while the file is unreadable.
+        // As in client-go, keep using the last token while `tokenFile` is unreadable.
       }
       return authorization;
     },

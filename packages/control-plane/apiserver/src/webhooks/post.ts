@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { type LazyAgent, requestWith } from '@flotilla/http';
 import type { Dispatcher } from 'undici';
 
-/** As in Go's HTTP client. */
+/** The maximum number of requests in a chain of redirects, as in Go's HTTP client. */
 const requestsMax = 10;
 
 /**

@@ -33,7 +33,7 @@ interface Entry {
 export class ReviewClient {
   readonly #options: ReviewClientOptions;
   readonly #agent: LazyAgent;
-  /** Keyed by digest, so that no token stays in memory. */
+  /** Cached webhook responses, keyed by a digest of the review, so that no bearer token stays in memory. */
   readonly #cache = new Map<string, Entry>();
 
   constructor(options: ReviewClientOptions) {
@@ -41,7 +41,10 @@ export class ReviewClient {
     this.#agent = new LazyAgent({ connect: options.server.tls, maxResponseSize: webhookAnswerBytesMax });
   }
 
-  /** @throws Error when the webhook gives no valid response */
+  /**
+   * Returns the webhook's status for a review, from the cache if possible.
+   * @throws Error if the webhook gives no valid response
+   */
   review(spec: object): Promise<ReviewStatus> {
     const { apiVersion, kind, clock, ttlMs } = this.#options;
     const body = JSON.stringify({ apiVersion, kind, metadata: {}, spec });
@@ -66,7 +69,7 @@ export class ReviewClient {
     return this.#agent.destroy();
   }
 
-  /** The timeout covers all attempts. */
+  /** Posts a review to the webhook, with retries. One timeout covers all attempts. */
   async #post(body: string): Promise<ReviewStatus> {
     const { server, timeoutMs, clock, kind } = this.#options;
     const signal = AbortSignal.timeout(timeoutMs);

@@ -34,7 +34,7 @@ async function open(t: TestContext, authority = new TestAuthority('webhook-ca'),
   return { call, port, origin: `https://${address}:${port}` };
 }
 
-test('drops the trailing slash of a path', async (t) => {
+test("drops the trailing slash from a webhook URL's path", async (t) => {
   const { call, origin } = await open(t);
   assert.deepEqual(await call({ url: `${origin}/admit/` }), { path: '/admit', body: '7' });
   assert.deepEqual(await call({ url: `${origin}/` }), { path: '/', body: '7' });
@@ -46,12 +46,12 @@ test('follows a limited number of redirects, on the same host only', async (t) =
   for (const path of ['/loop', '/away']) await assert.rejects(call({ url: `${origin}${path}` }), /status code 308/);
 });
 
-test('caBundle may hold only an intermediate CA', async (t) => {
+test('trusts a webhook whose caBundle contains only an intermediate CA', async (t) => {
   const { call, origin } = await open(t, new TestAuthority('intermediate', new TestAuthority('root')));
   assert.ok(await call({ url: origin }));
 });
 
-test('a URL may name an IPv6 address', async (t) => {
+test('calls a webhook whose URL has an IPv6 address as its host', async (t) => {
   const { call, port } = await open(t, undefined, '::ffff:7f16:702');
   assert.ok(await call({ url: `https://[::ffff:7f16:702]:${port}` }));
 });

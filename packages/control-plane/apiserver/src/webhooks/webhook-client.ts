@@ -40,6 +40,7 @@ export class WebhookClient {
   }
 
   /**
+   * Posts JSON to a webhook.
    * @returns the parsed response
    * @throws Error with the message that Go's HTTP client would produce
    */
@@ -114,13 +115,13 @@ export class WebhookClient {
    * host.
    */
   async #resolve({ namespace, name, port = 443 }: NonNullable<WebhookTarget['service']>, reads: ServiceReads): Promise<string> {
-    // The queried resource determines the type.
+    // The cast is safe, because this cache holds only Services.
     const service = (await reads.cached({ group: '', plural: 'services' })).get(namespace, name) as Service | undefined;
     if (service === undefined) throw new ResolutionError(`service ${JSON.stringify(name)} not found`);
     if (service.spec?.type === 'ExternalName') return `${service.spec.externalName ?? ''}:${port}`;
     const wanted = service.spec?.ports?.find((candidate) => candidate.port === port && (candidate.protocol ?? 'TCP') === 'TCP');
     if (wanted === undefined) throw new ResolutionError(`no service port ${port} found for service ${JSON.stringify(name)}`);
-    // The queried resource determines the type.
+    // The cast is safe, because this cache holds only EndpointSlices.
     const all = (await reads.cached({ group: 'discovery.k8s.io', plural: 'endpointslices' })).list(
       namespace,
     ) as Iterable<EndpointSlice>;
@@ -136,7 +137,8 @@ export class WebhookClient {
     const key = `${servername} ${caBundle}`;
     let agent = this.#agents.get(key);
     if (agent === undefined) {
-      // CA bundles change as certificates rotate, so the oldest agent is the most likely unused.
+      // If the cache is full, evict the oldest HTTP agent. It is the most likely to be unused, because CA
+      // bundles change as certificates rotate.
       const [oldest] = this.#agents;
       if (this.#agents.size >= webhookClientsMax && oldest !== undefined) {
         this.#agents.delete(oldest[0]);

@@ -9,17 +9,20 @@ const tokenSeconds = 3_600;
 const tokenAgeMsMax = (tokenSeconds * 1_000) / 2;
 
 export interface AccountConnections {
-  /** The options that `manager` was created with. */
+  /** The options of the controller manager's own API client. */
   readonly options: ApiClientOptions;
   readonly manager: ApiClient;
   /**
-   * Sends the requests that carry a token. It has no client certificate, which would take
-   * precedence.
+   * The client for requests with a service account token. It has no client certificate, which would take
+   * precedence over the token.
    */
   readonly anonymous: ApiClient;
 }
 
-/** Writes as a service account in kube-system, which it creates on first use. Reads use the manager's identity, as the shared informers do. */
+/**
+ * An API client that writes as a service account in kube-system, which it creates on first use. Reads use the
+ * controller manager's own identity, as the shared informers do.
+ */
 export class AccountClient extends ApiClient {
   readonly #account: string;
   readonly #connections: AccountConnections;
@@ -37,7 +40,7 @@ export class AccountClient extends ApiClient {
       return await this.#write(request);
     } catch (error) {
       if (!hasReason(error, 'Unauthorized')) throw error;
-      this.#token = undefined; // the account was deleted, or the signing key replaced
+      this.#token = undefined; // Retry with a new token: the account was deleted, or the signing key was replaced.
       return this.#write(request);
     }
   }
@@ -56,8 +59,9 @@ export class AccountClient extends ApiClient {
   }
 
   /**
-   * @throws ConnectionError or StatusError InternalError, because a controller would mistake a
-   * NotFound or Conflict for an error about its own object
+   * Requests a token for the service account, creating the account if needed.
+   * @throws ConnectionError or StatusError InternalError, never NotFound or Conflict, which a controller
+   * would mistake for an error about its own object
    */
   async #requestToken(): Promise<string> {
     const { manager } = this.#connections;

@@ -21,7 +21,8 @@ export class AccountInformers extends InformerFactory {
     const view = new Proxy(informer, {
       get(target, name) {
         const value: unknown = name === 'resource' ? resource : Reflect.get(target, name);
-        return typeof value === 'function' ? value.bind(target) : value; // private fields are not reachable through a proxy
+        // Bind methods, because private fields are not reachable through a proxy.
+        return typeof value === 'function' ? value.bind(target) : value;
       },
     });
     this.#originals.set(view, informer);

@@ -1,6 +1,7 @@
 /**
- * By controller, the service account in kube-system that Kubernetes binds its role to. The others keep the manager's identity: the token
- * controller, as in Kubernetes, and the local volume provisioner, whose manifest binds that user.
+ * Maps each controller to the service account in kube-system that Kubernetes binds its role to. Unlisted
+ * controllers use the controller manager's own identity: the token controller, as in Kubernetes, and the
+ * local volume provisioner, whose manifest binds that user.
  */
 export const accountNames: ReadonlyMap<string, string> = new Map(
   Object.entries({

@@ -10,11 +10,12 @@ import { accountNames } from './account-names.js';
 import { withAccounts } from './accounts.js';
 
 test('every service account maps to a name that --controllers accepts', () => {
-  const names = [...accountNames.keys()].filter((name) => name !== 'service-lb-controller'); // Kubernetes runs it in the cloud-controller-manager
+  // Kubernetes runs this controller in the cloud-controller-manager.
+  const names = [...accountNames.keys()].filter((name) => name !== 'service-lb-controller');
   assert.doesNotThrow(() => selectControllers(names));
 });
 
-test('a controller writes with a token of its account, which is created, cached and renewed', async () => {
+test('a controller creates its service account and writes with a token of it, which it caches and renews', async () => {
   const clock = new ManualClock();
   const options = { connection: { servers: ['http://127.0.0.1:1'] }, clock, random: testRandom, log: silentLogger };
   const seen: string[] = [];

@@ -28,7 +28,7 @@ export const binding = handler({
     const { options, name = '' } = request;
     const draft = decodeBody(bindingDefinition, request.body, request);
     fitToTarget(draft, definition, { namespace: request.namespace });
-    const wanted = draft as Draft<Binding>; // decoded as a Binding above
+    const wanted = draft as Draft<Binding>; // The cast is safe, because the body was decoded as a Binding.
     const admitted = admissionRequest(definition, request, {
       operation: 'CREATE',
       kind: bindingDefinition,
@@ -54,7 +54,8 @@ export const binding = handler({
 /** Like Kubernetes, reports an invalid Binding as a 500 with the raw field errors. */
 function checkBinding({ target, metadata }: Draft<Binding>): void {
   const errors = [
-    // The pod gets the labels, and could never be updated again with an invalid one.
+    // Validate the Binding's labels, because they are copied to the pod, and an invalid one would block every
+    // later update of it.
     ...validateLabels(metadata?.labels, 'metadata.labels'),
     ...(target?.kind === undefined || target.kind === '' || target.kind === 'Node'
       ? []
@@ -82,9 +83,11 @@ function bound(pod: Pod, { target, metadata }: Draft<Binding>, now: string, conf
   if ((pod.spec.schedulingGates ?? []).length > 0) throw conflict(`pod ${name} has non-empty .spec.schedulingGates`);
   const draft: Mutable<Pod> = cloneJson(pod);
   draft.spec.nodeName = target?.name ?? '';
-  const added = metadata?.annotations as Record<string, string> | undefined; // decoding validated the annotations
+  // The cast is safe, because decoding checked the types.
+  const added = metadata?.annotations as Record<string, string> | undefined;
   if (added !== undefined) draft.metadata.annotations = { ...draft.metadata.annotations, ...added };
-  const labels = metadata?.labels as Record<string, string> | undefined; // decoding validated the labels
+  // The cast is safe, because decoding checked the types.
+  const labels = metadata?.labels as Record<string, string> | undefined;
   if (labels !== undefined) draft.metadata.labels = { ...draft.metadata.labels, ...labels };
   delete draft.status?.nominatedNodeName;
   const conditions = (draft.status?.conditions ?? []).filter((condition) => condition.type !== 'PodScheduled');

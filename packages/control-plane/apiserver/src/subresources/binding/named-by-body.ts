@@ -2,7 +2,7 @@ import { type Definition, isRecord, kinds } from '@flotilla/api';
 import { handler } from '../subresource.js';
 import { binding } from './index.js';
 
-const pods = kinds.pods as unknown as Definition; // the cast widens the kind's type
+const pods = kinds.pods as unknown as Definition; // The cast only widens the type to a generic Definition.
 
 /**
  * The legacy `bindings` resource: like `pods/<name>/binding`, with the pod named only in the body.

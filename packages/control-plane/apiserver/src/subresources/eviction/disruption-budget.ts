@@ -14,7 +14,7 @@ import type { RegistryContext } from '../../registry/registry-context.js';
 import { writeLoop } from '../../registry/write-loop.js';
 import type { Target } from '../../requests/registry.js';
 
-const budgets = kinds.podDisruptionBudgets as unknown as Definition; // the cast widens the kind's type
+const budgets = kinds.podDisruptionBudgets as unknown as Definition; // The cast only widens the type to a generic Definition.
 /**
  * Limit on `status.disruptedPods`, the evictions that the disruption controller has yet to confirm.
  * It keeps the PodDisruptionBudget from growing too large.
@@ -62,7 +62,7 @@ async function budgetsOf(context: RegistryContext, pod: Pod, { namespace, signal
   const { objects } = await caches.of(budgets).snapshotAt(await caches.revision.read(), signal);
   const found: PodDisruptionBudget[] = [];
   for (const stored of objects.withPrefix(keys.collection(budgets, namespace))) {
-    const budget = stored.object as PodDisruptionBudget; // read from the budgets' key prefix
+    const budget = stored.object as PodDisruptionBudget; // The cast is safe, because only PodDisruptionBudgets were read.
     const { selector } = budget.spec;
     if (selector !== undefined && matchesLabelSelector(selector, pod.metadata.labels ?? {})) found.push(budget);
   }
@@ -130,8 +130,8 @@ function withNothingAllowed({ status }: PodDisruptionBudget, now: string): Condi
 }
 
 /**
- * Omits Retry-After by default: it is unknown when the budget will allow an eviction, and clients
- * would retry ten times before reporting the error.
+ * Builds the 429 error for a denied eviction. It omits Retry-After by default: it is unknown when the budget
+ * will allow an eviction, and clients would retry ten times before reporting the error.
  */
 function refused(message: string, retry: { readonly retryAfterSeconds?: number } = {}): StatusError {
   const causes = [{ reason: 'DisruptionBudget', message }];

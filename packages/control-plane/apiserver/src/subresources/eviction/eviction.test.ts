@@ -9,7 +9,7 @@ function boundMember(target: object, name: string | symbol): unknown {
 }
 
 describe('pods/eviction and disruption budgets', () => {
-  /** Runs once, just before the next write. */
+  /** A hook with which a test simulates a concurrent change. It runs once, just before the next write to the store. */
   let interfere: (() => Promise<void>) | undefined;
   const registries = new Registries(2, undefined, (store) => {
     const txn: typeof store.txn = async (...args) => {

@@ -51,7 +51,7 @@ export const eviction = handler({
     await context.admission.mutate(admitted);
     checkName(draft, 'Eviction', name);
     await context.admission.validate(admitted);
-    const { deleteOptions } = draft as Draft<Eviction>; // decoded as an Eviction above
+    const { deleteOptions } = draft as Draft<Eviction>; // The cast is safe, because the body was decoded as an Eviction.
     const target = { user: request.user, signal: request.signal, notes: request.notes, namespace: request.namespace, name };
     const deletion = deleteOptionsOf(name, deleteOptions, options.dryRun);
     for (let attempt = 1; attempt <= updateAttemptsMax; attempt++) {
@@ -62,8 +62,9 @@ export const eviction = handler({
 });
 
 /**
- * Checks the budget, and deletes only the pod that was checked.
- * @returns false if the pod was replaced meanwhile, or changed while its status exempted it
+ * Checks the PodDisruptionBudget, and deletes only the pod that was checked.
+ * @returns false if the check must be repeated: the pod was replaced, or it changed after being exempted from
+ * the budget as pending or unready
  */
 async function tryEviction(
   context: RegistryContext,
@@ -73,7 +74,8 @@ async function tryEviction(
 ): Promise<boolean> {
   const { object } = await getObject(context, definition, { ...target, resourceVersion: '' });
   checkPreconditions(definition, object, options);
-  const outcome = await spendDisruption(context, object as Pod, target, options.dryRun); // only pods have this subresource
+  // The cast is safe, because only pods can be evicted.
+  const outcome = await spendDisruption(context, object as Pod, target, options.dryRun);
   const { uid, resourceVersion } = object.metadata;
   const preconditions = {
     uid,
@@ -103,7 +105,7 @@ async function markEvicted(
   const now = timeText(context.clock.wallMs());
   const { object } = await writeLoop(context, definition, target, false, async (current) => {
     checkPreconditions(definition, current, options);
-    return { write: evicted(current as Pod, now) }; // only pods have this subresource
+    return { write: evicted(current as Pod, now) }; // The cast is safe, because only pods can be evicted.
   });
   const { preconditions } = options;
   if (preconditions?.resourceVersion === undefined) return options;
@@ -126,7 +128,10 @@ function evicted(pod: Pod, now: string): Pod {
   return draft as Pod;
 }
 
-/** @throws StatusError Invalid */
+/**
+ * Validates an Eviction's `deleteOptions` and combines them with the request's `dryRun`.
+ * @throws StatusError Invalid
+ */
 function deleteOptionsOf(name: string, options: Draft<ApiDeleteOptions> | undefined, dryRun: boolean): DeleteOptions {
   if (options?.ignoreStoreReadErrorWithClusterBreakingPotential === true) {
     const field = 'deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential';

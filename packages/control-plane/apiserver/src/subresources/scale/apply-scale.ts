@@ -14,15 +14,17 @@ import { checkScale, configOfScale, scaleDefinition, scaleOf, withReplicas } fro
  */
 export async function applyScale(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer> {
   const scale = checkedConfig(scaleDefinition, applySchemaOfModel(scaleDefinition.model), request.body);
-  checkScale(scale as Draft<Scale>, request.name); // the schema has been checked
+  checkScale(scale as Draft<Scale>, request.name); // The cast is safe, because checkedConfig has checked the schema.
   const config = configOfScale(definition, scale);
   const main = { ...request, subresource: undefined, owners: 'scale' };
   const written = await writeLoop(context, definition, main, request.options.dryRun, async (old) => {
-    const applied = (await appliedDraft(context, definition, main, old, config)) as KubernetesObject; // complete, because it was merged with a stored object
-    const target = scaleOf(definition, applied) as Draft<Scale>; // created for this attempt
+    // The cast is safe, because merging into a stored object yields a complete one.
+    const applied = (await appliedDraft(context, definition, main, old, config)) as KubernetesObject;
+    const target = scaleOf(definition, applied) as Draft<Scale>; // The Scale is a new object, so it is safe to mutate.
     const { replicas } = target.spec ?? {};
     await admitScale(context, definition, request, target, old);
-    // Unless admission has changed them, replicas that the applier dropped stay unset and are defaulted.
+    // Copy the Scale's replicas to the object only if admission changed them. A replicas field that the apply
+    // removed then stays unset and gets its default.
     const draft =
       target.spec?.replicas === replicas ? (applied as Draft<KubernetesObject>) : withReplicas(definition, applied, target);
     return updateStep(context, definition, { ...main, admitted: true }, draft, old, 'decided');

@@ -55,7 +55,7 @@ async function write(
   wanted: (old: KubernetesObject) => Draft<Scale>,
 ): Promise<ObjectAnswer> {
   const written = await writeLoop(context, definition, request, request.options.dryRun, async (old) => {
-    const target = cloneJson(wanted(old)) as Draft<Scale>; // a copy has the type of its original
+    const target = cloneJson(wanted(old)) as Draft<Scale>; // The cast is safe, because cloning preserves the type.
     await admitScale(context, definition, request, target, old);
     const draft = withReplicas(definition, old, target);
     const self = { ...request, subresource: undefined, admitted: true };

@@ -25,14 +25,17 @@ export function scaleOf(definition: Definition, object: KubernetesObject): Scale
   return {
     kind: 'Scale',
     apiVersion: 'autoscaling/v1',
-    // Drops undefined fields.
+    // Cloning through cloneJson drops the undefined fields.
     metadata: cloneJson({ name, namespace, uid, resourceVersion, creationTimestamp }) as Scale['metadata'],
     spec: replicas === 0 ? {} : { replicas },
     status: { replicas: numberAt(object, rules.statusReplicasPath) ?? 0, ...(selector === '' ? {} : { selector }) },
   };
 }
 
-/** @throws StatusError Invalid */
+/**
+ * Validates the Scale that a client sent.
+ * @throws StatusError Invalid
+ */
 export function checkScale(scale: Draft<Scale>, name: string): void {
   const replicas = scale.spec?.replicas ?? 0;
   if (replicas >= 0) return;
@@ -45,7 +48,7 @@ export function checkScale(scale: Draft<Scale>, name: string): void {
  * preconditions.
  */
 export function withReplicas(definition: Definition, old: KubernetesObject, scale: Draft<Scale>): Draft<KubernetesObject> {
-  const draft = cloneJson(old) as Draft<KubernetesObject>; // a copy has the type of its original
+  const draft = cloneJson(old) as Draft<KubernetesObject>; // The cast is safe, because cloning preserves the type.
   const { resourceVersion, uid } = scale.metadata ?? {};
   draft.metadata = {
     ...draft.metadata,
@@ -63,7 +66,7 @@ export function withReplicas(definition: Definition, old: KubernetesObject, scal
 export function configOfScale(definition: Definition, scale: Record<string, unknown>): Record<string, unknown> {
   const { spec } = scale;
   const { name, namespace, uid, resourceVersion, managedFields } = isRecord(scale['metadata']) ? scale['metadata'] : {};
-  // Drops undefined fields. `managedFields` is passed on for the apply to reject.
+  // cloneJson drops undefined fields. `managedFields` is kept so that server-side apply rejects a Scale that sets it.
   const metadata = cloneJson({ name, namespace, uid, resourceVersion, managedFields });
   const config = { apiVersion: apiVersionOf(definition), kind: definition.kind, metadata };
   const replicas = isRecord(spec) ? spec['replicas'] : undefined;
@@ -84,7 +87,8 @@ export function patchScale(
   const { specReplicasPath } = rulesOf(definition);
   const current = scaleOf(definition, object);
   if (definition.schema === undefined || numberAt(object, specReplicasPath) !== undefined) return patch(current);
-  // Decoding drops a zero, so only an invalid count can mark the field as unset.
+  // Use -1 to detect a patch that does not set replicas. An absent field cannot show that, because decoding
+  // also drops an explicit 0.
   const unset = -1;
   const scale = patch({ ...current, spec: { replicas: unset } });
   if (scale.spec?.replicas !== unset) return scale;
@@ -105,7 +109,7 @@ function numberAt(object: object, path: string): number | undefined {
 function setAt(object: object, path: string, value: number): void {
   const names = members(path);
   const last = names.pop() ?? '';
-  let target = object as Record<string, unknown>; // every object of the API is a record
+  let target = object as Record<string, unknown>; // The cast is safe, because every API object is a JSON object.
   for (const name of names) {
     const next = Object.hasOwn(target, name) ? target[name] : undefined;
     const record = isRecord(next) ? next : {};
@@ -115,7 +119,7 @@ function setAt(object: object, path: string, value: number): void {
   setMember(target, last, value);
 }
 
-/** `.spec.replicas` → `['spec', 'replicas']` */
+/** Splits a path such as `.spec.replicas` into its field names, `['spec', 'replicas']`. */
 function members(path: string): string[] {
   return path.split('.').filter((name) => name !== '');
 }

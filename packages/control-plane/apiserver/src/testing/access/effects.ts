@@ -7,7 +7,7 @@ import { keyBytes, keyText } from '../../storage/keys.js';
 import type { Loose } from '../registries.js';
 import { sampleResources } from './resources.js';
 
-/** Something that a request did, as observed outside the router. */
+/** An observed effect of a request: an object in its response, a write to the store, or a call to a kubelet. */
 export interface Effect {
   readonly kind: 'read' | 'create' | 'change' | 'delete' | 'kubelet';
   readonly group: string;
@@ -45,7 +45,7 @@ export function covers(granted: Attributes, effect: Effect): boolean {
   );
 }
 
-/** The objects in a response: one object, a list, or watch events. */
+/** Returns a read effect for each object in a response, which may be a single object, a list or watch events. */
 export function readsOf(method: string, responseText: string): readonly Effect[] {
   const documents: Loose[] = responseText.split('\n').flatMap((line) => (line.startsWith('{') ? [JSON.parse(line)] : []));
   return documents.flatMap((document) => {
@@ -64,7 +64,7 @@ export function readsOf(method: string, responseText: string): readonly Effect[]
   });
 }
 
-/** A request that the kubelet of the node `one` or `two` received. */
+/** Describes a request that reached a fake kubelet as an access to `pods/log` or `nodes/proxy`. */
 export function kubeletEffect(node: string, method: string, url: string): Effect {
   const [, namespace, pod] = /^\/containerLogs\/([^/]+)\/([^/]+)/.exec(url) ?? [];
   const verbs = method === 'GET' ? ['get'] : (verbsOfMethod[method] ?? []);
@@ -85,7 +85,7 @@ export class StoreChanges {
     this.#store = store;
   }
 
-  /** Takes the store's present content as the state to return to. */
+  /** Records the store's current content as the baseline for detecting and undoing writes. */
   async mark(): Promise<void> {
     this.#before = await this.#read();
   }
@@ -109,7 +109,7 @@ export class StoreChanges {
     const key = keyBytes('/registry/');
     const { kvs, revision } = await this.#store.range({ key, rangeEnd: prefixEnd(key) });
     this.#revision = revision;
-    // The server updates APIServices in the background.
+    // Ignore APIServices, because the server updates them in the background.
     return new Map(kvs.map((kv) => [keyText(kv.key), kv] as const).filter(([text]) => !text.includes('/apiservices/')));
   }
 }
@@ -119,7 +119,8 @@ function writeEffect(key: string, kind: 'create' | 'change' | 'delete'): Effect 
   const namespaced = sampleResources.some((one) => one.group === group && one.plural === plural && one.namespaced);
   const [name = '', parent = ''] = key.split('/').reverse();
   const target = { kind, group, plural, namespace: namespaced ? parent : '', name };
-  // A delete of an object with finalizers or a grace period only marks it.
+  // The delete verbs also authorize a change, because deleting an object with finalizers or a grace period
+  // only marks it for deletion.
   if (kind === 'change') return { ...target, verbs: ['update', 'patch', ...deleteVerbs] };
   return { ...target, verbs: kind === 'create' ? ['create'] : deleteVerbs, subresources: [''] };
 }

@@ -5,7 +5,7 @@ import type { PolicyRule } from '../../auth/authorizers/authorizer.js';
 import type { Ask } from '../ask.js';
 import { customGroup, existingNames, groupPath, type SampleResource, sampleObject, sampleResources } from './resources.js';
 
-/** A user with one rule, which is bound in a namespace or in the whole cluster. */
+/** A test user with one RBAC rule, which is bound in a namespace or cluster-wide. */
 export interface Identity {
   readonly user: string;
   readonly rule: PolicyRule;

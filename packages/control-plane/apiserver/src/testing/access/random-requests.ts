@@ -48,8 +48,9 @@ const distortions: readonly ((segment: string) => string)[] = [
 ];
 
 /**
- * A request that is legal or nearly so, by an impersonated user or by a node.
- * @param identities the first is preferred: it may do everything, so its requests reach the router
+ * Generates a valid or slightly malformed request that impersonates a user or a node.
+ * @param identities the first is picked most often, because it has every permission, so its requests pass
+ * authorization and reach the router
  */
 export function randomRequest(random: Random, identities: readonly Identity[]): RandomRequest {
   const resource = pick(random, sampleResources);
@@ -95,7 +96,7 @@ function randomQuery(random: Random): URLSearchParams {
   return query;
 }
 
-/** Usually names the object of the path, and sometimes another one or another namespace. */
+/** Generates a request body. Its name usually matches the URL, but sometimes its name or namespace differs. */
 function randomBody(random: Random, resource: SampleResource, name: string | undefined): object {
   return sampleObject(resource, {
     name: name === undefined || random.next() < 0.2 ? pick(random, [...names, 'new', 'new']) : name,

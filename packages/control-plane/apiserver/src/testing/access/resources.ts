@@ -25,7 +25,7 @@ export const sampleResources: readonly SampleResource[] = [
   { group: '', plural: 'namespaces', kind: 'Namespace', namespaced: false, subresources: ['status', 'finalize'], fields: {} },
   { group: '', plural: 'nodes', kind: 'Node', namespaced: false, subresources: ['status', 'proxy', 'proxy'], fields: {} },
   { group: '', plural: 'secrets', kind: 'Secret', namespaced: true, subresources: [], fields: {} },
-  // A PUT creates Endpoints.
+  // Endpoints cover create-on-update: a PUT creates a missing object.
   { group: '', plural: 'endpoints', kind: 'Endpoints', namespaced: true, subresources: [], fields: {} },
   {
     group: '',

@@ -63,7 +63,7 @@ function requestOf(told: string): Request | undefined {
 async function answerTo({ method, path, headers, body, shown }: Request, ask: Ask): Promise<string> {
   const asIs = headers['Content-Type'] !== undefined || body === undefined;
   const reply = await ask(path, { method, headers, body: asIs ? body : (parse(body) as Json) });
-  // kube-apiserver has no reason to send the warnings about Flotilla's unsupported features.
+  // Drop warnings about features that Flotilla does not support, because the kube-apiserver recordings do not have them.
   const warnings = [reply.headers['warning'] ?? []]
     .flat()
     .filter((warning) => !warning.includes('is not supported by Flotilla'))
