@@ -6,12 +6,12 @@ export class AssertionError extends Error {
   override readonly name = 'AssertionError';
 }
 
-/** Also enabled in production. `message` states the invariant. */
+/** Throws an AssertionError if `condition` is falsy, also in production. `message` states the invariant. */
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }
 
-/** For the branch that the types say cannot be reached. */
+/** Marks a branch as unreachable, such as the default of an exhaustive switch. Throws if it runs anyway. */
 export function unreachable(value: never): never {
   throw new AssertionError(`unreachable: ${JSON.stringify(value)}`);
 }

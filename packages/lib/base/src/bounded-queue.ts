@@ -39,7 +39,7 @@ export class BoundedQueue<T> {
   /** Removes and returns all items, oldest first. */
   drain(): T[] {
     const items: T[] = [];
-    while (this.#size > 0) items.push(this.shift() as T); // the slot is filled, because size > 0
+    while (this.#size > 0) items.push(this.shift() as T); // safe cast: the queue is not empty
     return items;
   }
 

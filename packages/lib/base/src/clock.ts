@@ -52,7 +52,7 @@ export async function sleepUnlessAborted(clock: Clock, delayMs: number, signal: 
   }
 }
 
-/** The part of `AbortSignal` that pure packages, which see no Node.js or DOM types, may rely on. */
+/** A subset of `AbortSignal`, for packages that are compiled without Node.js or DOM type definitions. */
 export interface AbortSignalLike {
   readonly aborted: boolean;
   readonly reason: unknown;

@@ -9,7 +9,7 @@ const unitNanos: ReadonlyMap<string, bigint> = new Map([
   ['h', 3_600_000_000_000n],
 ]);
 
-/** The most digits that an int64 can have. Go ignores a fraction's later digits too. */
+/** The maximum number of decimal digits in an int64. Fractional digits beyond this many are ignored, as in Go. */
 const digitsMax = 19;
 
 /**

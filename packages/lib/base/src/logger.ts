@@ -11,7 +11,7 @@ export interface Logger {
   child(bindings: Record<string, unknown>): Logger;
 }
 
-/** Drops everything: for tests, and for callers that do not care. */
+/** A logger that discards all records, for tests and for callers that need no logs. */
 export const silentLogger: Logger = {
   trace() {},
   debug() {},

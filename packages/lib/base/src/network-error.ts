@@ -14,7 +14,7 @@ interface ConnectionProblem {
  *   error
  */
 export function networkErrorText(error: unknown, host?: string): string {
-  // Node.js tries every address of a host name and aggregates the errors.
+  // Report only the first error of an AggregateError, which Node.js raises after trying every address of a host name.
   const first = error instanceof AggregateError ? (error.errors.find((one) => one instanceof Error) ?? error) : error;
   if (!(first instanceof Error)) return String(first);
   const { code, address, port, hostname } = first as Error & ConnectionProblem;

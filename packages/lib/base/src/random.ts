@@ -48,7 +48,7 @@ export function shuffled<T>(items: readonly T[], random: Random): readonly T[] {
   const order = [...items];
   for (let left = order.length - 1; left > 0; left--) {
     const other = randomInt(random, 0, left + 1);
-    [order[left], order[other]] = [order[other] as T, order[left] as T]; // both indexes are in range
+    [order[left], order[other]] = [order[other] as T, order[left] as T]; // safe casts: both indexes are in range
   }
   return order;
 }

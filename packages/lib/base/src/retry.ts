@@ -1,13 +1,13 @@
 import { type AbortSignalLike, type Clock, sleep } from './clock.js';
 
 /**
- * @param failures 1 after the first attempt
- * @returns undefined to give up
+ * Returns the delay in milliseconds before a failed operation is retried, or undefined to give up.
+ * @param failures the number of failed attempts so far, starting at 1
  */
 type RetryDelay = (error: unknown, failures: number) => number | undefined;
 
 /**
- * Repeats an attempt for as long as `delayMs` allows and the signal has not aborted.
+ * Calls `attempt` until it succeeds, `delayMs` returns undefined, or the signal aborts.
  * @throws the error of the last attempt
  */
 export async function retry<T>(
@@ -32,7 +32,10 @@ export function reviewBackoffMs(failures: number): number | undefined {
   return failures < 5 ? 500 * 1.5 ** (failures - 1) : undefined;
 }
 
-/** Whether Kubernetes retries a review with this status. A 503 needs `Retry-After` for that. */
+/**
+ * Whether a TokenReview or SubjectAccessReview that failed with this HTTP status should be retried. Excludes
+ * 503, which Kubernetes retries only with a `Retry-After` header.
+ */
 export function isRetriedReviewStatus(code: number): boolean {
   return code === 429 || (code >= 500 && code !== 503);
 }

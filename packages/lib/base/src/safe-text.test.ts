@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ipOf, parseIp, parseSubnet } from './ip/canonical.js';
 import { parsePort, portOf, safe, safeInteger, safeName, safeQuoted } from './safe-text.js';
 
-test('only literals and validated values compile as parts of a command', () => {
+test('the safe template tag type-checks only if its values are string literals or validated', () => {
   const protocol = 'tcp' as 'tcp' | 'udp';
   assert.equal(safe`ip daddr ${ipOf('010.0.0.1')} ${protocol} dport ${portOf(80)}`, 'ip daddr 10.0.0.1 tcp dport 80');
   const text = String('10.0.0.1');
@@ -23,7 +23,7 @@ test('every spelling of an address or CIDR has one canonical form', () => {
     assert.deepEqual([parseIp(text), parseSubnet(`${text}/8`)], [undefined, undefined], text);
 });
 
-test('numbers out of range are rejected', () => {
+test('parsePort and safeInteger reject numbers that are out of range', () => {
   for (const value of [undefined, -1, 0, 1.5, 65_536, Number.NaN]) assert.equal(parsePort(value), undefined);
   assert.deepEqual([1, 65_535].map(parsePort), [1, 65_535]);
   assert.throws(() => safeInteger(-1), RangeError);

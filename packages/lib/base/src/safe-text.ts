@@ -20,46 +20,52 @@ type Trusted<T> = T extends SafeText | Port
       : T
     : never;
 
-/** A list whose elements are all `Trusted`. */
+/** A list that type-checks only if each element is `SafeText`, a `Port` or a string literal. */
 export type TrustedList<T extends readonly unknown[]> = T & { readonly [K in keyof T]: Trusted<T[K]> };
 
-/** A template tag that does not compile with a plain `string` or `number`: safe`ip daddr ${ip}`. */
+/**
+ * A template tag that builds nftables or command-line text, as in safe`ip daddr ${ip}`. To prevent injection,
+ * interpolating a plain `string` or `number` is a type error.
+ */
 export function safe<const T extends readonly (string | number)[]>(
   parts: TemplateStringsArray,
   ...values: TrustedList<T>
 ): SafeText {
   let text = parts[0] ?? '';
   for (let i = 0; i < values.length; i++) text += `${values[i]}${parts[i + 1]}`;
-  return text as SafeText; // every interpolated value is SafeText
+  return text as SafeText; // safe cast: every value is a literal or was validated
 }
 
 export function joinSafe(parts: Iterable<SafeText>, separator: ' ' | ', ' | '\n'): SafeText {
-  return [...parts].join(separator) as SafeText; // all parts are safe
+  return [...parts].join(separator) as SafeText; // safe cast: all parts are SafeText
 }
 
 /**
- * A count, an index or a duration. Use `parsePort` for ports.
+ * Converts a count, an index or a duration to `SafeText`. Use `parsePort` for ports.
  * @throws RangeError if it is not a non-negative integer
  */
 export function safeInteger(value: number): SafeText {
   if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`${value} is not a non-negative integer`);
-  return String(value) as SafeText; // digits only
+  return String(value) as SafeText; // safe cast: the text has only digits
 }
 
-/** One word that is not a flag, for use in a name. Characters that could end the word become dots. */
+/**
+ * Sanitizes text for use as a name in an nftables script or a command line. A leading dash, which would start
+ * a flag, and characters that could end the word become dots.
+ */
 export function safeName(text: string): SafeText {
-  return text.replace(/^-|^$|[^\w./-]/g, '.') as SafeText; // unsafe characters were replaced
+  return text.replace(/^-|^$|[^\w./-]/g, '.') as SafeText; // safe cast: unsafe characters were replaced
 }
 
-/** A string in double quotes. nftables has no escapes, so characters that need one become `?`. */
+/** Double-quotes text for an nftables script. nftables has no escapes, so characters that would need one become `?`. */
 export function safeQuoted(text: string): SafeText {
-  return `"${text.replace(/[^ -~]|["\\$]/g, '?')}"` as SafeText; // unsafe characters were replaced
+  return `"${text.replace(/[^ -~]|["\\$]/g, '?')}"` as SafeText; // safe cast: unsafe characters were replaced
 }
 
 /** @returns undefined if the number is not a valid port */
 export function parsePort(value: number | undefined): Port | undefined {
   const isValid = value !== undefined && Number.isInteger(value) && value >= 1 && value <= 65_535;
-  return isValid ? (value as Port) : undefined; // checked above
+  return isValid ? (value as Port) : undefined; // safe cast: the range was checked above
 }
 
 /**

@@ -1,6 +1,9 @@
 import type { AbortSignalLike, Clock } from './clock.js';
 
-/** Lets events cut short the pause of a single loop. A wake-up between two pauses ends the next one. */
+/**
+ * An interruptible sleep for a single loop: `wake()` ends the current `pause()`. If the loop is not paused,
+ * its next `pause()` returns immediately.
+ */
 export class Wakeup {
   #pending = false;
   #endPause: (() => void) | undefined;

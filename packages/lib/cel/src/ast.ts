@@ -32,7 +32,7 @@ export interface Literal extends Located {
 
 export interface Identifier extends Located {
   readonly kind: 'identifier';
-  /** A leading dot makes the name skip local variables. */
+  /** The identifier's name. With a leading dot, it is resolved in the global scope, ignoring local variables. */
   readonly name: string;
 }
 
@@ -80,7 +80,10 @@ export interface FieldInitializer extends Located {
   readonly optional: boolean;
 }
 
-/** `range.macro(first, second, …)`. `second` is undefined for one-variable macros. */
+/**
+ * A macro call that iterates over a list or map: `range.macro(first, second, …)`. `first` and `second` name
+ * the iteration variables; `second` is undefined for one-variable macros.
+ */
 export interface Comprehension extends Located {
   readonly kind: 'comprehension';
   readonly macro: ComprehensionMacro;
@@ -104,7 +107,10 @@ export type ComprehensionMacro =
   | 'transformMap'
   | 'transformMapEntry';
 
-/** `optional.optMap(name, result)`, or `optFlatMap`, whose result is an optional itself. */
+/**
+ * A call of the macro `operand.optMap(name, result)` or `optFlatMap`, which binds an optional's value to
+ * `name`. For `optFlatMap`, `result` is itself an optional.
+ */
 export interface OptionalBinding extends Located {
   readonly kind: 'optional-binding';
   readonly operand: Expression;

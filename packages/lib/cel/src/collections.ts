@@ -125,7 +125,7 @@ const concatenatedSizeMax = 4_000_000;
  */
 export function concatenate(a: CelList, b: CelList): CelList {
   if (a.size + b.size > concatenatedSizeMax) throw new CelCostError();
-  const type = a.type as ListType; // A CelList always has a ListType.
+  const type = a.type as ListType; // The cast is safe, because a CelList always has a ListType.
   const { identity } = type;
   if (identity === undefined) return new ValueList([...a, ...b]);
   const result = [...a];

@@ -8,7 +8,8 @@ import { pairwiseCost, sortByKeys } from './libraries/list-extensions.js';
 import { CelError, type CelList, isList, isMap, noSuchOverload, type Value } from './values.js';
 
 /**
- * The per-element cost in addition to the macro's arguments: cel-go's loop condition and loop step.
+ * The fixed cost per iteration of each macro, in addition to evaluating its arguments. It equals what cel-go
+ * charges for the loop condition and loop step.
  */
 const allLoopCost = 2 * selectCost + callCost;
 const existsLoopCost = 2 * selectCost + 2 * callCost;
@@ -23,13 +24,16 @@ function accumulationCost({ macro, result }: Comprehension): number {
   return isConstant(result) ? update : update + listCost;
 }
 
-/** One element of the range: a list's index and value, or a map's key and value. */
+/** One element of the collection that a macro iterates over: a list's index and value, or a map's key and value. */
 interface Element {
   readonly key: Value;
   readonly value: Value;
 }
 
-/** @param plan compiles a subexpression into a closure */
+/**
+ * Compiles a comprehension macro, such as `all` or `map`, into a closure that evaluates it.
+ * @param plan compiles a subexpression into a closure
+ */
 export function planComprehension(expression: Comprehension, plan: (part: Expression) => Step): Step {
   const range = plan(expression.range);
   const condition = expression.condition === undefined ? undefined : plan(expression.condition);

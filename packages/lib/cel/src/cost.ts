@@ -6,7 +6,7 @@ export const perCallCostMax = 1_000_000;
 export const runtimeCostBudget = 10_000_000;
 export const matchConditionsCostBudget = 2_500_000;
 
-/** cel-go's units of cost. */
+/** The base costs, as in cel-go, of a field selection, a function call, and creating a list, map or struct. */
 export const selectCost = 1;
 export const callCost = 1;
 export const listCost = 10;

@@ -16,7 +16,10 @@ const { dyn, string } = celTypes;
 
 export const jsonPatchType = objectType('JSONPatch', { op: string, path: string, from: string, value: dyn });
 
-/** `Object` or `Object.spec`: any field is allowed, because the schema is unknown until run time. */
+/**
+ * Returns the type of an object literal such as `Object{…}` or `Object.spec{…}` in a mutation. It allows any
+ * field, because the schema is unknown until run time.
+ */
 function dynamicObjectType(name: string): ObjectType {
   return { kind: 'object', name, field: (property) => ({ type: dyn, property }) };
 }

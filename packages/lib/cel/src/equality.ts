@@ -74,7 +74,7 @@ function equalOptionals(a: CelOptional, b: CelOptional): boolean {
 
 function equalLists(a: CelList, b: CelList): boolean {
   if (a.size !== b.size) return false;
-  const { identity } = a.type as ListType; // A CelList always has a ListType.
+  const { identity } = a.type as ListType; // The cast is safe, because a CelList always has a ListType.
   if (identity !== undefined) {
     const unmatched = new ListBuckets<Value>(identity);
     for (const item of b) unmatched.of(item).push(item);
@@ -105,7 +105,7 @@ function compareNumbers(a: Value, b: Value): number | undefined {
   const right = numberOf(b);
   if (left === undefined || right === undefined) return undefined;
   if (Number.isNaN(left) || Number.isNaN(right)) return Number.NaN;
-  // JavaScript compares a bigint with a number by their exact values.
+  // No conversion is needed, because JavaScript compares a bigint and a number by their exact values.
   return left < right ? -1 : left > right ? 1 : 0;
 }
 

@@ -8,7 +8,10 @@ const deprecatedLabels: ReadonlyMap<string, string> = new Map([
   ['node-role.kubernetes.io/master', 'use "node-role.kubernetes.io/control-plane" instead'],
 ]);
 
-/** @param text builds the full warning from the label's deprecation message */
+/**
+ * Returns a warning if the label key is deprecated.
+ * @param text builds the full warning from the label's deprecation message
+ */
 export function warnOfLabel(label: string, text: (message: string) => string): string[] {
   const message = deprecatedLabels.get(label);
   return message === undefined ? [] : [text(message)];

@@ -15,7 +15,10 @@ type Deprecated = keyof typeof deprecated;
 
 export const deprecatedVolumes = Object.keys(deprecated) as readonly Deprecated[];
 
-/** @param types the deprecated volume types to check for */
+/**
+ * Warns if a volume uses a deprecated volume type.
+ * @param types the deprecated volume types to check for
+ */
 export function warnOfVolumeTypes<T extends Deprecated>(
   volume: { readonly [Type in T]?: unknown },
   at: string,

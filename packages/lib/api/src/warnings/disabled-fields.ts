@@ -16,7 +16,7 @@ export function warnOfDisabledFields(model: string, object: unknown): string[] {
   const at = podSpecPaths.get(model);
   const found = at?.split('.').reduce((parent, key) => (isRecord(parent) ? parent[key] : undefined), object);
   if (at === undefined || !isRecord(found)) return [];
-  const spec = found as Draft<PodSpec>; // decoded by its schema
+  const spec = found as Draft<PodSpec>; // safe cast: this field was decoded as a PodSpec
   const warnings: string[] = [];
   const check = (value: unknown, path: string, gate: string) => {
     if (value !== undefined) warnings.push(`${path}: ignored, because the ${gate} feature gate is not supported`);

@@ -120,7 +120,7 @@ const cases: readonly [string, object, readonly string[]][] = [
 const warningsOf = (pod: object) => kinds.pods.warnings?.(created(kinds.pods, pod) as never);
 
 for (const [name, members, wanted] of cases) {
-  test(`warnings for a pod with ${name}`, () =>
+  test(`returns the expected API warnings for a pod with ${name}`, () =>
     assert.deepEqual(warningsOf({ spec: { containers: [container], ...members } }), wanted));
 }
 
@@ -143,7 +143,7 @@ test('warns of a pod name that is not a DNS label, and of deprecated annotations
   ]);
 });
 
-test('templates warn on create and on a spec change, and pod updates never warn', () => {
+test('a PodTemplate gets warnings on create and when its spec changes, but a pod update gets none', () => {
   const key = 'container.apparmor.security.beta.kubernetes.io/c';
   const template = {
     metadata: { annotations: { [key]: 'unconfined' } },

@@ -31,7 +31,10 @@ export function warningsOfPod({ metadata = {}, spec = {} }: Draft<Pod>): string[
   ];
 }
 
-/** @param field the path of the template */
+/**
+ * Returns the API warnings for a pod template.
+ * @param field the path of the template
+ */
 export function warningsOfTemplate({ metadata = {}, spec = {} }: Draft<PodTemplateSpec>, field: string): string[] {
   const at = `${field}.metadata.annotations`;
   return [...warningsOfSpec(metadata, spec, at, `${field}.spec`), ...warnOfAppArmor(metadata, spec, at)];
@@ -88,8 +91,8 @@ function warnOfRepeats({ hostAliases = [], imagePullSecrets = [] }: Draft<PodSpe
 }
 
 /**
- * Warns of AppArmor annotations, unless the container has its own `appArmorProfile` or the pod's is
- * the same.
+ * Warns of each container's deprecated AppArmor annotation, unless the container sets `appArmorProfile` or
+ * the pod-level profile equals the annotation's.
  */
 function warnOfAppArmor({ annotations = {} }: Draft<ObjectMeta>, spec: Draft<PodSpec>, at: string): string[] {
   const ofPod = spec.securityContext?.appArmorProfile;

@@ -2,8 +2,8 @@ import type { Container, ContainerPort } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 
 /**
- * Only this many ports are checked. The check is quadratic, a request can hold tens of thousands,
- * and more warnings would not be read.
+ * The maximum number of ports that are checked for duplicates and overlaps. The check is quadratic, a request
+ * can hold tens of thousands, and more warnings would not be read.
  */
 const portsMax = 64;
 
@@ -51,7 +51,7 @@ function warnOfPair({ at, port: { hostIP = '', hostPort = 0 } }: Placed, other: 
   return hostPort === otherPort && (hostIP === '') !== (otherIp === '') ? what('dangerously ambiguous') : [];
 }
 
-/** As Go prints the struct. */
+/** Formats a ContainerPort as Go prints the struct, to match Kubernetes' warning text. */
 function portText({ name = '', hostPort = 0, containerPort = 0, protocol = '', hostIP = '' }: Draft<ContainerPort>): string {
   return `{Name:${name} HostPort:${hostPort} ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`;
 }

@@ -34,7 +34,8 @@ export function warnOfNodes(spec: Draft<PodSpec>, at: string): string[] {
 }
 
 /**
- * @param values whether validation has checked the label values; it does not for preferred terms
+ * Warns of deprecated label keys in a node selector term.
+ * @param values `unchecked` also warns of invalid label values, which validation allows in preferred terms
  */
 export function warnOfTerm(
   { matchExpressions = [] }: Draft<NodeSelectorTerm>,

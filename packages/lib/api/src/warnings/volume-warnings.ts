@@ -3,7 +3,10 @@ import type { Draft } from '../objects.js';
 import { warnOfFractions } from './container-warnings.js';
 import { deprecatedVolumes, warnOfVolumeTypes } from './deprecated-volumes.js';
 
-/** @param at the path of the list */
+/**
+ * Returns the API warnings for a pod's volumes.
+ * @param at the field path of the `volumes` list
+ */
 export function warnOfVolumes(volumes: readonly Draft<Volume>[], at: string): string[] {
   return [
     ...volumes.flatMap((volume, index) => warnOfVolume(volume, `${at}[${index}]`)),
@@ -21,8 +24,8 @@ function warnOfVolume(volume: Draft<Volume>, at: string): string[] {
 }
 
 /**
- * Only this many files per volume are checked. The check is quadratic, a request can hold tens of
- * thousands, and more warnings would not be read.
+ * The maximum number of files per volume that are checked for overlapping paths. The check is quadratic, a
+ * request can hold tens of thousands, and more warnings would not be read.
  */
 const filesMax = 64;
 

@@ -90,7 +90,7 @@ for (const [title, definition, body, wanted] of cases) {
   });
 }
 
-test('an update repeats template warnings only if the spec changed, and never the name warning', () => {
+test('a Deployment update repeats pod template warnings only if the spec changed, and never warns of a dotted name', () => {
   const old = created(kinds.deployments, { metadata: { name: 'a.b' }, spec: { selector, template: template() } });
   const warnings = (change: object) =>
     kinds.deployments.warnings?.(updated(kinds.deployments, old, change) as never, old as never);

@@ -3,7 +3,10 @@ import type { Draft, KubernetesObject } from '../objects.js';
 import { dns1123LabelProblems } from '../validation/names.js';
 import { warningsOfTemplate } from './pod-warnings.js';
 
-/** Above these limits, an Indexed Job's `completedIndexes` may get too long (KEP-3850). */
+/**
+ * An Indexed Job whose completions and parallelism both exceed these thresholds gets a warning, because
+ * `status.completedIndexes` may get too long (KEP-3850).
+ */
 const completionsMany = 100_000;
 const parallelismMany = 10_000;
 
@@ -21,7 +24,8 @@ export function warningsOfPods(
 }
 
 /**
- * Like `warningsOfPods`, and also warns if the name, which prefixes pod names, is not a DNS label.
+ * Returns a workload's pod template warnings. Also warns if the workload's name, which prefixes pod names, is
+ * not a DNS label.
  */
 export function warningsOfNamedPods(
   workload: Draft<KubernetesObject>,
@@ -31,7 +35,10 @@ export function warningsOfNamedPods(
   return [...warnOfName(workload, old), ...warningsOfPods(workload, old, template)];
 }
 
-/** @param field the path of the job's spec */
+/**
+ * Returns the API warnings for a Job, or for a CronJob's job template.
+ * @param field the path of the JobSpec
+ */
 export function warningsOfJob(
   workload: Draft<KubernetesObject>,
   old: KubernetesObject | undefined,

@@ -1,10 +1,16 @@
-/** Dotted decimal: four numbers of 0 to 255 without leading zeros, which some programs would read as octal. */
+/**
+ * Whether the text is a dotted-decimal IPv4 address. Leading zeros are rejected, because some programs read
+ * them as octal.
+ */
 export function isIpv4(text: string): boolean {
   const parts = text.split('.');
   return parts.length === 4 && parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part) && Number(part) <= 255);
 }
 
-/** Eight groups of hexadecimal digits, `::` for a run of zero groups, the last two possibly as dotted decimal. */
+/**
+ * Whether the text is an IPv6 address: eight hexadecimal groups, where `::` may replace a run of zero groups
+ * and the last two may be in dotted decimal.
+ */
 export function isIpv6(text: string): boolean {
   const dotted = text.lastIndexOf(':') < 0 ? -1 : text.indexOf('.');
   const tail = text.slice(text.lastIndexOf(':') + 1);

@@ -13,19 +13,20 @@ export type Ip = SafeText & { readonly [ipBrand]: true };
 export type Subnet = SafeText & { readonly [subnetBrand]: true };
 
 /**
- * Accepts what the API accepts: leading zeros are decimal, and an IPv4-mapped address is IPv4.
+ * Parses an IP address into canonical form. As in the Kubernetes API, octets with leading zeros are decimal,
+ * and an IPv4-mapped address is IPv4.
  * @returns undefined if the text is not an IP address
  */
 export function parseIp(text: string): Ip | undefined {
-  if (isIpv4(text)) return text as Ip; // already canonical
+  if (isIpv4(text)) return text as Ip; // safe cast: isIpv4 accepts only canonical text
   const address = parseAddress(text);
-  return address === undefined ? undefined : (addressText(address) as Ip); // formatting a parsed address yields canonical text
+  return address === undefined ? undefined : (addressText(address) as Ip); // safe cast: the text is canonical
 }
 
 /** @returns undefined if the text is not a CIDR */
 export function parseSubnet(text: string): Subnet | undefined {
   const cidr = parseCidr(text);
-  return cidr === undefined ? undefined : (cidrText(networkOf(cidr)) as Subnet); // formatting a parsed CIDR yields canonical text
+  return cidr === undefined ? undefined : (cidrText(networkOf(cidr)) as Subnet); // safe cast: the text is canonical
 }
 
 /**

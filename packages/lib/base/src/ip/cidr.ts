@@ -6,7 +6,7 @@ export interface Cidr extends Address {
   readonly prefix: number;
 }
 
-/** Parses a CIDR as leniently as `parseAddress`. */
+/** Parses a CIDR. Leading zeros in IPv4 octets are allowed and ignored, as in `parseAddress`. */
 export function parseCidr(text: string): Cidr | undefined {
   const [address = '', prefix = '', ...more] = text.split('/');
   const parsed = parseAddress(address);

@@ -31,7 +31,7 @@ test('addressAt counts from the first address of the range', () => {
   assert.equal(ipv4Text(ipv4Number('203.0.113.9')), '203.0.113.9');
 });
 
-test('inRange and overlap detect containment and overlap', () => {
+test('inRange detects whether a CIDR contains an address, and overlap whether two CIDRs intersect', () => {
   const range = ipv4Range('10.1.0.0/16');
   assert.deepEqual(
     ['10.1.0.0', '10.1.255.255', '10.2.0.0', '10.0.255.255', 'fd00::1'].map((ip) => inRange(range, ip)),

@@ -34,7 +34,7 @@ interface Loop {
   readonly before: number;
   readonly perIteration: number;
   readonly after: number;
-  /** The size of the result. If undefined, it is the size of the range. */
+  /** The size of the macro's result. If undefined, it equals the size of the list or map being iterated. */
   readonly size?: Size;
   readonly entries?: EntrySizes;
 }
@@ -231,7 +231,10 @@ class Estimation {
     }
   }
 
-  /** `x.optMap(y, r)` is `x.hasValue() ? optional.of(cel.bind(y, x.value(), r)) : optional.none()`. */
+  /**
+   * Estimates `optMap` or `optFlatMap` from its macro expansion. `x.optMap(y, r)` expands to `x.hasValue() ?
+   * optional.of(cel.bind(y, x.value(), r)) : optional.none()`.
+   */
   #optionalBinding(expression: OptionalBinding): number {
     const operand = this.cost(expression.operand) + callCost;
     const type = this.#checked.typeOf(expression.operand);

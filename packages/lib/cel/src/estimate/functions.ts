@@ -33,7 +33,7 @@ export function estimateCall(call: EstimatedCall): Estimate {
   return estimator?.(call) ?? { cost: callCost };
 }
 
-/** Functions that are not listed cost one unit, regardless of their arguments. */
+/** Cost estimators by CEL function name. Functions that are not listed cost one unit, regardless of their arguments. */
 const estimators: Readonly<Record<string, Estimator>> = {
   check: () => ({ cost: 350_000 }),
   fieldSelector: selector,
@@ -104,7 +104,10 @@ const estimators: Readonly<Record<string, Estimator>> = {
   '_>=_': ordered,
 };
 
-/** The assumed maximum lengths of a named format's pattern and of its name. */
+/**
+ * The maximum regex length and name length that cost estimates assume for a named format, such as
+ * `format.dns1123Label()`.
+ */
 const formatPatternLength = 128;
 const formatNameLength = 64;
 /** The size of an IPv6 address. */
@@ -136,7 +139,7 @@ function selector({ args }: EstimatedCall): Estimate | undefined {
   const [text] = args;
   if (text === undefined || args.length !== 1) return undefined;
   const { max } = sizeOf(text);
-  // The shortest selector requirement has two characters: a key and a comma.
+  // Assume one selector requirement per two characters, because the shortest is a one-letter key and a comma.
   return { cost: listCost + traversed(max) + times(scaled(max, 0.5), listCost + structCost) };
 }
 
@@ -160,7 +163,10 @@ function pairwise(factor: number): Estimator {
   return ({ args: [a, b] }) => a && b && { cost: scaled(times(sizeOf(a).max, sizeOf(b).max), factor) + callCost };
 }
 
-/** Adds one to the text length, so that an expensive pattern is not free on an empty string. */
+/**
+ * Estimates the cost of a regex match. Adds one to the text length, so that an expensive pattern is not free
+ * on an empty string.
+ */
 function matching(text: Operand, pattern: Operand): number {
   return times(traversed(sizeOf(text).max + 1), scaled(sizeOf(pattern).max, matchFactor));
 }
@@ -196,9 +202,10 @@ function replace({ target, args: [old, replacement] }: EstimatedCall): Estimate 
 }
 
 /**
- * Returns the length after a replacement. An empty search string matches between all characters and
- * at both ends.
- * @param kept whether the original length is already the minimum or maximum being computed
+ * Returns a lower or upper bound on the result length of `replace()`, given the lengths of the search string
+ * (`from`) and the replacement (`to`). An empty search string matches between all characters and at both
+ * ends.
+ * @param kept true if replacing nothing yields the bound, which is then `length`
  */
 function lengthAfterReplace(length: number, from: number, to: number, kept: boolean): number {
   if (from === 0) return times(length + 1, to) + length;
@@ -223,12 +230,12 @@ function ordered(call: EstimatedCall): Estimate | undefined {
   return isText(type) || isBytes(type) ? compared(call) : undefined;
 }
 
-/** A comparison stops at the end of the shorter operand. */
+/** Estimates a comparison from the size of the shorter operand, because comparing stops at its end. */
 function compared({ args: [a, b] }: EstimatedCall): Estimate | undefined {
   return a && b && { cost: traversed(Math.min(sizeOf(a).max, sizeOf(b).max)) };
 }
 
-/** Estimates `==` on two values of the same library type, which mostly has a constant cost. */
+/** Estimates `==` on two values of the same Kubernetes CEL library type. The cost is constant, except for URLs. */
 function opaqueEquality({ args: [a, b] }: EstimatedCall): Estimate | undefined {
   if (a === undefined || b === undefined || typeText(a.type) !== typeText(b.type)) return undefined;
   const type = Object.values(libraryTypes).find((known) => typeText(known) === typeText(a.type));

@@ -12,7 +12,10 @@ function allocated(size: Size, factor = 1): ListEstimate {
   return { cost: scaled(size.max, factor) + callCost + listCost, size };
 }
 
-/** Returns a literal argument, or `otherwise` if it is computed. */
+/**
+ * Returns the value of an integer literal argument, clamped to at least 0, or `otherwise` if the argument is
+ * absent or not a literal.
+ */
 function literalOr(operand: Operand | undefined, otherwise: number): number {
   const value = operand === undefined ? undefined : integerOf(operand);
   return value === undefined ? otherwise : Math.max(0, value);
@@ -29,7 +32,7 @@ export function estimatePairs({ min, max }: Size, element?: CelType): ListEstima
 
 export function estimateSlice(list: Operand, [start, end]: readonly Operand[]): ListEstimate {
   const length = literalOr(end, sizeOf(list).max) - literalOr(start, 0);
-  // cel-go's unsigned subtraction wraps around.
+  // Treat a negative slice length as the maximum size, to match cel-go, whose unsigned subtraction wraps around.
   return allocated(exactly(length < 0 ? unknownSize.max : length));
 }
 

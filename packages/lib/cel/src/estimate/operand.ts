@@ -16,7 +16,7 @@ export interface Operand {
   readonly expression: Expression;
   readonly type: CelType;
   readonly path: Path;
-  /** Undefined if the size is unknown. */
+  /** The bounds on the operand's size, such as a string's or list's length. Undefined if they are unknown. */
   readonly size: Size | undefined;
 }
 
