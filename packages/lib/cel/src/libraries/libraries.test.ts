@@ -88,6 +88,8 @@ const trueExpressions: Readonly<Record<string, readonly string[]>> = {
     'ip("0::0").isUnspecified() && ip("127.0.0.53").isLoopback()',
   ],
   urls: [
+    '[r"a.test\\", "a b", "é", "[a]"].all(user, !isURL("https://" + user + "@b.test/"))',
+    'url("https://ann:p@ss%5C!@b.test/").getHost() == "b.test"',
     'url("mailto:100%").getEscapedPath() == "" && url("///a").getEscapedPath() == "///a" && isURL("*")',
     'url("/a (b)%2fé").getEscapedPath() == "/a%20%28b%29/%C3%A9" && url("/a%2fb").getEscapedPath() == "/a%2fb"',
     'url("http://[fe80::1%25eth0]").getHostname() == "fe80::1%eth0" && url("/??a=1").getQuery() == {"?a": ["1"]}',

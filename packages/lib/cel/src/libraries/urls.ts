@@ -71,6 +71,9 @@ export function parseUrl(text: string): CelUrl {
   }
   if (/[\s<>"^`{|}\\]/.test(host))
     throw fail(`invalid character ${JSON.stringify(/[\s<>"^`{|}\\]/.exec(host)?.[0])} in host name`);
+  // Clients disagree on the host of a URL whose user info has characters such as a backslash.
+  const userInfo = authority?.slice(0, authority.length - host.length) ?? '';
+  if (/[^\w\-.~!$&'()*+,;=:%@]/.test(userInfo)) throw fail('net/url: invalid userinfo');
   const escapedPath = escapePath(path);
   const normalized = JSON.stringify([scheme, authority, escapedPath || rest, query, fragment]);
   // As in Go, a host may escape only non-ASCII bytes and the `%` before an IPv6 zone.
