@@ -58,6 +58,15 @@ export function limitChange(
   };
 }
 
+// A stored autoscaler that was written through autoscaling/v1 may lack the rules of a direction.
+const defaultScaleDown: V2HPAScalingRules = { policies: [{ type: 'Percent', value: 100, periodSeconds: 15 }] };
+const defaultScaleUp: V2HPAScalingRules = {
+  policies: [
+    { type: 'Pods', value: 4, periodSeconds: 15 },
+    { type: 'Percent', value: 100, periodSeconds: 15 },
+  ],
+};
+
 function withinLimits(
   { behavior, minReplicas = 1, maxReplicas }: V2HorizontalPodAutoscalerSpec,
   current: number,
@@ -69,8 +78,11 @@ function withinLimits(
   const upRate =
     behavior === undefined
       ? Math.max(2 * current, 4)
-      : Math.max(current, rateLimit(behavior.scaleUp, 1, current, changes, nowMs));
-  const downRate = behavior === undefined ? 0 : Math.min(current, rateLimit(behavior.scaleDown, -1, current, changes, nowMs));
+      : Math.max(current, rateLimit(behavior.scaleUp ?? defaultScaleUp, 1, current, changes, nowMs));
+  const downRate =
+    behavior === undefined
+      ? 0
+      : Math.min(current, rateLimit(behavior.scaleDown ?? defaultScaleDown, -1, current, changes, nowMs));
   if (wanted > Math.min(maxReplicas, upRate) && (wanted > current || behavior === undefined)) {
     return maxReplicas > upRate
       ? { replicas: upRate, reason: 'ScaleUpLimit', message: tooFast('increasing') }
@@ -97,7 +109,7 @@ function withinLimits(
  * at the start of each policy's period.
  */
 function rateLimit(
-  { policies = [], selectPolicy }: V2HPAScalingRules = {},
+  { policies = [], selectPolicy }: V2HPAScalingRules,
   way: 1 | -1,
   current: number,
   changes: readonly HistoryEntry[],

@@ -192,3 +192,10 @@ for (const [what, scaleUp, scaleDown, current, proposed, before, changes, expect
     assert.equal(`${replicas} ${ableToScale.reason} ${limited.reason}`, expected);
   });
 }
+
+test('a direction that behavior omits scales by the default policies', () => {
+  const spec = { scaleTargetRef: { kind: 'Deployment', name: 'web' }, maxReplicas: 50, behavior: {} };
+  const history = { recommendations: [], changes: [] };
+  assert.equal(limitChange(spec, 3, 40, history, 0, 0).replicas, 7);
+  assert.equal(limitChange(spec, 9, 2, history, 0, 0).replicas, 2);
+});

@@ -71,7 +71,13 @@ test('converting to v1 puts CPU utilization in fields and everything else in ann
 
 test('converting an HPA from v2 to v1 and back loses nothing, but moves the CPU utilization metric to the end', () => {
   const [cpu, ...others] = autoscaler.spec.metrics;
-  const spec = { ...autoscaler.spec, metrics: [...others, cpu] };
+  const policies = [
+    { type: 'Pods', value: 4, periodSeconds: 15 },
+    { type: 'Percent', value: 100, periodSeconds: 15 },
+  ];
+  const scaleUp = { selectPolicy: 'Max', stabilizationWindowSeconds: 0, policies };
+  const behavior = { ...autoscaler.spec.behavior, scaleUp };
+  const spec = { ...autoscaler.spec, metrics: [...others, cpu], behavior };
   assert.deepEqual(conversion.toStorage(conversion.fromStorage(autoscaler)), { ...autoscaler, spec });
 });
 

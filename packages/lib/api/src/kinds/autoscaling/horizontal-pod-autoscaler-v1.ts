@@ -3,6 +3,7 @@ import type { HorizontalPodAutoscaler, V2HorizontalPodAutoscaler } from '../../g
 import type { Draft, KubernetesObject } from '../../objects.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
+import { defaultBehavior } from './behavior.js';
 import { fromV1, toV1 } from './convert-v1.js';
 import { horizontalPodAutoscalers } from './horizontal-pod-autoscaler.js';
 
@@ -16,7 +17,7 @@ export const horizontalPodAutoscalersV1 = define<HorizontalPodAutoscaler>({
   subresources: [statusOf(resourceTypes.horizontalPodAutoscalersV1)],
   // The casts are safe: only validated, complete objects are converted.
   conversion: {
-    toStorage: (object: KubernetesObject) => fromV1(object as Draft<HorizontalPodAutoscaler>) as KubernetesObject,
+    toStorage: (object: KubernetesObject) => toStorage(object as Draft<HorizontalPodAutoscaler>) as KubernetesObject,
     fromStorage: (object: KubernetesObject) => toV1(object as Draft<V2HorizontalPodAutoscaler>) as KubernetesObject,
   },
   columns: newer.columns.map(overConverted),
@@ -29,6 +30,13 @@ export const horizontalPodAutoscalersV1 = define<HorizontalPodAutoscaler>({
   validate: (draft, old) => newer.validate?.(fromV1(draft), old === undefined ? undefined : newerOf(old)) ?? [],
   validateStatusUpdate: (draft, old) => newer.validateStatusUpdate?.(fromV1(draft), newerOf(old)) ?? [],
 });
+
+/** The behavior annotation may omit a scaling direction, which gets its default rules. */
+function toStorage(object: Draft<HorizontalPodAutoscaler>): Draft<V2HorizontalPodAutoscaler> {
+  const converted = fromV1(object);
+  if (converted.spec?.behavior !== undefined) defaultBehavior(converted.spec.behavior);
+  return converted;
+}
 
 function overConverted(column: Column<V2HorizontalPodAutoscaler>): Column<HorizontalPodAutoscaler> {
   return { ...column, cell: (object, nowMs) => column.cell(inStatusOrder(object), nowMs) };
