@@ -34,3 +34,15 @@ test('an immutable quantity may change its notation, but not its value', () => {
   assert.deepEqual(validateClaimUpdate({ spec: specOf('1073741824') }, old), []);
   assert.equal(validateClaimUpdate({ spec: specOf('1073741825') }, old).length, 1);
 });
+
+test('a PodDisruptionBudget may have any path segment as its name, and unqualified finalizers', () => {
+  const metadata = { name: 'Web_pdb', finalizers: ['keep'] };
+  assert.equal(refusal(kinds.podDisruptionBudgets, { metadata, spec: {} }), '');
+  assert.match(refusal(kinds.podDisruptionBudgets, { metadata: { name: 'a/b' } }), /may not contain/);
+});
+
+test('a time zone abbreviation in a CronJob gets a warning that names the zone', () => {
+  const warnings = (timeZone: string) => kinds.cronJobs.warnings?.({ metadata: { name: 'x' }, spec: { timeZone } }, undefined);
+  assert.match(String(warnings('BST')), /treated as "Asia.Dhaka"/);
+  for (const zone of ['UTC', 'CET', 'Europe/London', 'XYZ']) assert.deepEqual(warnings(zone), []);
+});

@@ -26,33 +26,45 @@ export function podAmounts(spec: Draft<PodSpec>, kind: 'requests' | 'limits'): A
 export function containerAmounts(spec: Draft<PodSpec>, kind: 'requests' | 'limits'): Amounts {
   // The cast is safe, because decoded values are all quantities.
   const amountsOf = ({ resources }: Draft<Container>) => (resources?.[kind] ?? {}) as Amounts;
-  let running: Amounts = {};
-  for (const container of spec.containers ?? []) running = addAmounts(running, amountsOf(container));
-  let sidecars: Amounts = {};
-  let starting: Amounts = {};
+  // The totals are updated in place, because a copy per container would take quadratic time.
+  const running: Totals = {};
+  for (const container of spec.containers ?? []) addTo(running, amountsOf(container));
+  const sidecars: Totals = {};
+  const starting: Totals = {};
   for (const container of spec.initContainers ?? []) {
-    const turn = addAmounts(sidecars, amountsOf(container));
+    const amounts = amountsOf(container);
     if (container.restartPolicy === 'Always') {
-      running = addAmounts(running, amountsOf(container));
-      sidecars = turn;
+      addTo(running, amounts);
+      addTo(sidecars, amounts);
+    } else {
+      for (const [name, amount] of Object.entries(amounts)) raise(starting, name, sumWith(sidecars, name, amount));
     }
-    starting = largerAmounts(starting, turn);
   }
   return largerAmounts(running, starting);
 }
 
 export function addAmounts(a: Amounts, b: Amounts): Amounts {
-  const sum: Record<string, string> = { ...a };
-  for (const [name, amount] of Object.entries(b)) {
-    sum[name] = Object.hasOwn(sum, name) ? addQuantities([sum[name] ?? '0', amount]) : amount;
-  }
+  const sum: Totals = { ...a };
+  addTo(sum, b);
   return sum;
 }
 
 export function largerAmounts(a: Amounts, b: Amounts): Amounts {
-  const result: Record<string, string> = { ...a };
-  for (const [name, amount] of Object.entries(b)) {
-    if (!Object.hasOwn(result, name) || compareQuantities(amount, result[name] ?? '0') > 0) result[name] = amount;
-  }
+  const result: Totals = { ...a };
+  for (const [name, amount] of Object.entries(b)) raise(result, name, amount);
   return result;
+}
+
+type Totals = Record<string, string>;
+
+function addTo(totals: Totals, amounts: Amounts): void {
+  for (const [name, amount] of Object.entries(amounts)) totals[name] = sumWith(totals, name, amount);
+}
+
+function sumWith(totals: Amounts, name: string, amount: string): string {
+  return Object.hasOwn(totals, name) ? addQuantities([totals[name] ?? '0', amount]) : amount;
+}
+
+function raise(totals: Totals, name: string, amount: string): void {
+  if (!Object.hasOwn(totals, name) || compareQuantities(amount, totals[name] ?? '0') > 0) totals[name] = amount;
 }

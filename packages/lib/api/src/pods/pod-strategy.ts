@@ -1,4 +1,4 @@
-import type { Pod, PodSpec, ResourceRequirements } from '../generated/types.js';
+import type { Pod, PodCondition, PodSpec, ResourceRequirements } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { parseQuantity } from '../values/quantity.js';
 import { dropDisabledFields, hasDisabledFields } from './drop-disabled.js';
@@ -66,12 +66,7 @@ export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): vo
   if (status === undefined) return;
   if (old.status?.qosClass !== undefined) status.qosClass ||= old.status.qosClass;
   if (old.status?.observedGeneration !== undefined) status.observedGeneration ||= old.status.observedGeneration;
-  const conditions = [...(old.status?.conditions ?? [])];
-  for (const condition of status.conditions ?? []) {
-    const index = conditions.findIndex(({ type }) => type === condition.type);
-    const [before] = index < 0 ? [] : conditions.splice(index, 1);
-    if (before?.observedGeneration !== undefined) condition.observedGeneration ||= before.observedGeneration;
-  }
+  keepObservedGenerations(status.conditions ?? [], old.status?.conditions ?? []);
   for (const name of ['extendedResourceClaimStatus', 'nodeAllocatableResourceClaimStatuses'] as const) {
     if (old.status?.[name] === undefined) delete status[name];
   }
@@ -80,6 +75,20 @@ export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): vo
       delete container.allocatedResourcesStatus;
       for (const mount of container.volumeMounts ?? []) delete mount.volumeStatus;
     }
+  }
+}
+
+/** Conditions that share a type are paired in order. */
+function keepObservedGenerations(conditions: readonly Draft<PodCondition>[], old: readonly PodCondition[]): void {
+  const stacks = new Map<string | undefined, PodCondition[]>();
+  for (const condition of [...old].reverse()) {
+    const stack = stacks.get(condition.type) ?? [];
+    stack.push(condition);
+    stacks.set(condition.type, stack);
+  }
+  for (const condition of conditions) {
+    const before = stacks.get(condition.type)?.pop();
+    if (before?.observedGeneration !== undefined) condition.observedGeneration ||= before.observedGeneration;
   }
 }
 

@@ -105,7 +105,7 @@ function validateResizePolicies(
     ...oneOf(field, resourceName, resizable),
     ...oneOf(field, restartPolicy, resizePolicies),
     ...(podRestartPolicy === 'Never' && restartPolicy !== 'NotRequired'
-      ? [invalid(field, restartPolicy, "must be 'NotRequired' when `restartPolicy` is 'Never'")]
+      ? [invalid(field, restartPolicy, "must be 'NotRequired' when pod `restartPolicy` is 'Never'")]
       : []),
   ]);
 }

@@ -90,12 +90,13 @@ function validateFileKeyRef({ key = '', volumeName = '', path = '' }: Draft<File
 
 /** Each `fileKeyRef` must name an emptyDir volume of the pod. */
 export function validateEnvFileVolumes(spec: Draft<PodSpec>, field: string): FieldError[] {
+  const volumes = new Map((spec.volumes ?? []).map((volume) => [volume.name, volume]));
   return [...containersWithPaths(spec, field)].flatMap(([container, path]) =>
     (container.env ?? []).flatMap(({ valueFrom }, index) => {
       if (valueFrom?.fileKeyRef === undefined) return [];
       const { volumeName = '' } = valueFrom.fileKeyRef;
       const at = `${path}.env[${index}].valueFrom.fileKeyRef.volumeName`;
-      const volume = spec.volumes?.findLast(({ name }) => name === volumeName);
+      const volume = volumes.get(volumeName);
       if (volume === undefined) return [notFound(at, volumeName)];
       return volume.emptyDir === undefined ? [invalid(at, volumeName, 'referenced volume must be of type emptyDir')] : [];
     }),

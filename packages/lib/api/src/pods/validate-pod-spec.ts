@@ -155,6 +155,6 @@ function validateRest(spec: Draft<PodSpec>, field: string): FieldError[] {
 function validateSystem(spec: Draft<PodSpec>, field: string): FieldError[] {
   if (spec.os === undefined) return [];
   const { name = '' } = spec.os;
-  if (name === '') return [required(`${field}.os.name`, 'cannot be empty')];
+  if (name === '') return [required(`${field}.os.name`)];
   return systems.includes(name) ? validateForOs(spec, field) : [notSupported(`${field}.os`, name, systems)];
 }

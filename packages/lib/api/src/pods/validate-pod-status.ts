@@ -60,7 +60,7 @@ function validateClaims(
     return [
       ...(known.has(name) ? [] : [invalid(at, name, 'must match the name of an entry in `spec.resourceClaims`')]),
       ...(repeats.has(index) ? [duplicate(at, name)] : []),
-      ...(claim === undefined ? [] : problemsOf(at, claim, dns1123SubdomainProblems(claim))),
+      ...(claim === undefined ? [] : problemsOf(`${field}[${index}].resourceClaimName`, claim, dns1123SubdomainProblems(claim))),
     ];
   });
 }

@@ -85,13 +85,22 @@ function validateRequest(name: string, request: string, limits: Amounts, field: 
  */
 const shownClaimsMax = 100;
 
+function shownClaims(known: ReadonlySet<string>): string {
+  const names: string[] = [];
+  for (const name of known) {
+    if (names.length === shownClaimsMax) break;
+    names.push(name);
+  }
+  return names.sort().join(', ');
+}
+
 function validateClaims(
   claims: NonNullable<Draft<ResourceRequirements>['claims']>,
   known: ReadonlySet<string>,
   field: string,
 ): FieldError[] {
-  const shown = [...known].sort().slice(0, shownClaimsMax).join(', ');
-  const list = known.size === 0 ? ' which is empty' : `: ${shown}`;
+  if (claims.length === 0) return [];
+  const list = known.size === 0 ? ' which is empty' : `: ${shownClaims(known)}`;
   const seen = new Set<string>();
   const partlyClaimed = new Set<string>();
   return claims.flatMap(({ name = '', request = '' }, index) => {

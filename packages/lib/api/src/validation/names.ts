@@ -7,6 +7,9 @@ const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
 const subdomain = `${label}(\\.${label})*`;
 const qualified = '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]';
 
+/** Length errors say `bytes` for label keys and values, and `characters` for other names. */
+type LengthUnit = 'bytes' | 'characters';
+
 const labelMax = 63;
 const subdomainMax = 253;
 
@@ -24,8 +27,12 @@ export function dns1123LabelProblems(value: string): string[] {
 }
 
 export function dns1123SubdomainProblems(value: string): string[] {
+  return subdomainProblems(value, 'characters');
+}
+
+function subdomainProblems(value: string, unit: LengthUnit): string[] {
   return [
-    ...lengthProblems(value, subdomainMax),
+    ...lengthProblems(value, subdomainMax, unit),
     ...patternProblems(
       value,
       subdomain,
@@ -54,16 +61,16 @@ export function qualifiedNameProblems(value: string): string[] {
   const problems: string[] = [];
   if (parts.length > 2) {
     return [
-      `a qualified name ${regexText(qualified, "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character", ['MyName', 'my.name', '123-abc'])} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
+      `a valid label key ${regexText(qualified, "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character", ['MyName', 'my.name', '123-abc'])} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ];
   }
   if (parts.length === 2) {
     const prefix = parts[0] ?? '';
     if (prefix === '') problems.push('prefix part must be non-empty');
-    else problems.push(...dns1123SubdomainProblems(prefix).map((problem) => `prefix part ${problem}`));
+    else problems.push(...subdomainProblems(prefix, 'bytes').map((problem) => `prefix part ${problem}`));
   }
   if (name === '') problems.push('name part must be non-empty');
-  else problems.push(...lengthProblems(name, labelMax).map((problem) => `name part ${problem}`));
+  else problems.push(...lengthProblems(name, labelMax, 'bytes').map((problem) => `name part ${problem}`));
   return [
     ...problems,
     ...patternProblems(
@@ -77,7 +84,7 @@ export function qualifiedNameProblems(value: string): string[] {
 
 export function labelValueProblems(value: string): string[] {
   return [
-    ...lengthProblems(value, labelMax),
+    ...lengthProblems(value, labelMax, 'bytes'),
     ...patternProblems(
       value,
       `(${qualified})?`,
@@ -190,8 +197,8 @@ export function maskTrailingDash(name: string): string {
   return name.length > 1 && name.endsWith('-') ? `${name.slice(0, -2)}a` : name;
 }
 
-function lengthProblems(value: string, max: number): string[] {
-  return value.length > max ? [`must be no more than ${max} characters`] : [];
+function lengthProblems(value: string, max: number, unit: LengthUnit = 'characters'): string[] {
+  return value.length > max ? [`must be no more than ${max} ${unit}`] : [];
 }
 
 /** Compiled expressions by pattern. Bounded, because all patterns are constants in this file. */

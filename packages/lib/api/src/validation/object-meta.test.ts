@@ -45,7 +45,7 @@ const cases: readonly [string, Definition, object, string][] = [
     'two slashes in a label key',
     configMaps,
     { labels: { 'a/b/c': '' } },
-    `metadata.labels: Invalid value: "a/b/c": a qualified name ${form} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
+    `metadata.labels: Invalid value: "a/b/c": a valid label key ${form} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
   ],
   ['a two-character generateName that ends in a dash', configMaps, { generateName: '.-' }, ''],
 ];

@@ -63,6 +63,7 @@ export const cronJobs = define<CronJob>({
   },
   warnings: (draft, old) => [
     ...warningsOfJob(draft, old, draft.spec?.jobTemplate?.spec, 'spec.jobTemplate.spec'),
+    ...warnOfAbbreviation(draft.spec?.timeZone ?? ''),
     ...(old === undefined ? [] : warnOfZone(draft.spec?.schedule ?? '')),
   ],
   validateCreate: ({ metadata: { name = '' } = {} }) =>
@@ -76,6 +77,15 @@ export const cronJobs = define<CronJob>({
 function warnOfZone(schedule: string): string[] {
   const documented = 'see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details';
   return schedule.includes('TZ') ? [`cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, ${documented}`] : [];
+}
+
+const threeLetterIanaZones = new Set('CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET'.split(' '));
+
+/** `Intl` also accepts ambiguous abbreviations: its `BST` is in Bangladesh, not in Britain. */
+function warnOfAbbreviation(zone: string): string[] {
+  if (zone.length !== 3 || threeLetterIanaZones.has(zone.toUpperCase()) || !isTimeZone(zone)) return [];
+  const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: zone }).resolvedOptions();
+  return [`spec.timeZone: "${zone}" is ambiguous and is treated as "${timeZone}"; use an IANA time zone name`];
 }
 
 function suspendText({ spec: { suspend } }: CronJob): string {

@@ -18,6 +18,7 @@ import type {
 import type { Draft } from '../../objects.js';
 import { nonNegative, problemsOf } from '../../validation/check.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
+import { repeated } from '../../validation/repeated.js';
 import { countIndexes } from './job-indexes.js';
 
 type Spec = Draft<JobSpec>;
@@ -33,14 +34,20 @@ const statuses = ['False', 'True', 'Unknown'];
 export function validateFailurePolicy(spec: Spec, at: string): FieldError[] {
   const { rules = [] } = spec.podFailurePolicy ?? {};
   const podSpec = spec.template?.spec;
-  const names = [...(podSpec?.containers ?? []), ...(podSpec?.initContainers ?? [])].map(({ name = '' }) => name);
+  const containers = [...(podSpec?.containers ?? []), ...(podSpec?.initContainers ?? [])];
+  const names = new Set(containers.map(({ name = '' }) => name));
   return [
     ...(rules.length > rulesMax ? [tooMany(`${at}.rules`, rules.length, rulesMax)] : []),
     ...rules.flatMap((rule, index) => validateFailureRule(rule, spec, names, `${at}.rules[${index}]`)),
   ];
 }
 
-function validateFailureRule(rule: Draft<PodFailurePolicyRule>, spec: Spec, names: readonly string[], at: string): FieldError[] {
+function validateFailureRule(
+  rule: Draft<PodFailurePolicyRule>,
+  spec: Spec,
+  names: ReadonlySet<string>,
+  at: string,
+): FieldError[] {
   const { action = '', onExitCodes, onPodConditions: patterns = [] } = rule;
   const errors = chosenOf(`${at}.action`, action, actions);
   if (action === 'FailIndex' && spec.backoffLimitPerIndex === undefined) {
@@ -63,20 +70,21 @@ function validatePattern({ type = '', status = '' }: Draft<PodFailurePolicyOnPod
 
 function validateExitCodes(
   { operator = '', containerName, values = [] }: Draft<PodFailurePolicyOnExitCodesRequirement>,
-  names: readonly string[],
+  names: ReadonlySet<string>,
   at: string,
 ): FieldError[] {
   const errors = chosenOf(`${at}.operator`, operator, operators);
-  if (containerName !== undefined && !names.includes(containerName)) {
+  if (containerName !== undefined && !names.has(containerName)) {
     const why = 'must be one of the container or initContainer names in the pod template';
     errors.push(invalid(`${at}.containerName`, containerName, why));
   }
   if (values.length === 0) errors.push(invalid(`${at}.values`, values, 'at least one value is required'));
   if (values.length > exitCodesMax) errors.push(tooMany(`${at}.values`, values.length, exitCodesMax));
+  const repeats = repeated(values);
   for (const [index, code] of values.entries()) {
     const each = `${at}.values[${index}]`;
     if (operator === 'In' && code === 0) errors.push(invalid(each, code, 'must not be 0 for the In operator'));
-    if (values.indexOf(code) < index) errors.push(duplicate(each, code));
+    if (repeats.has(index)) errors.push(duplicate(each, code));
   }
   const ordered = values.every((code, index) => index === 0 || (values[index - 1] ?? code) <= code);
   return ordered ? errors : [...errors, invalid(`${at}.values`, values, 'must be ordered')];

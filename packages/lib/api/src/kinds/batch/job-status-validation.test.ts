@@ -83,7 +83,7 @@ const cases: readonly [string, object, object, object, string][] = [
     {},
     { startTime: completionTime },
     { ...complete, startTime: completionTime, completionTime: startTime },
-    'status.completionTime: Invalid value: "2026-01-01T00:00:00Z": completionTime cannot be set before startTime',
+    'status.completionTime: Invalid value: "2026-01-01T00:00:00Z": must be equal to or after `startTime`',
   ],
   [
     'is Failed with active pods and no FailureTarget',
@@ -119,7 +119,7 @@ const cases: readonly [string, object, object, object, string][] = [
     {},
     complete,
     { ...complete, completionTime: '2026-01-01T00:02:00Z' },
-    'status.completionTime: Invalid value: "2026-01-01T00:02:00Z": completionTime cannot be mutated',
+    'status.completionTime: Invalid value: "2026-01-01T00:02:00Z": field is immutable',
   ],
   ['has valid completed and failed indexes', indexed, {}, { completedIndexes: '0,2-3', failedIndexes: '1' }, ''],
   [

@@ -91,7 +91,7 @@ function validateEnd({ job, status, holds, finished, changed }: Change): FieldEr
     ],
     [
       (completionTime ?? startTime ?? '') < (startTime ?? '') && changed('startTime', 'completionTime'),
-      invalid(at('completionTime'), completionTime, 'completionTime cannot be set before startTime'),
+      invalid(at('completionTime'), completionTime, 'must be equal to or after `startTime`'),
     ],
     [
       holds('Failed') && !holds('FailureTarget') && changed('Failed', 'FailureTarget'),
@@ -111,7 +111,7 @@ function validateEnd({ job, status, holds, finished, changed }: Change): FieldEr
     ],
     [
       finished && uncountedPods > 0 && changed('finished', 'uncountedTerminatedPods'),
-      invalid(at('uncountedTerminatedPods'), uncounted, 'uncountedTerminatedPods needs to be empty for finished job'),
+      invalid(at('uncountedTerminatedPods'), uncounted, 'must be empty for finished job'),
     ],
     [
       finished && terminating > 0 && changed('finished', 'terminating'),
@@ -178,7 +178,7 @@ function validateNoRegression({ job, status, before, holds, held }: Change): Fie
     errors.push(invalid(at('succeeded'), succeeded, 'cannot decrease the succeeded counter'));
   }
   if (completionTime !== undefined && before.completionTime !== undefined && completionTime !== before.completionTime) {
-    errors.push(invalid(at('completionTime'), completionTime, 'completionTime cannot be mutated'));
+    errors.push(invalid(at('completionTime'), completionTime, 'field is immutable'));
   }
   const resumes = held('Suspended') && !holds('Suspended'); // Resuming a suspended Job may change its `startTime`.
   if (before.startTime !== undefined && startTime !== before.startTime && !suspend && !resumes) {

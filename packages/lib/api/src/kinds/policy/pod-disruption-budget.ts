@@ -6,6 +6,7 @@ import { nonNegative, pointsToOneOf } from '../../validation/check.js';
 import { validateConditions } from '../../validation/conditions.js';
 import { atMost100Percent, validateIntOrPercent } from '../../validation/int-or-percent.js';
 import { validateLabelSelector } from '../../validation/label-selector.js';
+import { pathSegmentProblems } from '../../validation/names.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
@@ -17,6 +18,8 @@ export const podDisruptionBudgets = define<PodDisruptionBudget>({
   ...resourceTypes.podDisruptionBudgets,
   shortNames: ['pdb'],
   generation: true,
+  nameProblems: pathSegmentProblems,
+  plainFinalizers: true,
   allowUnconditionalUpdate: false,
   subresources: [statusOf(resourceTypes.podDisruptionBudgets)],
   columns: [
