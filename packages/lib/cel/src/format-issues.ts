@@ -50,7 +50,10 @@ const typesByVerb: Readonly<Record<Clause['verb'], ReadonlySet<string>>> = {
   o: new Set(['int', 'uint']),
 };
 
-/** Returns the argument, or its nested element, that the clause cannot format. */
+/**
+ * Returns the `format()` argument, or an element nested in it, whose type a clause such as `%d` does not
+ * accept. Returns undefined if there is none.
+ */
 function findUnformattable(clause: Clause, item: Expression, typeOf: (part: Expression) => CelType): Expression | undefined {
   const type = typeOf(item);
   if (!isDyn(type) && !typesByVerb[clause.verb].has(runtimeName(type))) return item;

@@ -28,7 +28,7 @@ export function bind(frame: Frame, name: string, value: Value): Frame {
 }
 
 /**
- * Evaluates a step as a boolean. Returns a `CelError` instead of throwing it, but lets a
+ * Evaluates a compiled subexpression as a boolean. Returns a `CelError` instead of throwing it, but lets a
  * `CelCostError` propagate.
  */
 export function evaluateBool(step: Step, frame: Frame): boolean | CelError {

@@ -155,8 +155,9 @@ function selectOverload(name: string, candidates: readonly Overload[], values: r
 }
 
 /**
- * Plans `&&` or `||`. An error on one side is ignored if the other side determines the result.
- * @param decisive `false` for `&&`, and `true` for `||`
+ * Compiles `&&` or `||` into a closure. An error in one operand is ignored if the other determines the
+ * result.
+ * @param decisive the operand value that determines the result: `false` for `&&`, and `true` for `||`
  */
 function planLogic(first: Step, second: Step, decisive: boolean): Step {
   return (frame) => {

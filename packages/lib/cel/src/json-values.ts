@@ -46,7 +46,7 @@ function adaptNumber(json: number | bigint, type: CelType): Value {
   return name === 'uint' ? new CelUint(BigInt(json)) : BigInt(json);
 }
 
-/** A JSON array. */
+/** A JSON array viewed as a CEL list. */
 class JsonList implements CelList {
   readonly celKind = 'list';
   readonly type: ListType;

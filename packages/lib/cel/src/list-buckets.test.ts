@@ -36,7 +36,7 @@ test('merging map lists distinguishes keys whose names need escaping', () => {
   }
 });
 
-test('sets compare numbers across numeric types, but not with strings', () => {
+test('set equality treats an int, uint and double of the same value as equal, but not a numeric string', () => {
   const set = new ValueList([1n, 2n], listOf(celTypes.dyn, { by: 'value' }));
   assert.equal(equalValues(set, new ValueList([2, new CelUint(1n)])), true);
   assert.equal(equalValues(set, new ValueList(['2', 1n])), false);

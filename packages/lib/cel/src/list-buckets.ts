@@ -30,7 +30,7 @@ function keyValue(element: Value, key: string): Value {
   return isMap(element) ? (element.get(key) ?? null) : null;
 }
 
-/** All non-scalar values have the same hash. */
+/** Returns a hash key that is the same for equal scalars. All non-scalar values share one key. */
 function scalarHash(value: Value): string {
   if (typeof value === 'number' && Number.isInteger(value)) return String(BigInt(value));
   if (typeof value !== 'object') return String(value);

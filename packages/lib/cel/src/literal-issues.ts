@@ -17,7 +17,10 @@ export function literalIssues(checked: CheckedExpression): readonly Issue[] {
   return issuesIn(checked.expression, checked, false).sort((a, b) => a.offset - b.offset);
 }
 
-/** @param mixed whether this is inside the arguments of `format`, where mixed types are allowed */
+/**
+ * Collects the errors in the literals of an expression and its subexpressions.
+ * @param mixed true inside the arguments of `format`, where list and map literals may mix types
+ */
 function issuesIn(expression: Expression, checked: CheckedExpression, mixed: boolean): Issue[] {
   const mixedInChildren = mixed || (expression.kind === 'call' && expression.name === 'format');
   const own = issuesOf(expression, checked, mixed);
@@ -74,8 +77,8 @@ function mismatch({ offset }: Expression, expected: CelType, actual: CelType): I
 }
 
 /**
- * Validates a literal first argument. For the global `matches(text, pattern)`, this checks the text
- * as a pattern, as Kubernetes does.
+ * Validates a literal first argument of `duration`, `timestamp` or `matches`. As in Kubernetes, the first
+ * argument of the global `matches(text, pattern)` is checked as a regex, although it is the text.
  */
 function argumentIssues(call: Call): Issue[] {
   const [argument] = call.args;

@@ -6,7 +6,11 @@ const int64Min = -(2n ** 63n);
 const int64Max = 2n ** 63n - 1n;
 const uint64Max = 2n ** 64n - 1n;
 
-/** @param sign a leading `-` is part of the literal, or the minimum int could not be written */
+/**
+ * Converts a number token to a literal node, checking its range.
+ * @param sign a preceding `-`. It is parsed as part of the literal, because the minimum int64 would overflow
+ * without its sign.
+ */
 export function numberLiteral({ type, text, offset }: Token, sign: '' | '-'): Literal {
   if (type === 'double') {
     const value = Number(sign + text);

@@ -58,7 +58,7 @@ describe('invalid object literals are rejected', () => {
   for (const [source, message] of cases) test(source, () => assert.throws(() => toJson(evaluate(source)), message));
 });
 
-test('only mutations have object literals and jsonpatch.escapeKey', () => {
+test('object literals and jsonpatch.escapeKey do not compile outside MutatingAdmissionPolicy mutations', () => {
   assert.throws(() => compile('Object{}', variables), /undeclared reference to 'Object'/);
   assert.throws(() => compile('jsonpatch.escapeKey("a")', variables), /undeclared reference to 'jsonpatch'/);
 });
@@ -78,7 +78,7 @@ test('size and cost limits stop short expressions that build huge lists', () => 
   }
 });
 
-test('the list extension has the worst-case costs of cel-go', () => {
+test("the estimated costs of lists.range, slice, sort and flatten match cel-go's", () => {
   const cost = (source: string) => compile(source, variables).estimatedCost(() => undefined);
   assert.equal(cost('lists.range(5)'), 16);
   assert.equal(cost('[1, 2, 3].slice(1, 3)'), 23);

@@ -15,7 +15,10 @@ import {
   valueTypeText,
 } from './values.js';
 
-/** @param plan compiles a subexpression into a closure */
+/**
+ * Compiles an object literal, such as `Object{a: 1}`, into a closure that builds the object.
+ * @param plan compiles a subexpression into a closure
+ */
 export function planObject({ type, typeName, fields }: ObjectLiteral, plan: (part: Expression) => Step): Step {
   if (type === undefined) throw new TypeError(`the literal of ${typeName} has not been type-checked`);
   const steps = fields.map(({ name, value, optional }) => ({ name, step: plan(value), optional }));

@@ -4,7 +4,7 @@ import { matchesType, type Value } from './values.js';
 /** One overload of a function, for one list of parameter types. */
 export interface Overload {
   readonly name: string;
-  /** Called as `first.name(…)`; the receiver is the first parameter. */
+  /** True if the function is called as a method, `receiver.name(…)`. The receiver is then the first parameter. */
   readonly member: boolean;
   readonly parameters: readonly CelType[];
   readonly result: CelType;

@@ -17,7 +17,7 @@ const recursionMax = 250;
 const startOfExpression =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 
-/** Keywords can name neither a variable nor a field. Reserved words can name a field. */
+/** CEL keywords, which cannot be used as variable or field names. Other reserved words are allowed as field names. */
 const keywords: ReadonlySet<string> = new Set(['in', 'true', 'false', 'null']);
 
 const reserved: ReadonlySet<string> = new Set(
@@ -56,8 +56,8 @@ class Parser {
     const expression = this.#expression();
     const { type, text, offset } = this.#next;
     if (type === 'end') {
-      // Chains such as `a+a+a` and `a.b.c` are parsed iteratively but form deep trees, and later
-      // passes recurse. The leaves do not count as a level.
+      // Check the depth of the finished tree, because later passes recurse over it. Chains such as `a+a+a`
+      // and `a.b.c` are parsed in a loop, so they escape the parser's own recursion limit. The leaves do not count as a level.
       if (deeperThan(expression, recursionMax + 1)) throw new CelSyntaxError(noOffset, 'max recursion depth exceeded');
       return expression;
     }

@@ -214,7 +214,7 @@ describe('expressions that do not compile', () => {
   });
 });
 
-test('infers the result type', () => {
+test("compile infers an expression's result type", () => {
   const cases: readonly (readonly [string, string])[] = [
     ['object.x', 'dyn'],
     ['[self.name]', 'list(string)'],

@@ -91,8 +91,8 @@ function parsed(source: string) {
 }
 
 /**
- * Result type errors use full type names, such as `null_type`, while the checker's errors use short
- * ones.
+ * Formats a type for a "must evaluate to" error. These errors use full type names, such as `null_type`,
+ * whereas the type checker's use short ones.
  */
 function declaredText(type: CelType): string {
   return type.kind === 'primitive' ? runtimeName(type) : typeText(type);

@@ -49,7 +49,7 @@ const object = {
 
 const self = structuralType(schema, true) ?? celTypes.dyn;
 
-test('rules read fields with the types of the structural schema', () => {
+test('in a CEL rule, each field of self has the type that the structural schema declares', () => {
   for (const source of [
     'self.spec.ratio / 4.0 == 0.5 && self.spec.replicas / 2 == 1',
     'self.spec.port == 80 && self.spec.since.getDate() == 2 && self.spec.blob == b"hi"',
@@ -104,7 +104,7 @@ function evaluateOn(source: string, value: object, old: object = {}): unknown {
   return compile(source, variables).evaluate((name) => adapt(name === 'self' ? value : old, type));
 }
 
-test('a reserved word names a field without escaping', () => {
+test('a field whose name is a CEL reserved word can be selected without escaping', () => {
   assert.equal(evaluateOn('has(self.namespace) && self.namespace == "a"', { namespace: 'a' }), true);
 });
 
@@ -117,7 +117,7 @@ test('a duration field may have days, weeks and unit names', () => {
   assert.equal(evaluateOn('self.timeout == duration("194h")', { timeout: '1w1d 2 Hours' }), true);
 });
 
-test('objects are equal if their fields are equal as typed values', () => {
+test('object equality compares fields by schema type, so 1h equals 1h0m0s and the order of a set is ignored', () => {
   const old = { timeout: '1h', set: ['a', 'b'], untyped: 1 };
   const equals = (change: object) => evaluateOn('self == oldSelf', { ...old, ...change }, old);
   assert.equal(equals({ timeout: '1h0m0s', set: ['b', 'a'] }), true);

@@ -145,8 +145,8 @@ function rootFields(name: string): readonly (readonly [string, CelType])[] {
 }
 
 /**
- * Computes the fields on first use. Schemas are large or even recursive, and rules access only a
- * few fields.
+ * Returns an object type whose fields are computed on first use, because schemas are large or even recursive,
+ * and rules access only a few fields.
  */
 function lazyObject(name: string, entries: () => readonly (readonly [string, CelType])[]): ObjectType {
   let fields: ReadonlyMap<string, ObjectField> | undefined;

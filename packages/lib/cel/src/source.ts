@@ -41,7 +41,7 @@ function issueText(source: string, { offset, message }: Issue): string {
   return `ERROR: <input>:${line}:${under.length + 1}: ${message}\n | ${text}\n | ${under}${mark}`;
 }
 
-/** Returns one dot per character, using a full-width dot for each non-ASCII character. */
+/** Returns the padding before the caret in an error message: one dot per character, full-width for non-ASCII characters. */
 function dots(text: string): string {
   if (!/[^\0-\x7f]/.test(text)) return '.'.repeat(text.length);
   return [...text].map((character) => ((character.codePointAt(0) ?? 0) > 0x7f ? '\uff0e' : '.')).join('');

@@ -18,8 +18,8 @@ import {
 } from './values.js';
 
 /**
- * The JSON output has the same limits as a request body. Values share structure, so a cheap
- * expression can build a value whose JSON form is exponentially large.
+ * Size and depth limits for `toJson`, the same as for a request body. They are needed because CEL values can
+ * share structure, so a cheap expression can build a value whose JSON form is exponentially large.
  */
 const charactersMax = 3 * 1024 * 1024;
 const depthMax = 512;

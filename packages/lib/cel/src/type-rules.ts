@@ -67,7 +67,7 @@ export class TypeRules {
     return this.reportError(offset, `found no matching overload for '${name}' applied to '${signature}'`);
   }
 
-  /** Checks the value that an object literal gives to a field. */
+  /** Type-checks one field initializer of an object literal. */
   initializer(type: ObjectType, name: string, given: CelType, offset: number): void {
     const declared = type.field(name)?.type;
     if (declared === undefined) this.reportError(offset, `undefined field '${name}'`);
@@ -77,7 +77,10 @@ export class TypeRules {
     }
   }
 
-  /** Returns the result type of `range.sortBy(x, key)`. The error names cel-go's expansion. */
+  /**
+   * Returns the result type of `range.sortBy(x, key)`. A type error is reported for `@sortByAssociatedKeys`,
+   * the function that cel-go expands the macro to.
+   */
   sortedBy(range: CelType, key: CelType, offset: number): CelType {
     const list = this.types.resolve(range, celTypes.dyn);
     const keyType = this.types.resolve(key, celTypes.dyn);

@@ -15,11 +15,11 @@ export interface ApiClientOptions {
   readonly log: Logger;
   /** The User-Agent header, such as `kubelet/0.1.0`. It appears in audit logs. */
   readonly userAgent?: string;
-  /** Called after each attempt, whether or not it got a response. */
+  /** Called after each HTTP request to an API server, including retries, whether or not it got a response. */
   readonly onAttempt?: (attempt: Attempt) => void;
   /** Returns additional headers, such as the trace context, when a request is sent. */
   readonly moreHeaders?: ((method: string) => Readonly<Record<string, string>>) | undefined;
-  /** Replaces the network, for a server in the same process. */
+  /** A transport to use instead of network connections, for an API server in the same process. */
   readonly wire?: Wire | undefined;
 }
 
@@ -58,7 +58,7 @@ export class ApiClient {
    */
   async request<R>(request: RawRequest): Promise<R> {
     const text = await this.requestText(request);
-    return (text === '' ? undefined : parseJson(text)) as R; // the caller supplies the response type
+    return (text === '' ? undefined : parseJson(text)) as R; // unchecked cast: the caller declares the response type
   }
 
   /** Returns the response as text, as for `/readyz`, `/metrics` or logs. Throws like `request`. */

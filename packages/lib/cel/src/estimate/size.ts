@@ -21,7 +21,7 @@ export function sizeSum(a: Size, b: Size): Size {
   return { min: Math.min(a.min + b.min, ceiling), max: Math.min(a.max + b.max, ceiling) };
 }
 
-/** Returns the smallest range that contains both. */
+/** Returns the smallest size range that contains both `a` and `b`. */
 export function sizeUnion(a: Size, b: Size): Size {
   return { min: Math.min(a.min, b.min), max: Math.max(a.max, b.max) };
 }

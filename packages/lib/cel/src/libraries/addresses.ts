@@ -103,7 +103,7 @@ function parses(parse: (text: string) => unknown, text: string): boolean {
     parse(text);
     return true;
   } catch {
-    // Not an address or CIDR.
+    // The parser throws if the text is not a valid address or CIDR.
     return false;
   }
 }
@@ -152,7 +152,7 @@ function within(address: Address, v4: string, v6: string): boolean {
   return cidrContains(parseRange(address.family === 4 ? v4 : v6), address);
 }
 
-/** In IPv6, the four flag bits before the multicast scope may have any value. */
+/** Whether an address is link-local multicast: in 224.0.0.0/24, or in ffX2::/16 with any flag bits X. */
 function isLinkLocalMulticast(address: Address): boolean {
   if (address.family === 4) return cidrContains(parseRange('224.0.0.0/24'), address);
   return ((address.value >> 112n) & 0xff0fn) === 0xff02n;

@@ -18,7 +18,7 @@ interface ResourceAttributes {
   readonly fieldSelector: string;
   readonly labelSelector: string;
   readonly verb: string;
-  /** Undefined to check the user who made the request. */
+  /** The ServiceAccount whose permissions are checked. If undefined, those of the requesting user are checked. */
   readonly serviceAccount: ServiceAccountName | undefined;
 }
 
@@ -43,7 +43,7 @@ abstract class IdentityValue extends CelOpaque {
   }
 }
 
-/** The variable `authorizer`. */
+/** The value of the CEL variable `authorizer`, through which expressions run authorization checks. */
 export class CelAuthorizer extends IdentityValue {
   readonly type = libraryTypes.authorizer;
   readonly check: AccessCheck;

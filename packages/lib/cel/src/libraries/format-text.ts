@@ -33,7 +33,10 @@ export function formatText(format: string, args: CelList): string {
   });
 }
 
-/** @returns undefined if the clause cannot format the value */
+/**
+ * Formats one argument of `format()` for its clause, such as `%.2f`.
+ * @returns undefined if the clause cannot format the value
+ */
 function formatArgument({ verb, digits = defaultPrecision }: Clause, value: Value): string | undefined {
   const integer = typeof value === 'bigint' ? value : value instanceof CelUint ? value.value : undefined;
   switch (verb) {

@@ -18,7 +18,7 @@ class CelFormat extends CelOpaque {
   readonly type = libraryTypes.format;
   readonly name: string;
   readonly problems: (text: string) => readonly string[];
-  /** The regex length that the cost of a validation is based on. */
+  /** `validate()` with this format costs as much as matching a regex of this length. */
   readonly regexSize: number;
 
   constructor(name: string, regexSize: number, problems: (text: string) => readonly string[]) {
@@ -95,7 +95,7 @@ function isTime(text: string): boolean {
     parseRfc3339(text);
     return /T\d\d:/.test(text);
   } catch {
-    // Not a timestamp.
+    // parseTimestamp throws if the text is not a valid timestamp.
     return false;
   }
 }

@@ -212,7 +212,7 @@ function runtimeCost(source: string): number {
   return total;
 }
 
-test('list functions round the cost of a non-empty string down, to at least one unit', () => {
+test('list functions such as isSorted cost one unit per ten characters of a non-empty string, rounded down to at least 1', () => {
   const cost = (length: number) => runtimeCost(`["${'a'.repeat(length)}"].isSorted()`);
   assert.deepEqual(
     [1, 19, 20].map((length) => cost(length) - cost(0)),
@@ -220,7 +220,7 @@ test('list functions round the cost of a non-empty string down, to at least one 
   );
 });
 
-test('the date formats cost 18 units per ten characters', () => {
+test('validating a ten-character string with format.date() or format.datetime() costs 18 units more than an empty one', () => {
   for (const name of ['date', 'datetime']) {
     assert.equal(runtimeCost(`format.${name}().validate("2030-01-01")`) - runtimeCost(`format.${name}().validate("")`), 18);
   }

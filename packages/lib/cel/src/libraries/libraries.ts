@@ -17,7 +17,7 @@ import { strings } from './strings.js';
 import { timeParts } from './time-parts.js';
 import { urls } from './urls.js';
 
-/** The functions that every expression may call. This is the list to add a library to. */
+/** The functions that every CEL expression may call. Register new libraries here. */
 export const functions = new FunctionTable([
   ...logic,
   ...arithmetic,

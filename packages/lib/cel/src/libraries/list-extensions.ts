@@ -7,7 +7,10 @@ import { comparableTypes } from './lists.js';
 
 const byResultSize: CostFunction = (_, result) => allocationCost(sizeOf(result));
 const byPairs: CostFunction = ([list = null]) => (isList(list) ? pairwiseCost(list) : callCost);
-/** Unlike cel-go, also counts the result, which may be far larger than the input. */
+/**
+ * The runtime cost of `flatten`. Unlike cel-go, it also considers the size of the result, which may be far
+ * larger than the input.
+ */
 const byDepth: CostFunction = ([list = null, depth = 1n], result) =>
   allocationCost(Math.max(sizeOf(list) * Number(depth), sizeOf(result)));
 
@@ -82,7 +85,7 @@ export function sortByKeys(list: CelList, keys: CelList): CelList {
   if (pairs.some(({ key }) => valueTypeText(key) !== valueTypeText(first))) {
     throw new CelError('list elements must have the same type');
   }
-  // A comparison with NaN is NaN, which counts as equal.
+  // `compareValues` returns NaN if a key is NaN. Treat such keys as equal.
   pairs.sort((a, b) => compareValues(a.key, b.key) || 0);
   return new ValueList(pairs.map(({ item }) => item));
 }

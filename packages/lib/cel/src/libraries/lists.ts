@@ -21,7 +21,10 @@ export const lists: readonly Overload[] = [
   overload('list(A).lastIndexOf(A): int', lastPosition, traversed),
 ];
 
-/** Rounds down like Kubernetes, but charges for short strings too, so that the cost limit bounds the work on them. */
+/**
+ * The cost of a string in a list function: one unit per ten characters, rounded down as in Kubernetes. A
+ * non-empty string costs at least one unit, so that the cost limit also bounds the work on short strings.
+ */
 function stringCost(length: number): number {
   return length === 0 ? 0 : Math.max(1, Math.floor(length / 10));
 }
@@ -54,7 +57,10 @@ function extreme(list: CelList, name: string, sign: number): Value {
 
 type Summable = (typeof summable)[number];
 
-/** Overload dispatch ignores element types, so the first element decides for a `dyn` list. */
+/**
+ * Returns the element type that `sum` adds up, based on the list's first element. `declared` may be wrong for
+ * a `dyn` list, because overload dispatch ignores element types.
+ */
 function elementType(list: CelList, declared: Summable): Summable {
   const first = list.at(0);
   if (typeof first === 'number') return 'double';

@@ -57,7 +57,7 @@ function isQuantity(text: string): boolean {
     parseQuantity(text);
     return true;
   } catch {
-    // Not a quantity.
+    // parseQuantity throws if the text is not a valid quantity.
     return false;
   }
 }

@@ -86,7 +86,7 @@ function parses(text: string): boolean {
     parse(text);
     return true;
   } catch {
-    // Not a version.
+    // The parser throws if the text is not a semantic version.
     return false;
   }
 }

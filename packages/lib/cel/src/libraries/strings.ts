@@ -84,7 +84,7 @@ function substring(text: string, start: bigint, given?: bigint): string {
 function replace(text: string, old: string, by: string, limit: bigint): string {
   let left = limit < 0n ? Number.POSITIVE_INFINITY : Number(limit);
   const parts = old === '' ? ['', ...text] : text.split(old);
-  // An empty search string matches between all characters and at both ends.
+  // Append an empty part, because an empty search string also matches at the end of the text.
   if (old === '') parts.push('');
   return parts.reduce((result, part, i) => {
     if (i === 0) return part;

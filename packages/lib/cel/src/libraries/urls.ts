@@ -61,7 +61,8 @@ export function parseUrl(text: string): CelUrl {
   const bad = /%(?![\da-fA-F]{2}).{0,2}/.exec(path + (authority ?? ''));
   if (bad !== null) throw fail(`invalid URL escape ${JSON.stringify(bad[0])}`);
   const host = (authority ?? '').replace(/^.*@/s, '');
-  // Database URLs may list several hosts, as in `a:5432,b:5432`. Only their last port is checked.
+  // For schemes other than HTTP(S), validate only the last port, because database URLs may list several
+  // hosts, as in `a:5432,b:5432`.
   const badPort = /^https?$/i.test(scheme) ? /:(?!\d*$)/ : /:(?!\d*$)[^:]*$/;
   if (host.startsWith('[') ? !/^\[[^\]]+\](:\d*)?$/.test(host) : badPort.test(host)) {
     const port = host.slice(host.startsWith('[') ? host.indexOf(']') + 1 : host.indexOf(':'));
@@ -86,7 +87,7 @@ function isUrl(text: string): boolean {
     parseUrl(text);
     return true;
   } catch {
-    // Not a URL.
+    // parseUrl throws if the text is not a valid URL.
     return false;
   }
 }

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { DelegatedAccess } from './delegated-access.js';
 
-test("a client certificate's user is its last common name, and it needs one", async () => {
+test("the username is a client certificate's last common name, and a certificate without one is not authenticated", async () => {
   const client = { request: () => assert.fail('no review is needed') };
   const access = new DelegatedAccess(client, new ManualClock(), { tokenMs: 0, allowedMs: 0, deniedMs: 0 });
   const userOf = (subject: object) => {

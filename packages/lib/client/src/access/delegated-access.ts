@@ -27,7 +27,7 @@ interface SubjectAccessReview {
   readonly status?: { readonly allowed?: boolean | null } | null;
 }
 
-/** How long review results are cached. */
+/** How long the results of TokenReviews and SubjectAccessReviews are cached. */
 export interface AccessTtls {
   readonly tokenMs: number;
   readonly allowedMs: number;
@@ -59,7 +59,7 @@ export class DelegatedAccess {
    * @throws if the TokenReview request fails
    */
   async userOf(request: IncomingMessage): Promise<AccessUser | undefined> {
-    const socket = request.socket as TLSSocket; // an HTTPS server's sockets are TLS sockets
+    const socket = request.socket as TLSSocket; // safe cast: an HTTPS server has only TLS sockets
     const subject = verifiedSubject(socket);
     if (subject !== undefined) {
       const { CN: name, O: organizations = [] } = subject;
@@ -71,7 +71,10 @@ export class DelegatedAccess {
     return token === undefined ? undefined : (this.#tokens.get(token) ?? this.#review(token));
   }
 
-  /** @throws if the SubjectAccessReview request fails */
+  /**
+   * Whether the API server authorizes the user for the action.
+   * @throws if the SubjectAccessReview request fails
+   */
   async allows({ username, uid, groups, extra }: AccessUser, attributes: AccessAttributes): Promise<boolean> {
     const spec = { user: username, uid, groups, extra, ...attributes };
     const key = JSON.stringify(spec);
@@ -108,7 +111,10 @@ export class DelegatedAccess {
   }
 }
 
-/** A review changes nothing, so it is safe to repeat even if the API server may have received it. */
+/**
+ * Returns the delay before a failed TokenReview or SubjectAccessReview is retried, or undefined to give up.
+ * Reviews have no side effects, so a retry is safe even if the API server received the request.
+ */
 function retryDelayMs(error: unknown, failures: number): number | undefined {
   const isTransient =
     error instanceof StatusError

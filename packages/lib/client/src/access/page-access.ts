@@ -41,8 +41,10 @@ interface DelegationFlags {
 }
 
 /**
- * Creates a `pageAccess` from the delegated authentication and authorization flags.
- * @param own the component's client, used for reviews that have no kubeconfig flag
+ * Creates the access check for a component's non-resource paths, such as `/metrics`, from the delegated
+ * authentication and authorization flags.
+ * @param own the component's client, used where `--authentication-kubeconfig` or `--authorization-kubeconfig`
+ * is not set
  * @throws KubeconfigError
  */
 export async function openPageAccess(flags: DelegationFlags, own: ApiClient): Promise<PageAccess> {
