@@ -25,7 +25,7 @@ export class CelCostError extends Error {
   }
 }
 
-/** A call is charged after it returns, so one that is certain to exceed the limit must not start. */
+/** Throws before a function runs if its cost alone exceeds the limit, because calls are charged only after they return. */
 export function checkCostLimit(cost: number): void {
   if (cost > perCallCostMax) throw new CelCostError();
 }

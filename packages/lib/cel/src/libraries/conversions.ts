@@ -90,7 +90,7 @@ function truncate(value: number): bigint {
   return BigInt(Math.trunc(value));
 }
 
-/** Formats a double in its shortest form, with an exponent below 1e-4 and from 1e21 on. */
+/** Formats a double in its shortest form, using exponent notation for non-zero magnitudes below 1e-4 or at least 1e21. */
 export function doubleText(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';
