@@ -1,11 +1,11 @@
-/** Sizes are those of the compressed blob. */
+/** The download progress of one layer, in bytes of the compressed blob. */
 export interface LayerProgress {
   readonly digest: string;
   readonly doneBytes: number;
   readonly sizeBytes: number;
 }
 
-/** Passes a blob through, and reports after each chunk. */
+/** Yields a blob's chunks unchanged, and calls `onProgress` with the bytes received so far. */
 export async function* reportingProgress(
   source: AsyncIterable<Buffer>,
   { digest, size }: { readonly digest: string; readonly size: number },

@@ -34,7 +34,7 @@ test("limits the size of an archive's manifests and configs, individually and in
   await assert.rejects(read(), /rejecting config: larger than/);
 });
 
-test('a PAX header and the metadata of a whole layer are limited', async () => {
+test('rejects a layer whose PAX header or total file metadata exceeds the size limit', async () => {
   const large = 'x'.repeat(2 ** 20);
   const archive = writeTar([{ name: 'file', type: '0', xattrs: { 'user.large': large.repeat(5) } }]);
   await assert.rejects(Readable.from(readTar(Readable.from([archive]))).toArray(), /invalid tar header/);

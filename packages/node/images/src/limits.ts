@@ -10,10 +10,13 @@ export const archiveDocumentsBytesMax = 64 * 1024 * 1024;
 /** The size limit of a registry's error or token response. */
 export const responseBytesMax = 1024 * 1024;
 
-/** The decoder holds one window in memory. zstd(1) has the same default limit. */
+/** The largest accepted zstd window, which the decoder holds in memory. zstd(1) has the same default limit. */
 export const zstdWindowBytesMax = 128 * 1024 * 1024;
 
-/** The names, link targets and attributes that are held until a layer ends: over a million typical files. */
+/**
+ * The memory limit for file names, link targets and attributes while a layer is unpacked. It is enough for
+ * over a million typical files.
+ */
 export const layerMetadataBytesMax = 256 * 1024 * 1024;
 
 /** Docker's layer limit. The lower directories must fit into the overlayfs mount options. */
@@ -40,17 +43,20 @@ export const stderrCharsMax = 2_000;
 /** The size limit of a sparse file's map, as in Go's archive/tar. */
 export const sparseMapBytesMax = 1024 * 1024;
 
-/** Linux' limits for one path. */
+/** Linux's limits on the length of a path and on the symlinks followed to resolve it. */
 export const pathBytesMax = 4_096;
 export const symlinksMax = 40;
 
 /** How many indexes and manifests are read to find this platform's image. */
 export const manifestReadsMax = 16;
 
-/** A longer `Retry-After` fails the pull, and the kubelet's back-off takes over. */
+/**
+ * The longest `Retry-After` that a pull waits for. With a longer one the pull fails, and the kubelet retries
+ * with backoff.
+ */
 export const retryAfterMsMax = 30_000;
 
-/** The kubelet's limit for credential providers. */
+/** How long a program that supplies registry credentials may run, as for Kubernetes' credential providers. */
 export const credentialProgramTimeoutMs = 60_000;
 
 /** The minimum age of an unreferenced layer before it is deleted: longer than any pull takes. */

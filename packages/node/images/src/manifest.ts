@@ -46,9 +46,10 @@ const digestPattern = /^sha256:[0-9a-f]{64}$/;
 /** @throws ImageError when the bytes are neither an index nor a manifest */
 export function parseManifest(bytes: Buffer): ImageIndex | Manifest {
   const value = parseJson(bytes);
-  if (Array.isArray(value['manifests']) && value['manifests'].every(isDescriptor)) return value as unknown as ImageIndex; // validated by the condition
+  // The cast is safe, because the condition validates the index.
+  if (Array.isArray(value['manifests']) && value['manifests'].every(isDescriptor)) return value as unknown as ImageIndex;
   if (isDescriptor(value['config']) && Array.isArray(value['layers']) && value['layers'].every(isDescriptor)) {
-    const manifest = value as unknown as Manifest; // validated above
+    const manifest = value as unknown as Manifest; // The cast is safe, because the condition validates the manifest.
     if (manifest.layers.length > layersMax)
       throw new ImageError('InvalidArgument', `the image has more than ${layersMax} layers`);
     return manifest;
@@ -66,7 +67,7 @@ export function parseConfiguration(bytes: Buffer): ImageConfiguration {
   const diffIds = (value['rootfs'] as { diff_ids?: unknown } | undefined)?.diff_ids;
   if (!Array.isArray(diffIds) || !diffIds.every((id) => typeof id === 'string' && digestPattern.test(id)))
     throw new ImageError('InvalidArgument', 'the image configuration names no layers: "rootfs.diff_ids" is missing');
-  // Go tools encode unset fields as `null`.
+  // Drop null fields, because Go tools encode unset fields as `null`.
   const config = Object.entries(value['config'] ?? {}).filter(([, member]) => member !== null);
   return { config: Object.fromEntries(config), rootfs: { diff_ids: diffIds } };
 }

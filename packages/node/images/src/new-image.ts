@@ -1,14 +1,20 @@
 /** An image to be added to the store. */
 export interface NewImage {
-  /** Fully qualified: `docker.io/library/nginx:latest`, `docker.io/library/nginx@sha256:…`. */
+  /**
+   * The image's fully qualified references, such as `docker.io/library/nginx:latest` or
+   * `docker.io/library/nginx@sha256:…`.
+   */
   readonly names: readonly string[];
   /** The OCI image configuration. Its digest is the image ID. */
   readonly configuration: Buffer;
   /** The base layer first. */
   readonly layers: readonly NewLayer[];
-  /** Built from this machine's files. It is never pulled, and matches every tag of its name. */
+  /**
+   * True if the image was built from this machine's files. Such an image is never pulled, and matches every
+   * tag of its repository.
+   */
   readonly isOwn?: boolean;
-  /** Loaded from a file, so it may be in no registry. */
+  /** True if the image was loaded from an archive, so it may not exist in any registry. */
   readonly isLoaded?: boolean;
 }
 

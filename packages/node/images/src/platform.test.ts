@@ -21,7 +21,8 @@ const cases = [
 ] as const;
 
 for (const [wanted, offered, chosen] of cases) {
-  test(`${wanted} selects ${chosen} from ${offered.join(', ')}`, () => assert.equal(choose(wanted, ...offered), chosen));
+  test(`a ${wanted} host selects the manifest ${chosen} from ${offered.join(', ')}`, () =>
+    assert.equal(choose(wanted, ...offered), chosen));
 }
 
 test('a manifest without a platform is selected only if no other matches', () => {

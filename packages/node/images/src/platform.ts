@@ -26,7 +26,7 @@ export function choosePlatform(manifests: readonly Descriptor[], wanted: Platfor
 
 /** @returns a lower rank for a better match, or -1 for no match */
 function rank(platform: Platform | undefined, wishes: readonly Platform[]): number {
-  if (platform === undefined) return wishes.length; // ranks below every explicit match
+  if (platform === undefined) return wishes.length; // A manifest without a platform ranks below every explicit match.
   const { os, architecture, variant } = normal(platform);
   return wishes.findIndex((wish) => wish.os === os && wish.architecture === architecture && wish.variant === variant);
 }

@@ -2,16 +2,16 @@ import { ImageError } from './image-error.js';
 
 /** A parsed, fully qualified image reference. */
 export interface Reference {
-  /** `docker.io`, `localhost:5000`. */
+  /** The registry host, such as `docker.io` or `localhost:5000`. */
   readonly domain: string;
-  /** `library/nginx`. */
+  /** The repository path within the registry, such as `library/nginx`. */
   readonly path: string;
-  /** `docker.io/library/nginx`. */
+  /** The registry host and path, such as `docker.io/library/nginx`. */
   readonly repository: string;
   /** Absent when there is a digest. */
   readonly tag?: string;
   readonly digest?: string;
-  /** `docker.io/library/nginx:latest`, or `docker.io/library/nginx@sha256:…`. */
+  /** The full reference, such as `docker.io/library/nginx:latest` or `docker.io/library/nginx@sha256:…`. */
   readonly name: string;
 }
 

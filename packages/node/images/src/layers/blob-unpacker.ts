@@ -16,7 +16,10 @@ export class BlobUnpacker {
     this.#log = log;
   }
 
-  /** @param open reads the archive from its beginning */
+  /**
+   * Returns a layer that is decompressed, verified and unpacked on demand.
+   * @param open streams the layer's blob from its beginning
+   */
   layer(diffId: string, open: (signal: AbortSignal) => AsyncIterable<Buffer>): NewLayer {
     return {
       diffId,

@@ -19,7 +19,7 @@ export class ByteReader {
     return false;
   }
 
-  /** The next bytes, in the pieces in which they arrive. */
+  /** Yields the next `bytes` bytes chunk by chunk, without concatenating them. */
   async *pieces(bytes: number): AsyncIterable<Buffer> {
     for (let left = bytes; left > 0; ) {
       if (await this.isAtEnd()) throw this.#truncated();

@@ -60,7 +60,7 @@ for (const [name, [data, message]] of Object.entries(damaged)) {
   test(`${name} fails`, () => assert.rejects(read(data), new ImageError('DataLoss', message)));
 }
 
-/** A zstd frame of run-length blocks, each four bytes that stand for `blockBytes` zeros. */
+/** Builds a zstd frame of run-length encoded blocks. Each four-byte block expands to `blockBytes` zeros. */
 function zeroFrame(header: string, blocks: number, blockBytes = 128 * 1_024): Buffer {
   const block = (isLast: boolean) => {
     const bytes = Buffer.alloc(4);
@@ -71,7 +71,7 @@ function zeroFrame(header: string, blocks: number, blockBytes = 128 * 1_024): Bu
   return Buffer.concat([Buffer.from(`28b52ffd${header}`, 'hex'), ...content]);
 }
 
-test('zstd is expanded only as far as it is read', async () => {
+test('zstd input is decompressed only as far as the output is read', async () => {
   const before = process.memoryUsage().arrayBuffers;
   for await (const chunk of decompress(Readable.from([zeroFrame('0038', 4_096)]))) {
     assert.equal(chunk.length, 128 * 1_024);
@@ -80,13 +80,13 @@ test('zstd is expanded only as far as it is read', async () => {
   }
 });
 
-test('zstd frames of a few bytes are read, however many there are', async () => {
+test('decompresses tiny zstd frames, and input with 10,000 skippable frames', async () => {
   assert.equal(await read(Buffer.concat([zeroFrame('2003', 1, 3), zeroFrame('0000', 2, 1)])), '\0'.repeat(5));
   assert.equal(await read(Buffer.concat([...Array.from({ length: 10_000 }, () => skipped), zstd]), 2 ** 20), text);
 });
 
 test('a zstd frame that needs too much memory is rejected', async () => {
-  // A window of 144 MiB; single segments of 1 GiB and of 4 GiB + 1.
+  // These frame headers declare a 144 MiB window, a 1 GiB single segment, and a single segment of 4 GiB + 1.
   for (const header of ['0089', 'a000000040', 'e00100000001000000'])
     await assert.rejects(read(zeroFrame(header, 1)), /the window of \d+ bytes exceeds the limit/);
   await assert.rejects(read(zeroFrame('0058', 1, 2 ** 20)), /invalid block size/);

@@ -21,14 +21,15 @@ export async function* decompress(source: AsyncIterable<Buffer>): AsyncIterable<
 async function* gunzip(source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   const codec = createGunzip();
   const fed = pipeline(source, codec);
-  fed.catch(() => {}); // reading `codec` throws the same error
+  fed.catch(() => {}); // Ignored, because reading `codec` throws the same error.
   try {
-    for await (const chunk of codec) yield chunk as Buffer; // zlib yields only Buffers
+    for await (const chunk of codec) yield chunk as Buffer; // The cast is safe, because zlib yields only Buffers.
     await fed;
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
     if (String(code).startsWith('Z_')) throw new ImageError('DataLoss', `gzip: ${message}`);
-    // Trailing data: the gzip stream ended before the source, whose digest would go unchecked.
+    // These codes mean that data follows the gzip stream. Reject it, because the source's digest is verified
+    // only if it is read to the end.
     throw ['ABORT_ERR', 'ERR_STREAM_PREMATURE_CLOSE'].includes(code) ? new ImageError('DataLoss', 'gzip: invalid header') : error;
   }
 }

@@ -9,7 +9,7 @@ interface Directory {
   readonly children: Map<string, Node>;
   /** Names that the layer deletes from the layers below. */
   readonly whiteouts: Set<string>;
-  /** Undefined if the archive has files in it but does not list it. */
+  /** The directory's tar entry. Undefined if the archive only has entries below the directory. */
   entry?: TarEntry;
   isOpaque?: boolean;
 }
@@ -19,20 +19,21 @@ type Node = Directory | { readonly kind: 'symlink'; readonly entry: TarEntry } |
 const whiteoutPrefix = '.wh.';
 const opaqueMarker = '.wh..wh..opq';
 
-/** Estimates of the memory that a node or an attribute takes besides its text. */
+/** The estimated memory overhead of a tree node or extended attribute, excluding its strings. */
 const nodeBytes = 64;
 const directoryBytes = 512;
 
 /**
- * Decides what a layer's entries become on disk, without touching it. Symlinks are resolved here, as in a chroot, and created last,
- * so no write can follow one out of the layer.
+ * An in-memory file tree that decides where a layer's tar entries are written. Symlinks are resolved in this
+ * tree, as in a chroot, and created last, so no write can follow one out of the layer.
  */
 export class LayerTree {
   readonly #root = newDirectory(undefined, '');
   #metadataBytes = 0;
 
   /**
-   * @returns the entry to write now, under its resolved name, if any
+   * Adds a tar entry to the tree.
+   * @returns the entry with its resolved path, or undefined if there is nothing to write yet
    * @throws ImageError `InvalidArgument`
    */
   add(given: TarEntry): TarEntry | undefined {
@@ -74,13 +75,16 @@ export class LayerTree {
     }
   }
 
-  /** Directories that the archive does not list. */
+  /** Lists the directories that have no tar entry but are implied by the paths below them. */
   implicitDirectories(): string[] {
     const found = [...directories(this.#root)].filter(({ entry, path }) => entry === undefined && path !== '');
     return found.map(({ path }) => Buffer.from(path, 'latin1').toString());
   }
 
-  /** Headers compress very well, so a small layer could otherwise fill the memory. */
+  /**
+   * Counts bytes toward the layer's metadata limit. Tar headers compress so well that a small layer could
+   * otherwise exhaust memory.
+   */
   #reserve(bytes: number): void {
     this.#metadataBytes += bytes;
     if (this.#metadataBytes <= layerMetadataBytesMax) return;
@@ -123,7 +127,10 @@ export class LayerTree {
   }
 }
 
-/** Directories and symlinks are written last, so their attributes are held too. */
+/**
+ * Estimates the memory that an entry occupies in the tree. Extended attributes count only for directories and
+ * symlinks, which are written last.
+ */
 function retainedBytes({ name, type, linkName = '', xattrs = {} }: TarEntry): number {
   const attributes = type === '5' || type === '2' ? Object.entries(xattrs) : [];
   return attributes.reduce(
@@ -170,7 +177,7 @@ function pathOf({ path }: Directory, name: string): string {
   return path === '' ? name : `${path}/${name}`;
 }
 
-/** An absolute path starts at the layer's root. */
+/** Splits a path into its components. An absolute path is treated as relative to the layer's root. */
 function partsOf(path: string, entry: TarEntry): string[] {
   const parts = path.split('/').filter((part) => part !== '' && part !== '.');
   if (parts.includes('..')) throw invalid(entry, `leads to "${path}", outside of the layer`);

@@ -30,7 +30,8 @@ const typeFlags = {
  * @throws ImageError `DataLoss` for a damaged archive; whatever the source throws
  */
 export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<ReadEntry> {
-  // The library's types omit its own options, `byteOffset`, and that its streams work with those of Node.js.
+  // The casts in this function are needed because the library's types omit these options, `byteOffset` and
+  // compatibility with Node.js streams.
   const parser = tar.extract({ filenameEncoding: 'latin1', allowUnknownFormat: true } as object);
   let sourceError: unknown;
   let readBytes = 0;
@@ -45,7 +46,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
       sourceError = error;
       throw error;
     }
-    yield tarPadding(readBytes); // some image builders stop right after the last file's data
+    yield tarPadding(readBytes); // Add the final block padding, which some image builders omit.
   }
   async function* explained<T>(items: AsyncIterable<T>): AsyncIterable<T> {
     try {
@@ -54,7 +55,8 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
       throw sourceError ?? damaged(/end of data/.test(errorMessage(error)) ? 'unexpected EOF' : 'invalid tar header');
     }
   }
-  const fed = pipeline(padded(), parser as unknown as NodeJS.WritableStream).catch(() => {}); // reported through the parser
+  // Errors are ignored here, because iterating over the parser throws them too.
+  const fed = pipeline(padded(), parser as unknown as NodeJS.WritableStream).catch(() => {});
   for await (const source of explained(parser)) {
     const header = source.header as Header & { readonly byteOffset: number };
     const read = describe(header, explained(source as AsyncIterable<Buffer>));
@@ -68,7 +70,7 @@ export async function* readTar(archive: AsyncIterable<Buffer>): AsyncIterable<Re
 }
 
 function describe(header: Header, content: AsyncIterable<Buffer>): ReadEntry {
-  const pax = (header.pax ?? {}) as Pax; // the library's records are strings
+  const pax = (header.pax ?? {}) as Pax; // The cast is safe, because the library parses PAX records as strings.
   const name = pax['GNU.sparse.name'] ?? header.name;
   const type = header.type === 'file' && name.endsWith('/') ? '5' : typeFlags[header.type];
   if (type === undefined) throw damaged(`"${name}" has an unsupported entry type; rebuild the layer with --format=pax`);

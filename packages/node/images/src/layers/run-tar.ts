@@ -45,7 +45,7 @@ export async function runTar(
   const fed = pipeline(archive, child.stdin, signal === undefined ? {} : { signal }).then(
     () => undefined,
     (error: unknown) => {
-      child.kill(); // otherwise tar could treat the truncated input as complete
+      child.kill(); // Kill tar, so that it does not treat the truncated input as complete.
       return { error };
     },
   );

@@ -67,7 +67,7 @@ const upper = [
   folder('b/', 0o750),
   file('b/.wh..wh..opq', ''),
   file('b/new'),
-  // Deleted and recreated: the layer's own entries win, regardless of order.
+  // This layer both deletes and recreates `c`. A whiteout hides only lower layers, regardless of entry order.
   folder('c/'),
   file('c/new'),
   file('.wh.c', ''),
@@ -127,7 +127,8 @@ test('overlayfs honors unpacked whiteouts in a user namespace', requires(mappedI
 
 test('preserves owners, modes, hard links, symlinks, xattrs and long names', requires(rootUser), async () => {
   const long = `${'long-folder-name/'.repeat(20)}file`;
-  const capability = Buffer.from('0100000280040000000000000000000000000000', 'hex'); // cap_setuid,cap_net_bind_service=ep: not valid UTF-8
+  // Encodes cap_setuid,cap_net_bind_service=ep, to test an xattr value that is not valid UTF-8.
+  const capability = Buffer.from('0100000280040000000000000000000000000000', 'hex');
   const { folder, result } = await unpack([
     { name: 'bin/tool', type: '0', data: 'tool', mode: 0o4755, uid: 1000, gid: 3_000_000, mtimeSeconds: 1_000_000_000 },
     { name: 'bin/same', type: '1', linkName: 'bin/tool' },
@@ -173,7 +174,7 @@ test('sparse files are expanded, or rejected if their format is obsolete', async
   }
 });
 
-test('skips device nodes without permission to create them', async () => {
+test('unpacking skips device nodes if the process may not create them', async () => {
   const { folder, result } = await unpack([{ name: 'dev/zero', type: '3' }, file('dev/x')], { owners: false, privileged: false });
   assert.deepEqual(readdirSync(join(folder, 'dev')), ['x']);
   assert.equal(result.deviceNodesLeftOut, 1);
@@ -267,7 +268,7 @@ test('symlinks are followed inside the layer, as in a chroot', async () => {
   assert.deepEqual([readdirSync(outer), existsSync(join(dir, 'escaped'))], [[], false]);
 });
 
-test('later entries replace earlier ones, and names keep their bytes', async () => {
+test('a later tar entry replaces an earlier one with the same path, and non-UTF-8 names are preserved', async () => {
   const link = (name: string): TarEntry => ({ name, type: '2', linkName: 'né' });
   const { folder: unpacked } = await unpack([
     file('né'),

@@ -8,7 +8,7 @@ import type { FileRights } from './user-namespace.js';
 export interface UnpackedLayer {
   readonly sizeBytes: number;
   readonly deviceNodesLeftOut: number;
-  /** Directories that the archive does not list: they have mode 0755 here. */
+  /** Directories that have no tar entry but are implied by the paths below them. They are created with mode 0755. */
   readonly implicitDirectories: readonly string[];
 }
 

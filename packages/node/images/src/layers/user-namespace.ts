@@ -1,14 +1,17 @@
 import { readFileSync } from 'node:fs';
 
-/** What this process may do with the files of an image. */
+/** Which privileged file operations this process can perform when it unpacks an image. */
 export interface FileRights {
-  /** Files can be chowned to other users. */
+  /** Whether this process can chown files to other users. */
   readonly owners: boolean;
-  /** Device nodes can be created, and `trusted.*` extended attributes set. */
+  /** Whether this process can create device nodes and set `trusted.*` extended attributes. */
   readonly privileged: boolean;
 }
 
-/** Host root has both rights. Root of a user namespace can only chown, to its mapped IDs. */
+/**
+ * Detects this process's file privileges. Root on the host has all of them. Root in a user namespace can only
+ * chown, and only to mapped IDs.
+ */
 export function fileRights(uidMap = readFileSync('/proc/self/uid_map', 'utf8'), uid = process.getuid?.() ?? 0): FileRights {
   const idCount = uidMap
     .trim()

@@ -19,9 +19,10 @@ function isSkippable(magic: number): boolean {
 }
 
 /**
- * Decompresses in the memory of one window. The decoder expands all input that it is given, and four
- * bytes can stand for 128 KiB, so it gets one block at a time. The decoder of Node.js is missing in
- * version 20; in later ones it stops after the first frame and accepts truncated input.
+ * Decompresses a zstd stream, with memory use bounded by the window size. The decoder is fed one block at a
+ * time, because it expands all input at once and four bytes can yield 128 KiB. Node.js's own decoder is not
+ * used: version 20 lacks it, and in later versions it stops after the first frame and accepts truncated
+ * input.
  */
 export async function* decompressZstd(source: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
   const input = new ByteReader(source, () => damaged('unexpected EOF'));
@@ -56,12 +57,12 @@ async function* decompressFrame(magic: Buffer, input: ByteReader): AsyncIterable
       throw damaged(errorMessage(error));
     }
     yield* output.splice(0).filter((data) => data.length > 0);
-    await setImmediate(); // one chunk of input can hold thousands of blocks
+    await setImmediate(); // Yield to the event loop, because one input chunk can hold thousands of blocks.
   }
 }
 
 /**
- * Reads what follows the magic number.
+ * Reads the zstd frame header that follows the magic number.
  * @throws ImageError if the frame needs too much memory
  */
 async function readFrameHeader(input: ByteReader): Promise<{ readonly bytes: Buffer; readonly hasChecksum: boolean }> {
@@ -71,7 +72,7 @@ async function readFrameHeader(input: ByteReader): Promise<{ readonly bytes: Buf
   const window = await input.read(isSingleSegment ? 0 : 1);
   const dictionaryId = await input.read([0, 1, 2, 4][flags & 3] ?? 0);
   const contentSize = await input.read([isSingleSegment ? 1 : 0, 2, 4, 8][flags >>> 6] ?? 0);
-  // The window of a single segment is its whole content.
+  // In a single-segment frame, the window size equals the content size.
   const windowBytes = isSingleSegment
     ? contentSize.reduceRight((sum, byte) => sum * 256 + byte, 0)
     : 2 ** (10 + (window.readUInt8() >>> 3)) * (1 + (window.readUInt8() & 7) / 8);

@@ -50,7 +50,8 @@ const ownPrograms: Readonly<Record<string, readonly string[]>> = { hello: ['sh',
 
 async function ownImage(program: string): Promise<LocalImage> {
   const path = join(programsDir, `${program}.json`);
-  const { name, command, env = [] } = JSON.parse(await readFile(path, 'utf8')) as OwnProgram; // a file that ships with Flotilla
+  // The cast is safe, because the JSON file ships with Flotilla.
+  const { name, command, env = [] } = JSON.parse(await readFile(path, 'utf8')) as OwnProgram;
   const found = await Promise.all((ownPrograms[program] ?? []).map(findProgram));
   const programs = [...found.filter((tool) => tool !== undefined), ...(command[0] === 'node' ? [process.execPath] : [])];
   const files = new Map<string, LocalFile>(baseFiles.map((file) => [file.path, file]));

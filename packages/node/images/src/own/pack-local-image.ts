@@ -17,7 +17,7 @@ export type LocalFile = { readonly path: string } & (
 );
 
 export interface LocalImage {
-  /** Such as `flotilla/hello`. It matches every tag. */
+  /** The repository name, such as `flotilla/hello`. The image matches references with any tag. */
   readonly name: string;
   readonly files: readonly LocalFile[];
   readonly config: ImageConfig;

@@ -5,7 +5,10 @@ export interface Challenge {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** `Bearer realm="https://auth.docker.io/token",service="registry.docker.io",scope="repository:library/nginx:pull"` (RFC 9110, §11.6.1) */
+/**
+ * Parses a `WWW-Authenticate` header (RFC 9110, §11.6.1), such as `Bearer
+ * realm="https://auth.docker.io/token",service="registry.docker.io"`.
+ */
 export function parseChallenges(header: string): Challenge[] {
   const challenges: { scheme: string; parameters: Record<string, string> }[] = [];
   for (const [, scheme, name, quoted, bare] of header.matchAll(

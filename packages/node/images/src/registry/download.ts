@@ -12,7 +12,7 @@ export interface DownloadContext {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A whole small document: a manifest or an image's configuration. */
+/** Downloads a manifest or image config into memory, up to `documentBytesMax`. */
 export function downloadDocument(what: string, accept: string | undefined, context: DownloadContext): Promise<Buffer> {
   return readBounded(download(what, context, accept), documentBytesMax, what);
 }

@@ -2,9 +2,9 @@ import type { RegistrySettings } from './settings.js';
 
 /** An API endpoint of a registry or of one of its mirrors. */
 export interface Endpoint {
-  /** `https://registry-1.docker.io/v2`. */
+  /** The API's base URL, such as `https://registry-1.docker.io/v2`. */
   readonly url: string;
-  /** `ns=docker.io`: tells a mirror which registry is meant. */
+  /** The query string that tells a mirror the upstream registry, such as `ns=docker.io`. */
   readonly query: string;
   readonly isMirror: boolean;
 }

@@ -6,9 +6,9 @@ import { redirectsMax } from '../limits.js';
 export interface Request {
   readonly method: 'GET' | 'HEAD' | 'POST';
   readonly headers: Readonly<Record<string, string>>;
-  /** Sent to the first origin only: registries redirect downloads to other hosts. */
+  /** The `Authorization` header. It is not forwarded when a registry redirects to another origin. */
   readonly authorization: string | undefined;
-  /** Holds a secret, so a redirect to another origin is not followed. */
+  /** The request body. It contains credentials, so a request with a body does not follow cross-origin redirects. */
   readonly body?: string;
   readonly signal: AbortSignal | undefined;
 }
@@ -49,7 +49,7 @@ export function networkFailure(what: string, error: unknown): ImageError {
   return new ImageError('Unavailable', `${what}: ${networkErrorText(error)}`, isTransient);
 }
 
-/** A server that is overloaded or down, or limits the rate of requests. */
+/** Thrown when a server responds that it is overloaded, unavailable or rate limiting. */
 export class ServerBusyError extends ImageError {
   readonly #retryAfter: string;
 
@@ -62,7 +62,7 @@ export class ServerBusyError extends ImageError {
     return statusCode === 408 || statusCode === 429 || statusCode >= 500;
   }
 
-  /** `Retry-After` holds seconds or a date. */
+  /** Returns the delay that the `Retry-After` header specifies in seconds or as a date, or 0 if there is none. */
   retryAfterMs(nowMs: number): number {
     return /^\d+$/.test(this.#retryAfter) ? Number(this.#retryAfter) * 1_000 : Date.parse(this.#retryAfter) - nowMs || 0;
   }

@@ -80,7 +80,7 @@ async function fetchToken(
     .then((bytes) => JSON.parse(new TextDecoder().decode(bytes)))
     .catch((error: unknown) => {
       throw networkFailure(tokenFailure, error);
-    })) as { token?: unknown; access_token?: unknown } | null; // checked below
+    })) as { token?: unknown; access_token?: unknown } | null; // The cast is safe, because the token's type is checked below.
   const token = body?.access_token || body?.token;
   if (typeof token !== 'string' || token === '') throw fail('authorization server did not include a token in the response');
   return token;

@@ -82,7 +82,7 @@ async function refusal(url: URL, response: Dispatcher.ResponseData): Promise<Ima
   return new ImageError(statusCode === 403 ? 'PermissionDenied' : 'Unavailable', message);
 }
 
-/** `{"errors": [{"code": "TOOMANYREQUESTS", "message": "You have reached your pull rate limit."}]}` → `toomanyrequests: You have …` */
+/** Formats each error in a registry's JSON response as `code: message`, with the code in lower case. */
 function errorsOf(text: string): string[] {
   try {
     const { errors = [] } = JSON.parse(text) as { errors?: { code?: string; message?: string }[] };

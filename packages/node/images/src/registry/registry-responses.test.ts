@@ -65,7 +65,7 @@ test('an image is found through nested indexes', async (t) => {
   assert.equal(await pull(), registry.id);
 });
 
-test("a mirror gets its own credentials, from Docker's credential helper if the stored ones fail", async (t) => {
+test("a pull from a mirror falls back to Docker's credential helper if the password in config.json is rejected", async (t) => {
   const { dir, registry: mirror, pull } = await setUp(t);
   mirror.intercept = ({ headers }, response) =>
     headers.authorization !== `Basic ${btoa(`get:${mirror.host}`)}` &&

@@ -62,7 +62,10 @@ export async function resolveImage(reference: Reference, options: ResolveOptions
   throw explain(reference, failure);
 }
 
-/** A mirror gets the credentials for its own host, never the registry's. It has the registry's TLS settings unless it has its own. */
+/**
+ * Yields the endpoints and credentials to try, in order. A mirror gets the credentials for its own host,
+ * never the registry's. It uses the registry's TLS settings unless it has its own.
+ */
 async function* attemptsAt(
   { domain, path }: Reference,
   { settings, credentials }: ResolveOptions,
@@ -73,7 +76,7 @@ async function* attemptsAt(
       continue;
     }
     const { host } = new URL(endpoint.url);
-    // In an image name, a host without a dot or port would be taken for a Docker Hub user.
+    // Skip the credential lookup for a host without a dot or port, which would be parsed as a Docker Hub user name.
     const own = /[.:]|^localhost$/.test(host) ? await settings.mirrorCredentials?.(`${host}/${path}`) : undefined;
     for (const one of [...(own ?? []), {}])
       yield { endpoint, credentials: one, host: settings.hosts?.[host] === undefined ? domain : host };
@@ -124,7 +127,10 @@ async function openImage(
   };
 }
 
-/** Adds containerd's wording. Registries respond alike for missing and for private images. */
+/**
+ * Wraps not-found and access errors in containerd's messages. Denied access can also mean that the repository
+ * does not exist.
+ */
 function explain({ name }: Reference, error: unknown): unknown {
   if (error instanceof ImageError && error.message === 'not found') return withContext(name, error);
   if (error instanceof ImageError && error.code === 'PermissionDenied')

@@ -17,8 +17,8 @@ export interface RegistrySettings {
   /** Keyed by registry host: `docker.io`, `registry.example.com:5000`. */
   readonly hosts?: Readonly<Record<string, RegistryHostSettings>>;
   /**
-   * The `unix:///path/to.sock` of a `serveConnect` proxy for all connections, including those to a
-   * proxy set by `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`.
+   * The `unix:///path/to.sock` URL of an HTTP CONNECT proxy (see `serveConnect`). All connections are
+   * tunneled through it, including those to `HTTP_PROXY` and `HTTPS_PROXY`.
    */
   readonly proxy?: string;
   /** Looks up the credentials for an image at a mirror: `mirror.example.com/library/nginx`. */
@@ -38,7 +38,8 @@ export async function readRegistryHosts(path: string): Promise<Readonly<Record<s
   }
   const problem = findProblem(value);
   if (problem !== undefined) throw new ConfigError(`registries: ${path}: ${problem}`);
-  return (value ?? {}) as Readonly<Record<string, RegistryHostSettings>>; // validated above
+  // The cast is safe, because the settings were validated above.
+  return (value ?? {}) as Readonly<Record<string, RegistryHostSettings>>;
 }
 
 function findProblem(value: unknown): string | undefined {

@@ -24,6 +24,6 @@ function orNone(read: () => string[]): string[] {
   try {
     return read();
   } catch {
-    return []; // unset, missing or unreadable
+    return []; // Skip a CA path that is unset, missing or unreadable.
   }
 }

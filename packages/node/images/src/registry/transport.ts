@@ -35,6 +35,7 @@ function readCertificates(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    throw new ImageError('InvalidArgument', `unable to load CA file: ${(error as Error).message}`); // fs throws only Errors
+    // The cast is safe, because fs throws only Errors.
+    throw new ImageError('InvalidArgument', `unable to load CA file: ${(error as Error).message}`);
   }
 }

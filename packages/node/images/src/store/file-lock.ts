@@ -35,7 +35,7 @@ export async function lockFile(
   holder.stderr.setEncoding('utf8').on('data', (text: string) => {
     said += text;
   });
-  holder.stdin.on('error', () => {}); // an early exit is reported by `close`
+  holder.stdin.on('error', () => {}); // Ignore pipe errors, because the `close` event reports an early exit of flock.
   const closed = new Promise<number | null>((resolve, reject) => {
     holder.once('error', (error) => reject(failed(error.message)));
     holder.once('close', resolve);

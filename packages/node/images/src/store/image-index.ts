@@ -24,8 +24,8 @@ export interface RemovedImage {
 }
 
 /**
- * Makes all changes to the store's directory. An image's layers must exist, so adding and removing
- * images holds one lock. Layers are unpacked before taking it, and their files deleted after.
+ * Performs all writes to the image store. Adding and removing images share one lock, so that an image never
+ * references a deleted layer. Layer files are unpacked and deleted outside the lock.
  */
 export class ImageIndex {
   readonly layers: LayerDirectories;
@@ -110,7 +110,7 @@ export class ImageIndex {
   /** See `ImageStore.markInUse`. */
   markInUse(node: string, imageIds: ReadonlySet<string>): Promise<void> {
     const marked = this.#lastMark.then(() => this.#markInUse(node, imageIds));
-    this.#lastMark = Promise.allSettled([marked]); // the caller gets the error
+    this.#lastMark = Promise.allSettled([marked]); // Only the caller receives a failure, so that later calls still run.
     return marked;
   }
 
@@ -147,7 +147,7 @@ export class ImageIndex {
     const plan = planCollection(unused, disk, policy, this.#clock.wallMs());
     for (const id of plan.remove) {
       const names = (await this.remove(id))?.untagged ?? [];
-      // Every pull adds a name with a digest.
+      // Every pull adds a digest reference, so an image without one counts as loaded from an archive.
       const isLoaded = unused.some((image) => image.id === id && image.isLoaded) || !names.some((name) => name.includes('@'));
       if (isLoaded && names[0] !== undefined) onLoadedDeleted?.(names[0]);
     }

@@ -12,14 +12,20 @@ export interface ImageRecord {
   readonly sizeBytes: number;
   /** When the image was added, in wall-clock time. */
   readonly addedMs: number;
-  /** Built from this machine's files. It is never pulled, and matches every tag of its name. */
+  /**
+   * True if the image was built from this machine's files. Such an image is never pulled, and matches every
+   * tag of its repository.
+   */
   readonly isOwn?: boolean;
-  /** Loaded from a file, so it may be in no registry. Earlier releases did not record this. */
+  /**
+   * True if the image was loaded from an archive, so it may not exist in any registry. Records from earlier
+   * releases lack this field.
+   */
   readonly isLoaded?: boolean;
 }
 
 interface NameRecord {
-  /** `docker.io/library/nginx:latest`, `docker.io/library/nginx@sha256:…`. */
+  /** A fully qualified reference, such as `docker.io/library/nginx:latest` or `docker.io/library/nginx@sha256:…`. */
   readonly name: string;
   readonly id: string;
 }

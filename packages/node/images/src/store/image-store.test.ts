@@ -73,7 +73,7 @@ test('a name takes precedence over an ID prefix', async () => {
   assert.equal((await store.find(id.slice(7, 20)))?.id, id);
 });
 
-test('the programs of an image run', requires(rootUser, program('busybox')), async () => {
+test('a binary from a pulled image runs in a chroot of its unpacked layer', requires(rootUser, program('busybox')), async () => {
   const layer = join(dir, 'busybox');
   await mkdir(join(layer, 'bin'), { recursive: true });
   await copyFile(findProgram('busybox')!, join(layer, 'bin/busybox'));
@@ -170,7 +170,7 @@ test('image GC deletes unused images past the minimum age, but never locally bui
   );
 });
 
-test('a duplicate layer is kept once, at its upper position', async () => {
+test('a layer that occurs twice in an image is kept only at its topmost position', async () => {
   const twice = await makeLayer('t', { a: 'twice' });
   const between = await makeLayer('tb', { a: 'between' });
   await pushImage(registry.url, 'twice', { layers: [twice, between, twice] });

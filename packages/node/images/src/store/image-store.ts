@@ -83,7 +83,7 @@ export class ImageStore {
       } catch (error) {
         signal?.throwIfAborted();
         failure = withContext(`failed to pull and unpack image "${reference.name}"`, error);
-        // Some registries report a private image as not found.
+        // Try the next credentials after NotFound too, because some registries report a private image as not found.
         if (!(error instanceof ImageError && ['PermissionDenied', 'NotFound'].includes(error.code))) break;
       }
     }
@@ -91,10 +91,11 @@ export class ImageStore {
   }
 
   /**
-   * Adds the images of a file that `docker save`, `podman save` or `skopeo` wrote, compressed or not, or of an OCI layout directory.
+   * Imports images from an OCI layout directory, or from an optionally compressed archive written by `docker
+   * save`, `podman save` or `skopeo`.
    * @param source a path, or the content of an archive
-   * @param options `name` is for an image that the file does not name
-   * @throws ImageError when it has none, or is damaged
+   * @param options `name` is given to images that the archive does not name
+   * @throws ImageError if the source is damaged or contains no images
    */
   async load(
     source: string | AsyncIterable<Buffer>,
@@ -107,7 +108,7 @@ export class ImageStore {
       for (const image of await readImages(folder, this.#unpacker)) {
         added.push(await this.#index.add({ ...image, ...(image.names.length === 0 && { names }), isLoaded: true }, signal));
       }
-      // Every pod may use an image that was loaded by hand.
+      // Delete the pull records, so that any pod may use a manually loaded image without credentials.
       for (const { id } of added) await this.#index.pulls.forget(id);
       return added;
     };
@@ -167,7 +168,8 @@ export class ImageStore {
     const startMs = clock.monotonicMs();
     const present = (await this.#index.records.find(reference.name))?.image;
     const options = { settings, present, log, unpacker: this.#unpacker, credentials, clock, random, signal, onProgress };
-    const { resolveImage } = await import('../registry/remote-image.js'); // only a pull needs the HTTP client
+    // Imported lazily, because only a pull needs the HTTP client.
+    const { resolveImage } = await import('../registry/remote-image.js');
     const remote = await resolveImage(reference, options).catch((error: unknown) => {
       throw withContext(`failed to resolve reference "${reference.name}"`, error);
     });
