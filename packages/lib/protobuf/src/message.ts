@@ -7,7 +7,10 @@ export interface Field<Out, In = Out> {
   /** The default value, created once per decoded message. */
   absent(): Out;
   write(writer: WireWriter, value: In): void;
-  /** @param before the value decoded so far, which may be extended in place */
+  /**
+   * Decodes one occurrence of the field.
+   * @param before the value from earlier occurrences, which may be extended in place
+   */
   read(reader: WireReader, before: Out): Out;
 }
 
@@ -46,7 +49,7 @@ export class Message<F extends Fields> {
       if (known === undefined) reader.skip();
       else values[known[0]] = known[1].read(reader, values[known[0]]);
     }
-    return values as Decoded<Message<F>>; // each field has read its own type
+    return values as Decoded<Message<F>>; // The cast is safe, because each field's codec returns that field's type.
   }
 }
 
@@ -130,7 +133,7 @@ export function bytes(number: number): Field<Buffer, Uint8Array> {
   };
 }
 
-/** An enum, by the names of its values from 0 on. An unknown value decodes to the first name. */
+/** An enum field, where `names[i]` is the name of the value i. An unknown value decodes to the first name. */
 export function choice<const Names extends readonly [string, ...string[]]>(number: number, names: Names): Field<Names[number]> {
   const first: Names[number] = names[0];
   return plain<Names[number]>(
@@ -190,7 +193,7 @@ export function integers(number: number): Field<readonly number[]> {
   };
 }
 
-/** Lists are read-only for callers, but mutable during decoding. */
+/** Appends to a repeated field in place. The list is read-only for callers, but may be modified during decoding. */
 function added<T>(list: readonly T[], ...values: readonly T[]): readonly T[] {
   (list as T[]).push(...values);
   return list;

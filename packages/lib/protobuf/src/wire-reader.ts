@@ -55,7 +55,9 @@ export class WireReader {
   /** The values of a repeated integer field, packed or not. */
   integers(): number[] {
     if (this.type === wireTypes.varint) return [this.integer()];
-    const longs = this.#read(wireTypes.bytes, (reader) => reader.int64s()) as protobuf.Long[]; // `long` is always installed
+    // The cast is safe, because protobufjs returns Longs if the `long` package is installed, and it always
+    // is.
+    const longs = this.#read(wireTypes.bytes, (reader) => reader.int64s()) as protobuf.Long[];
     return longs.map(toNumber);
   }
 
@@ -67,12 +69,12 @@ export class WireReader {
     return BigInt.asUintN(64, toBigInt(this.#read(wireTypes.fixed64, (reader) => reader.fixed64())));
   }
 
-  /** A view of the input, not a copy. */
+  /** Reads a bytes field. The result is a view of the input, not a copy. */
   bytes(): Buffer {
     return this.#read(wireTypes.bytes, readBytes);
   }
 
-  /** Invalid UTF-8 becomes U+FFFD. */
+  /** Reads a string field. Invalid UTF-8 becomes U+FFFD. */
   text(): string {
     return this.#read(wireTypes.bytes, readString);
   }
@@ -80,7 +82,7 @@ export class WireReader {
   skip(): void {
     const { type, number } = this;
     if (type === wireTypes.endGroup || type > wireTypes.fixed32) throw new WireError(`unknown wire type ${type}`);
-    // skipType would accept a varint of any length.
+    // Skip a varint by reading it, because `skipType` of protobufjs would accept one of any length.
     if (type === wireTypes.varint) this.#varint();
     else this.#read(type, (reader) => reader.skipType(type, 0, number));
   }
@@ -100,7 +102,8 @@ export class WireReader {
 }
 
 const readInt64 = (reader: protobuf.BufferReader): protobuf.Long => reader.int64();
-const readBytes = (reader: protobuf.BufferReader): Buffer => reader.bytes() as Buffer; // a view of a Buffer
+// The cast is safe, because the result is a view of the input Buffer.
+const readBytes = (reader: protobuf.BufferReader): Buffer => reader.bytes() as Buffer;
 const readString = (reader: protobuf.BufferReader): string => reader.string();
 
 function toNumber({ high, low }: protobuf.Long): number {
@@ -113,7 +116,7 @@ function toBigInt({ high, low }: protobuf.Long): bigint {
 
 /** Translates an error of protobufjs to the message of Go's decoders. */
 function wireError(error: unknown): WireError {
-  const { message } = error as Error; // protobufjs throws nothing else
+  const { message } = error as Error; // The cast is safe, because protobufjs throws only Errors.
   if (error instanceof RangeError || message === 'invalid length encoding') return new WireError('unexpected EOF');
   return new WireError(/^invalid (varint|tag) encoding$/.test(message) ? 'integer overflow' : message);
 }

@@ -32,7 +32,7 @@ export class WireWriter {
   }
 
   text(number: number, value: string): void {
-    // protobufjs would encode an unpaired surrogate in a short string as invalid UTF-8, which Go rejects.
+    // Replace unpaired surrogates. In a short string, protobufjs would encode them as invalid UTF-8, which Go rejects.
     this.#tag(number, wireTypes.bytes).string(value.replace(/\p{Surrogate}/gu, '\ufffd'));
   }
 
@@ -52,7 +52,7 @@ export class WireWriter {
 
   /** The writer must not be used afterwards: the result is a view of its buffer. */
   finish(): Buffer {
-    return this.#writer.finish(true) as Buffer; // a BufferWriter allocates Buffers
+    return this.#writer.finish(true) as Buffer; // The cast is safe, because a BufferWriter allocates Buffers.
   }
 
   #tag(number: number, type: number): protobuf.Writer {
@@ -60,7 +60,10 @@ export class WireWriter {
   }
 }
 
-/** protobufjs would write a bigint as 0 and truncate a fraction. */
+/**
+ * Converts an integer to a form that protobufjs writes exactly, and throws for a fraction. By itself,
+ * protobufjs would write a bigint as 0 and truncate a fraction.
+ */
 function toLong(value: number | bigint): number | protobuf.Long {
   if (typeof value === 'number' && Number.isSafeInteger(value)) return value;
   const exact = BigInt(value);

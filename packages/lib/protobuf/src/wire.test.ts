@@ -14,7 +14,7 @@ function firstField(bytes: Buffer): WireReader {
   return reader;
 }
 
-test('64-bit integers keep every bit', () => {
+test('64-bit integers are encoded and decoded without loss of precision', () => {
   for (const value of [0n, 1n, -1n, 2n ** 31n, 2n ** 32n, 2n ** 53n - 1n, 2n ** 53n + 1n, 2n ** 63n - 1n, -(2n ** 63n)]) {
     const bytes = written((writer) => writer.integer(1, value));
     assert.equal(firstField(bytes).exactInteger(), value);

@@ -4,8 +4,7 @@ import type { NodeId } from './types.js';
 /** Acknowledges the entries up to `index`. The message is sent only after they are durable. */
 export function acknowledgeAppend(core: Core, to: NodeId, index: number): void {
   const { id: from, term } = core;
-  // A leader creates one acknowledgement per proposal, so the fields are written out: an object
-  // spread is ten times slower.
+  // List every field explicitly: this runs once per proposal on the leader, and an object spread is ten times slower.
   core.sendAfterPersist({
     type: 'append-response',
     from,

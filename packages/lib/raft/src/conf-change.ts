@@ -13,7 +13,7 @@ export interface ConfChangeStep {
  */
 export interface ConfChange {
   readonly steps: readonly ConfChangeStep[];
-  /** Opaque data for the driver, such as addresses and names. */
+  /** Application data that Raft does not interpret, such as member addresses and names. */
   readonly context: Uint8Array;
 }
 
@@ -66,7 +66,7 @@ export function nextConfState(conf: ConfState, change: ConfChange): ConfState {
     // when the joint configuration ends.
     if (type === 'add-learner') (outgoing.has(node) ? learnersNext : learners).add(node);
   }
-  if (voters.size === 0) return conf; // a cluster without voters could never change again
+  if (voters.size === 0) return conf; // Ignore a change that leaves no voters, because the cluster could never commit again.
   return sorted(voters, outgoing, learners, learnersNext);
 }
 

@@ -44,7 +44,7 @@ export interface RestoredState {
    */
   readonly applied: number;
   readonly conf: ConfState;
-  /** Present when the disk lost entries. */
+  /** Set if the disk lost log entries: the position that the log must reach before this member may vote again. */
   readonly fence?: Fence;
 }
 
@@ -57,7 +57,7 @@ export interface RestoredState {
  */
 export interface Fence {
   readonly term: number;
-  /** Infinity if the extent of the loss is unknown. */
+  /** The last log index that this member may have acknowledged, or Infinity if that is unknown. */
   readonly index: number;
 }
 
@@ -90,21 +90,19 @@ export class Core {
   uncommittedBytes = 0;
 
   /**
-   * Whether followers may lack entries or the commit index. The messages are built in one batch
-   * with the next Ready.
+   * True if followers may lack entries or the latest commit index. The next `ready()` call builds the
+   * messages for them in one batch.
    */
   appendsDue = false;
 
   readonly reads = new ReadOnly();
   readonly readStates: ReadState[] = [];
 
-  /**
-   * Messages that the driver may send immediately, even during a disk write (Raft thesis §10.2.1).
-   */
+  /** Messages that may be sent immediately, even during a disk write (Raft thesis §10.2.1). */
   readonly outbox: Message[] = [];
   /**
-   * Messages that are sent after their Ready's write is durable. Those addressed to this member are
-   * then stepped locally.
+   * Messages that are held until the next disk write is durable. Those addressed to this member are then
+   * passed to `step` instead of being sent.
    */
   readonly outboxAfterPersist: Message[] = [];
 
@@ -132,14 +130,17 @@ export class Core {
   }
 
   /**
-   * Whether this member may campaign: it is a voter, is not installing a snapshot and is not
-   * fenced.
+   * Whether this member may campaign: it is a voter, is not installing a snapshot and is not recovering
+   * entries that its disk lost.
    */
   get promotable(): boolean {
     return this.tracker.isVoter(this.id) && this.log.pendingSnapshot === undefined && this.fence === undefined;
   }
 
-  /** Clears the fence if the log has reached it. Called after the log grows. */
+  /**
+   * Lets this member vote and campaign again if its log has regained the position that it lost to disk
+   * corruption. Called after the log grows.
+   */
   liftFence(): void {
     if (this.fence !== undefined && this.log.isAsUpToDateAs(this.fence)) this.fence = undefined;
   }
@@ -165,7 +166,10 @@ export class Core {
     this.outbox.push(message);
   }
 
-  /** For messages whose content must survive a crash: votes, acknowledgements and vote requests. */
+  /**
+   * Queues a message to be sent once the current state is on disk. Votes, acknowledgements and vote requests
+   * need this, because they must still hold after a crash.
+   */
   sendAfterPersist(message: Message): void {
     assert(message.to !== noNode, 'messages go to members');
     this.outboxAfterPersist.push(message);

@@ -55,8 +55,9 @@ export function handleVoteResponse(core: Core, message: VoteResponse): void {
 }
 
 /**
- * The connection to the leader broke: drop leader stickiness and campaign soon. This is only a hint, and safe: a heartbeat
- * cancels the campaign, and a pre-vote needs a quorum that has lost the leader too. Members take turns in the order of their IDs.
+ * Handles a broken connection to the leader by ending its lease and campaigning soon, staggered by member ID.
+ * A false alarm is safe: a heartbeat cancels the campaign, and a pre-vote needs a quorum that has lost the
+ * leader too.
  */
 export function leaderLost(core: Core, id: NodeId): void {
   if (core.role === 'follower' && core.leader === id) campaignSoon(core);

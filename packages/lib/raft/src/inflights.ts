@@ -28,7 +28,7 @@ export class Inflights {
     this.#bytes += bytes;
   }
 
-  /** An acknowledgement of `index` covers everything before it. */
+  /** Removes all appends that end at or before the acknowledged `index` from the flow-control window. */
   freeUpTo(index: number): void {
     let freed = 0;
     for (const { lastIndex, bytes } of this.#window) {

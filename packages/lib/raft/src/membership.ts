@@ -20,10 +20,10 @@ export function adoptConf(core: Core, conf: ConfState): void {
   core.tracker.setConf(conf, core.log.lastIndex + 1);
   if (core.role !== 'leader') return;
   if (!core.tracker.isVoter(core.id)) {
-    becomeFollower(core, core.term, noNode); // removed or demoted: the others elect a new leader
+    becomeFollower(core, core.term, noNode); // This leader was removed or demoted, so it steps down.
     return;
   }
-  maybeCommit(core); // a smaller quorum may already be reached
+  maybeCommit(core); // With fewer voters, pending entries may already have a quorum.
   core.appendsDue = true; // to start replicating to new members
   if (!core.tracker.isVoter(core.transferee)) abortTransfer(core);
 }

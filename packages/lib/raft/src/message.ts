@@ -66,7 +66,10 @@ export interface VoteResponse extends Envelope {
 export interface HeartbeatMessage extends Envelope {
   readonly type: 'heartbeat';
   readonly commit: number;
-  /** The latest ReadIndex round, which the response confirms. See `ReadOnly`. */
+  /**
+   * The sequence number of the leader's latest ReadIndex request. The follower echoes it to confirm the
+   * leadership for all reads up to that one.
+   */
   readonly readRound: number;
 }
 
@@ -76,8 +79,8 @@ export interface HeartbeatResponse extends Envelope {
 }
 
 /**
- * The driver transfers the snapshot data separately, and steps this message on the receiver once
- * all of it has arrived.
+ * Carries a snapshot's metadata. The application transfers the data separately, and passes this message to
+ * the receiver's `step` once all of it has arrived.
  */
 export interface SnapshotMessage extends Envelope {
   readonly type: 'snapshot';

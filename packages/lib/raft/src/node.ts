@@ -34,7 +34,7 @@ export class RaftNode {
   readonly #core: Core;
   #current: Ready | undefined;
   #writing: Writing | undefined;
-  /** Self-addressed messages that need no disk write. They are stepped in `advance`. */
+  /** Messages from this member to itself that wait for no disk write. `advance` processes them. */
   readonly #toSelf: Message[] = [];
   #writtenHardState: HardState;
   #lastSoftState: SoftState = { leader: noNode, role: 'follower' };
@@ -135,10 +135,7 @@ export class RaftNode {
     return ready;
   }
 
-  /**
-   * Reports that the driver has sent the messages, started the write and applied the entries of
-   * `ready`.
-   */
+  /** Call this after sending the messages, starting the disk write and applying the committed entries of `ready`. */
   advance(ready: Ready): void {
     const core = this.#core;
     assert(this.#current === ready, 'Readys are advanced one by one');
@@ -234,7 +231,8 @@ export class RaftNode {
   }
 
   /**
-   * Campaigns within a few ticks, staggered by member ID. For when there cannot be a leader yet.
+   * Campaigns within a few ticks, staggered by member ID. Use it when there cannot be a leader yet, such as
+   * at cluster start.
    */
   campaignSoon(): void {
     if (this.#core.leader === noNode && this.#core.role === 'follower') campaignSoon(this.#core);

@@ -24,9 +24,9 @@ export class Progress {
   state: ProgressState = 'probe';
   /** The commit index last sent to the follower. */
   sentCommit = 0;
-  /** In `probe`: whether an append is awaiting its response. */
+  /** True while an append sent in the `probe` state is awaiting its response. */
   probeSent = false;
-  /** In `snapshot`: the index of the snapshot. */
+  /** The log index of the snapshot that is being sent to the follower. Used only in the `snapshot` state. */
   pendingSnapshot = 0;
   /** Whether the follower has responded since the last quorum check. */
   recentActive = false;

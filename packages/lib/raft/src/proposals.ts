@@ -27,16 +27,16 @@ export function propose(core: Core, entryType: Entry['type'], data: Uint8Array):
 }
 
 /**
- * Handles a proposal forwarded by a follower. It carries the follower's term and is appended only
- * in that term. A follower that applies an entry of a later term first therefore knows that the
- * proposal was dropped.
+ * Handles a proposal forwarded by a follower. It is appended only in the term in which it was sent, so a
+ * follower that applies an entry of a later term without having seen its proposal knows that it was dropped.
  */
 export function handlePropose(core: Core, message: ProposeMessage): void {
   if (core.role === 'leader') proposeAsLeader(core, message.entryType, message.data);
 }
 
 function proposeAsLeader(core: Core, type: Entry['type'], data: Uint8Array): ProposeResult {
-  if (!core.tracker.progress.has(core.id)) return 'no-leader'; // removed, and about to step down
+  // This leader was removed from the cluster and is about to step down.
+  if (!core.tracker.progress.has(core.id)) return 'no-leader';
   if (core.transferee !== noNode) return 'transferring';
   // Always accept a proposal when nothing is uncommitted, or a large entry could never be
   // committed.
@@ -47,7 +47,10 @@ function proposeAsLeader(core: Core, type: Entry['type'], data: Uint8Array): Pro
   return 'appended';
 }
 
-/** One change at a time; a joint change must be left before the next begins. */
+/**
+ * Whether this membership change may be proposed now. The previous change must be applied, and in a joint
+ * configuration the only valid change is to leave it.
+ */
 function mayChangeConf(core: Core, data: Uint8Array): boolean {
   const leaves = decodeConfChange(data).steps.length === 0;
   return core.pendingConfIndex <= core.log.applied && isJoint(core.tracker.conf) === leaves;

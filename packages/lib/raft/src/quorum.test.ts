@@ -10,7 +10,7 @@ const votersOf = (incoming: bigint[], outgoing: bigint[]): Voters => ({
   outgoing: new Set(outgoing),
 });
 
-test('the committed index is the highest that a majority of each voter set has', () => {
+test('the commit index is the highest index replicated on a majority of each voter set', () => {
   fc.assert(
     fc.property(ids, ids, fc.array(fc.nat(9), { minLength: 8, maxLength: 8 }), (incoming, outgoing, matches) => {
       fc.pre(incoming.length > 0);

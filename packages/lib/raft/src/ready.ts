@@ -8,7 +8,7 @@ export interface SoftState {
 }
 
 /**
- * A batch of work for the driver: send `messages`, start `write`, apply `committed` in order (with
+ * A batch of work for the caller: send `messages`, start `write`, apply `committed` in order (with
  * `applyConfChange` for membership changes) and serve the `readStates` whose index is applied. Then
  * call `advance`; there is no new Ready until then.
  *
@@ -32,7 +32,7 @@ export interface Ready {
  */
 export interface Write {
   readonly hardState: HardState;
-  /** Whether the term or vote changed, so that the driver can store a redundant copy. */
+  /** True if the term or vote changed. The storage layer can then write a redundant copy of them. */
   readonly voted: boolean;
   readonly snapshot: SnapshotMeta | undefined;
   readonly entries: readonly Entry[];

@@ -13,7 +13,8 @@ export function handleAppend(core: Core, message: AppendMessage): void {
   leaderAlive(core, message.from);
   const { log } = core;
   if (message.prevIndex < log.committed) {
-    acknowledgeAppend(core, message.from, log.committed); // committed entries always match
+    // Committed entries always match the leader's, so no comparison is needed.
+    acknowledgeAppend(core, message.from, log.committed);
     return;
   }
   const agreed = log.takeOver(message.prevIndex, message.prevTerm, message.entries);
@@ -26,7 +27,10 @@ export function handleAppend(core: Core, message: AppendMessage): void {
   acknowledgeAppend(core, message.from, agreed);
 }
 
-/** If the entry's index and term match, the whole log up to it matches (Raft §5.3). */
+/**
+ * Advances a follower's commit index if it has the entry with this index and term, which implies that all
+ * earlier entries match too (Raft §5.3).
+ */
 export function handleCommit(core: Core, { from, index, indexTerm }: CommitMessage): void {
   leaderAlive(core, from);
   if (core.log.matches(index, indexTerm)) core.log.commitTo(index);
@@ -50,7 +54,8 @@ export function handleAppendResponse(core: Core, message: AppendResponse): void 
 }
 
 function handleRefusal(core: Core, message: AppendResponse, progress: Progress): void {
-  // The leader's entries with a higher term than the hint's also conflict.
+  // Find the index from which to retry. The leader's entries with a term above `hintTerm` cannot match the
+  // follower's log, so they are skipped.
   if (message.lost) progress.forget(message.index);
   const next = message.hintTerm > 0 ? core.log.findConflict(message.hintIndex, message.hintTerm).index : message.hintIndex;
   if (!progress.rejected(message.index, next)) return;
@@ -74,7 +79,8 @@ function handleAcknowledgement(core: Core, message: AppendResponse, progress: Pr
 export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   leaderAlive(core, message.from);
   const { id, term, log } = core;
-  // A heartbeat's commit index never exceeds what this member has acknowledged as durable.
+  // The leader caps a heartbeat's commit index at what this member has acknowledged, so an index beyond the
+  // log means that entries were lost.
   if (message.commit <= log.lastIndex) log.commitTo(message.commit);
   else if (core.fence === undefined) throw new LostEntriesError(log.lastIndex, message.commit);
   else refuse(core, { from: message.from, prevIndex: message.commit, prevTerm: term });
@@ -92,8 +98,8 @@ export function handleHeartbeatResponse(core: Core, message: HeartbeatResponse):
   progress.probeSent = false;
   if (progress.state === 'probe') sendAppend(core, message.from, true);
   else if (progress.match < core.log.lastIndex) probeWindow(core, message.from);
-  // The timeout-now message may have been lost, or may have arrived before the target knew that it
-  // is a voter.
+  // Repeat the timeout-now message of a pending leadership transfer. It may have been lost, or may have
+  // arrived before the target knew that it is a voter.
   completeTransfer(core, message.from, progress);
   core.reads.confirm(message.from, message.readRound);
   releaseConfirmedReads(core);

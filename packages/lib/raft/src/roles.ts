@@ -36,7 +36,7 @@ export function becomeLeader(core: Core): void {
     own.becomeReplicate();
     own.recentActive = true;
   }
-  // Entries of earlier terms may hold a membership change that is not applied yet.
+  // Block membership changes until the existing log is applied, because it may contain one from an earlier term.
   core.pendingConfIndex = core.log.lastIndex;
   // Committing an empty entry in the new term also commits all earlier entries (Raft §5.4.2).
   appendOwn(core, 'normal', new Uint8Array(0));

@@ -6,7 +6,7 @@ import type { SnapshotMessage } from './message.js';
 import { sendAppend } from './sending.js';
 import type { NodeId } from './types.js';
 
-/** Handles a fully received snapshot. The acknowledgement is sent after the driver installs it. */
+/** Handles a fully received snapshot. The acknowledgement is sent after the application has installed it. */
 export function handleSnapshot(core: Core, message: SnapshotMessage): void {
   leaderAlive(core, message.from);
   const { snapshot } = message;
@@ -37,7 +37,7 @@ export function reportSnapshot(core: Core, to: NodeId, succeeded: boolean): void
   progress.probeSent = true;
 }
 
-/** The driver could not deliver messages to `id`. */
+/** Stops pipelining appends to follower `id`, after messages to it could not be delivered. */
 export function reportUnreachable(core: Core, id: NodeId): void {
   const progress = core.tracker.progress.get(id);
   if (core.role === 'leader' && progress?.state === 'replicate') progress.becomeProbe();

@@ -33,7 +33,7 @@ const handlers: Handlers = {
 export function step(core: Core, message: Message): void {
   const { term } = message;
   if (term > core.term) {
-    // The leader lease is still valid.
+    // Ignore a vote request while the current leader's lease is valid, except for a leadership transfer.
     if (message.type === 'vote' && core.inLease && !message.transfer) return;
     if (!leavesTermAlone(message)) becomeFollower(core, term, isFromLeader(message) ? message.from : noNode);
   } else if (term !== 0 && term < core.term) {
@@ -41,7 +41,7 @@ export function step(core: Core, message: Message): void {
     return;
   }
   if (isFromLeader(message)) follow(core, message.from);
-  // `Handlers` pairs each handler with its message type.
+  // The cast is safe, because the `Handlers` type pairs each handler with its message type.
   const handle = handlers[message.type] as (core: Core, message: Message) => void;
   handle(core, message);
 }

@@ -21,7 +21,10 @@ export class Tracker {
     return this.#conf;
   }
 
-  /** Members that stay keep their progress; new ones start probing at `next`. */
+  /**
+   * Sets the membership. Remaining members keep their replication progress, and new ones are probed from log
+   * index `next`.
+   */
   setConf(conf: ConfState, next: number): void {
     this.#conf = conf;
     this.#voters = { incoming: new Set(conf.voters), outgoing: new Set(conf.votersOutgoing) };

@@ -15,7 +15,7 @@ export function transferLeadership(core: Core, target: NodeId): void {
   const progress = core.tracker.progress.get(target);
   if (target === core.id || progress === undefined || !core.tracker.isVoter(target) || core.transferee === target) return;
   core.transferee = target;
-  core.electionElapsed = 0; // the transfer has one election timeout to succeed
+  core.electionElapsed = 0; // Restart the timer, to give the leadership transfer one full election timeout.
   if (progress.match === core.log.lastIndex) sendTimeoutNow(core, target);
   else sendAppend(core, target, true);
 }

@@ -34,7 +34,8 @@ export interface ConfState {
 }
 
 /**
- * Describes a snapshot that replaces all log entries up to `index`. The driver handles its data.
+ * Describes a snapshot that replaces all log entries up to `index`. The application stores and transfers the
+ * snapshot's data.
  */
 export interface SnapshotMeta {
   readonly index: number;

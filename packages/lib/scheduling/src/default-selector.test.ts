@@ -29,7 +29,7 @@ test('pods of ReplicaSets, StatefulSets and ReplicationControllers are spread by
   assert.equal(scores('example.com/v1', 'ReplicaSet'), undefined);
 });
 
-test('a constraint with an empty selector counts no pods', () => {
+test('a topology spread constraint with an empty labelSelector counts no pods', () => {
   const constraint = {
     maxSkew: 1,
     topologyKey: 'kubernetes.io/hostname',

@@ -32,7 +32,7 @@ export class GoldenCluster {
     }
   }
 
-  /** Delivers one round of in-flight messages. */
+  /** Delivers the messages that are currently in flight, but not the responses to them. */
   deliver(accept: (message: DescribedMessage) => boolean = () => true): boolean {
     const arriving = this.network.take(accept);
     for (const { message, state } of arriving) {
@@ -58,29 +58,35 @@ function list(text: string | undefined): NodeId[] {
 }
 
 const scriptCommands: Readonly<Record<string, ScriptCommand>> = {
-  /** cluster 1,2,3 [learners] */
+  /** The script command `cluster 1,2,3 [learners]` creates a cluster with these voter and learner IDs. */
   cluster(cluster, [voters, learners]) {
     const conf = { voters: list(voters), votersOutgoing: [], learners: list(learners), learnersNext: [] };
     for (const id of [...conf.voters, ...conf.learners]) cluster.members.set(id, new GoldenMember(id, conf));
   },
-  /** join 4: adds a member with an empty membership */
+  /** The script command `join 4` starts member 4, which knows no other members yet. */
   join(cluster, [id]) {
     const conf = { voters: [], votersOutgoing: [], learners: [], learnersNext: [] };
     cluster.members.set(BigInt(id ?? 0), new GoldenMember(BigInt(id ?? 0), conf));
   },
   settle: (cluster) => cluster.settle(),
   work: (cluster) => cluster.work(),
-  /** `deliver [to 2,3]` delivers one round of pending messages. */
+  /**
+   * The script command `deliver [to 2,3]` delivers the messages currently in flight, optionally only those
+   * for the listed members.
+   */
   deliver(cluster, [, to]) {
     const receivers = list(to);
     cluster.deliver(({ message }) => receivers.length === 0 || receivers.includes(message.to));
     cluster.work();
   },
-  /** tick 1 [times] */
+  /** The script command `tick 1 [times]` advances the logical clock of member 1. */
   tick(cluster, [id, times]) {
     for (let i = 0; i < Number(times ?? 1); i++) cluster.member(id).raft.tick();
   },
-  /** tick-all [times]: ticks every running member, and settles after each tick */
+  /**
+   * The script command `tick-all [times]` ticks every running member. After each tick, it delivers messages
+   * until none are in flight.
+   */
   'tick-all'(cluster, [times]) {
     for (let i = 0; i < Number(times ?? 1); i++) {
       for (const member of cluster.members.values()) if (member.up) member.raft.tick();
@@ -91,11 +97,11 @@ const scriptCommands: Readonly<Record<string, ScriptCommand>> = {
   propose(cluster, [id, ...words]) {
     cluster.print(cluster.member(id).raft.propose(Buffer.from(words.join(' '))));
   },
-  /** change 1 add-learner 4 [add-voter 5 …] */
+  /** The script command `change 1 add-learner 4 [add-voter 5 …]` makes member 1 propose this membership change. */
   change(cluster, [id, ...words]) {
     const steps: ConfChangeStep[] = [];
     for (let i = 0; i < words.length; i += 2) {
-      // Scripts use valid step types.
+      // The cast is safe, because the test scripts use only valid step types.
       steps.push({ type: words[i] as ConfChangeStep['type'], node: BigInt(words[i + 1] ?? 0) });
     }
     cluster.print(cluster.member(id).raft.proposeConfChange({ steps, context: new Uint8Array(0) }));
@@ -104,12 +110,12 @@ const scriptCommands: Readonly<Record<string, ScriptCommand>> = {
     cluster.print(cluster.member(id).raft.readIndex(Number(context)) ? 'asked' : 'nobody to ask');
   },
   transfer: (cluster, [id, to]) => cluster.member(id).raft.transferLeadership(BigInt(to ?? 0)),
-  /** lost 2 1: member 2 believes that leader 1 is gone */
+  /** The script command `lost 2 1` tells member 2 that its leader, member 1, is down. */
   lost: (cluster, [id, leader]) => cluster.member(id).raft.reportLeaderLost(BigInt(leader ?? 0)),
   compact: (cluster, [id, index]) => cluster.member(id).compact(Number(index)),
   crash: (cluster, [id]) => cluster.member(id).crash(),
   restart: (cluster, [id]) => cluster.member(id).restart(),
-  /** damage 2 3: the disk of member 2, which is down, loses everything from entry 3 on */
+  /** The script command `damage 2 3` deletes entry 3 and all later ones from the disk of member 2, which must be down. */
   damage: (cluster, [id, index]) => cluster.member(id).damage(Number(index)),
   isolate: (cluster, [id]) => cluster.network.isolate(BigInt(id ?? 0)),
   heal: (cluster) => cluster.network.heal(),
@@ -117,7 +123,7 @@ const scriptCommands: Readonly<Record<string, ScriptCommand>> = {
   lose(cluster) {
     cluster.print(`lost ${cluster.network.take(() => true).length}`);
   },
-  /** quiet append,heartbeat…: omits these message types from the output */
+  /** The script command `quiet append,heartbeat` omits the listed message types from the output. */
   quiet: (cluster, [types]) => cluster.network.hush((types ?? '').split(',')),
   status(cluster, [id]) {
     const { raft } = cluster.member(id);

@@ -81,7 +81,8 @@ export class GoldenMember {
   }
 
   /**
-   * Simulates losing the log and the state from `index` on, and sets a fence at the old last entry.
+   * Simulates disk corruption that loses the log and the applied state from `index` on. The member may not
+   * vote until its log has caught up again.
    */
   damage(index: number): void {
     const disk = this.#disk;

@@ -12,9 +12,9 @@ import {
 export interface AffinityTerm {
   readonly topologyKey: string;
   readonly namespaces: ReadonlySet<string>;
-  /** undefined: no namespace is selected by its labels. Empty: every namespace is. */
+  /** Selects namespaces by label. An empty list selects all of them, and undefined selects none. */
   readonly namespaceSelector: readonly Requirement[] | undefined;
-  /** undefined matches no pod. */
+  /** The term's pod label selector. If undefined, the term matches no pod. */
   readonly selector: readonly Requirement[] | undefined;
 }
 
@@ -50,13 +50,13 @@ function readTerm(term: PodAffinityTerm, owner: Pod): AffinityTerm {
     topologyKey,
     namespaces: new Set(ownNamespace ? [owner.metadata.namespace ?? ''] : namespaces),
     namespaceSelector: namespaceSelector === undefined ? undefined : labelSelectorRequirements(namespaceSelector),
-    // The API server merged `matchLabelKeys` and `mismatchLabelKeys` into the selector when the pod was
-    // created.
+    // `matchLabelKeys` and `mismatchLabelKeys` are ignored here, because the API server merged them into the
+    // selector when the pod was created.
     selector: term.labelSelector === undefined ? undefined : labelSelectorRequirements(term.labelSelector),
   };
 }
 
-/** A spread constraint's selector with `matchLabelKeys` applied, using the owner's label values. */
+/** Adds a topology spread constraint's `matchLabelKeys` to its selector, with the label values of the pod `owner`. */
 export function selectorWithKeys(
   selector: LabelSelector | undefined,
   keys: readonly string[] | undefined,

@@ -60,7 +60,7 @@ test('nodes are ordered round-robin by zone, and an update keeps the order', () 
   assert.equal(cache.get('a2')?.node?.spec?.unschedulable, true);
 });
 
-test('images are counted by node', () => {
+test('the number of nodes that have an image follows node updates and removals', () => {
   const cache = new Cache();
   const status = { images: [{ names: ['example/app:1'], sizeBytes: 1 }] };
   cache.setNode(makeNode('n1', { status }));

@@ -7,7 +7,7 @@ import type { Snapshot } from './snapshot.js';
 
 interface Placed {
   readonly nodeName: string;
-  /** The scheduler chose the node, and the API server has not confirmed the binding yet. */
+  /** True if the scheduler has chosen the node, but the API server has not confirmed the binding yet. */
   readonly assumed: boolean;
 }
 
@@ -58,7 +58,7 @@ export class Cache implements Snapshot {
     this.#place(info, { nodeName, assumed: true });
   }
 
-  /** The binding failed. Does nothing when the pod was confirmed, or deleted, in the meantime. */
+  /** Removes an assumed pod after its binding failed. Does nothing if the pod has been bound or deleted in the meantime. */
   forget(uid: string): void {
     if (this.isAssumed(uid)) this.removePod(uid);
   }
@@ -94,7 +94,7 @@ export class Cache implements Snapshot {
     this.#countImages(info.node, -1);
     info.setNode(undefined);
     this.changes.add(name);
-    // Pods may outlive their node for a while; they are still counted, should it come back.
+    // Keep the entry of a deleted node while it has pods, so that they are still counted if the node is recreated.
     if (info.podCount === 0) this.#nodes.delete(name);
     this.#ordered = undefined;
   }

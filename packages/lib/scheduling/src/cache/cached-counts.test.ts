@@ -7,7 +7,7 @@ import { NodeInfo } from './node-info.js';
 import { type Snapshot, withNode } from './snapshot.js';
 import { TopologyCounts } from './topology-counts.js';
 
-test('a hypothetical snapshot recounts only replaced nodes, and leaves the counts of its basis intact', () => {
+test('counting pods in a simulated snapshot visits only the replaced nodes, and does not change the real snapshot’s counts', () => {
   const cache = new Cache();
   for (const nodeName of ['a', 'b', 'c', 'd']) {
     cache.setNode(makeNode(nodeName));

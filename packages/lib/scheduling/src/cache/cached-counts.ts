@@ -4,7 +4,10 @@ import type { NodeInfo } from './node-info.js';
 import type { Snapshot } from './snapshot.js';
 import type { Share } from './topology-counts.js';
 
-/** An aggregation over all nodes that can be updated per node. */
+/**
+ * Cluster-wide counts, such as pods per zone, that are summed from each node's contribution so that one node
+ * can be recounted alone.
+ */
 export interface Census<Counts> {
   readonly counts: Counts;
   /**
@@ -17,25 +20,30 @@ export interface Census<Counts> {
 interface Kept<Counts> {
   readonly census: Census<Counts>;
   readonly shares: Map<string, readonly Share[]>;
-  /** With `position`, the point in the change log up to which the counts are current. */
+  /** The log of node changes. The cached counts reflect its entries up to `position`. */
   log: ChangeLog | undefined;
   position: number;
-  /** The nodes that were counted in a hypothetical state. */
+  /** The nodes that were last counted with a simulated set of pods, as in preemption. The next lookup recounts them. */
   replaced: readonly string[];
 }
 
 /**
- * Caches cluster-wide counts between similar pods, so that only changed nodes are recounted. This
- * includes hypothetical snapshots, of which one preemption evaluates thousands.
+ * Caches cluster-wide pod counts across the scheduling of similar pods, so that only changed nodes are
+ * recounted. It also serves simulated snapshots, of which one preemption evaluates thousands.
  */
 export class CachedCounts<Counts> {
   readonly #kept = new Map<string, Kept<Counts>>();
 
-  /** @param inputs must encode every input of the census other than nodes and their pods */
+  /**
+   * Returns the counts for the snapshot.
+   * @param inputs the cache key, which must encode everything that the counts depend on other than nodes and
+   * their pods
+   */
   of(inputs: string, snapshot: Snapshot, begin: () => Census<Counts>): Counts {
     const changes = snapshot.changes ?? snapshot.basis?.changes;
     const replaced = snapshot.basis?.replaced ?? [];
-    // Counts are updated in place, and a snapshot's stay in use while one derived from it is tried.
+    // Key by the number of replaced nodes too. Counts are updated in place, so a simulation would otherwise
+    // overwrite those of its parent snapshot, which are still in use.
     const key = `${replaced.length} ${inputs}`;
     if (changes === undefined) return countAll(begin(), snapshot).census.counts;
     let kept = this.#kept.get(key);

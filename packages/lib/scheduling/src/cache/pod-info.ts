@@ -11,7 +11,7 @@ export interface PodInfo {
   readonly key: string;
   readonly priority: number;
   readonly requests: Resources;
-  /** As `requests`, with small defaults for CPU and memory, for comparing nodes. */
+  /** The pod's requests with small defaults for missing CPU and memory requests. Used to score nodes. */
   readonly nonZeroRequests: Resources;
   readonly hostPorts: readonly HostPort[];
   readonly requiredAffinity: readonly AffinityTerm[];

@@ -57,7 +57,8 @@ export function podRequests(pod: Pod, nonZero = false): Resources {
   for (const [name, amount] of parseResources(pod.spec.resources?.requests)) running.set(name, amount);
   accumulate(running, parseResources(pod.spec.overhead));
   if (pod.spec.resources?.requests === undefined || pod.status?.resources === undefined) return running;
-  // Pod-level requests are resized like a container's. The status includes the overhead.
+  // Account for an in-place resize of pod-level requests, as for a container. The amounts in `pod.status`
+  // already include the pod overhead.
   const occupied = occupiedRequests(pod, running, pod.status);
   for (const name of Object.keys(pod.spec.resources.requests)) running.set(name, occupied.get(name) ?? 0);
   return running;

@@ -6,15 +6,15 @@ export interface Snapshot {
   /** The existing nodes, ordered round-robin by zone. */
   readonly nodes: readonly NodeInfo[];
   get(name: string): NodeInfo | undefined;
-  /** How many of the nodes have an image, by each of its names. */
+  /** Returns the number of nodes whose `status.images` lists this image name. */
   imageNodes(name: string): number;
-  /** undefined for a hypothetical snapshot. */
+  /** The log of node changes, for updating cached results. Undefined in a simulated snapshot made by `withNode`. */
   readonly changes: ChangeLog | undefined;
-  /** For a hypothetical snapshot: the real one's change log, and the nodes that differ from it. */
+  /** Set in a simulated snapshot made by `withNode`: the real snapshot's change log, and the names of the replaced nodes. */
   readonly basis?: { readonly changes: ChangeLog | undefined; readonly replaced: readonly string[] };
 }
 
-/** A hypothetical snapshot with one node replaced. */
+/** Returns a snapshot with one node replaced, for simulations such as preemption. */
 export function withNode(snapshot: Snapshot, changed: NodeInfo): Snapshot {
   return {
     nodes: snapshot.nodes.map((node) => (node.name === changed.name ? changed : node)),

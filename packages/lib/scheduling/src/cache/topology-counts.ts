@@ -10,7 +10,7 @@ export interface Share {
 
 interface Domain {
   amount: number;
-  /** The number of shares in `amount`. A domain without shares is removed. */
+  /** The number of node contributions that are summed in `amount`. The topology domain is removed when it reaches 0. */
   shares: number;
 }
 
@@ -46,7 +46,7 @@ export class TopologyCounts {
     if (domains.size === 0) this.#counts.delete(topologyKey);
   }
 
-  /** The count of the node's domain. A node without the label is in none. */
+  /** Returns the count of the node's topology domain, or 0 if the node lacks the `topologyKey` label. */
   at(topologyKey: string, node: NodeInfo): number {
     const domain = node.labels[topologyKey];
     return domain === undefined ? 0 : (this.of(topologyKey, domain) ?? 0);

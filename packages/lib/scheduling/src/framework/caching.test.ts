@@ -32,7 +32,7 @@ const shapes: readonly Partial<PodSpec>[] = [
   },
 ];
 
-test('results cached between pods equal freshly computed ones', () => {
+test('filter and score results cached from earlier pods equal freshly computed ones', () => {
   const random = seededRandom(7);
   const cache = new Cache();
   let team = 'a';

@@ -8,7 +8,7 @@ export type ClusterEvent =
   | { readonly type: 'podAdded'; readonly pod: Persisted<Pod> }
   | { readonly type: 'podUpdated'; readonly before: Persisted<Pod>; readonly after: Persisted<Pod> }
   | { readonly type: 'podDeleted'; readonly pod: Persisted<Pod> }
-  /** A claim, a volume or a storage class. */
+  /** A PersistentVolumeClaim, PersistentVolume or StorageClass changed. */
   | { readonly type: 'storageChanged' };
 
 /** The node that an event makes available or changes. */

@@ -18,6 +18,6 @@ export class CycleState {
   }
 
   read<T>(key: StateKey<T>): T | undefined {
-    return this.#data.get(key) as T | undefined; // `write` stores only values of the key's type
+    return this.#data.get(key) as T | undefined; // The cast is safe, because `write` stores only values of the key's type.
   }
 }

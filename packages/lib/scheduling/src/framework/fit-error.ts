@@ -17,8 +17,8 @@ export class FitError extends Error {
 export const noNodesMessage = 'no nodes available to schedule pods';
 
 /**
- * `0/3 nodes are available: 1 Insufficient cpu, 2 node(s) were unschedulable.`
- * @param preFilterMessage a reason that holds for the cluster as a whole replaces those of the nodes
+ * Builds a message such as `0/3 nodes are available: 1 Insufficient cpu, 2 node(s) were unschedulable.`
+ * @param preFilterMessage a cluster-wide reason, which replaces the per-node reasons
  */
 export function fitMessage(nodeCount: number, rejections: NodeRejections, preFilterMessage = '', postFilterMessage = ''): string {
   let message = `0/${nodeCount} nodes are available:`;
@@ -30,7 +30,7 @@ export function fitMessage(nodeCount: number, rejections: NodeRejections, preFil
   return postFilterMessage === '' ? message : `${message} ${postFilterMessage}`;
 }
 
-/** `['1 Insufficient cpu', '2 node(s) were unschedulable']`, sorted as text. */
+/** Prefixes each distinct reason with its count, as in `2 node(s) were unschedulable`, and sorts the results as strings. */
 function reasonCounts(reasons: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const reason of reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);

@@ -38,7 +38,7 @@ export class Framework {
   readonly #profile: readonly ProfilePlugin[];
   readonly #byName: ReadonlyMap<string, Plugin>;
   readonly #shaped: ShapedPlugins;
-  /** Filters that depend on more than the node and the pod's shape, and so are not cached. */
+  /** Filter plugins whose results are not cached, because they depend on more than the pod and the node. */
   readonly #others: readonly Plugin[];
 
   constructor(profile: readonly ProfilePlugin[]) {
@@ -111,7 +111,7 @@ export class Framework {
     });
   }
 
-  /** The first plugin with a result decides. */
+  /** Runs the postFilter plugins in order until one returns a result. */
   postFilter(state: CycleState, pod: PodInfo, snapshot: Snapshot, rejections: NodeRejections): PostFilterResult | undefined {
     for (const { plugin } of this.#profile) {
       const result = plugin.postFilter?.(state, pod, snapshot, rejections);

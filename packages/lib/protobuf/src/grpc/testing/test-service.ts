@@ -14,7 +14,7 @@ export class TestService {
   #server = createServer();
   /** The names of the called methods, in order and without the service prefix. */
   readonly calls: string[] = [];
-  /** The request headers of those calls. */
+  /** The request headers of each call that the server received, in order. */
   readonly headers: IncomingHttpHeaders[] = [];
 
   /**
@@ -60,7 +60,7 @@ export class TestService {
       if (where === undefined) this.#server.listen(0, '127.0.0.1', resolve);
       else this.#server.listen(where, resolve);
     });
-    // A TCP server's address is an AddressInfo.
+    // The cast is safe, because the address of a TCP server is an AddressInfo.
     return where === undefined ? (this.#server.address() as AddressInfo).port : 0;
   }
 
@@ -73,7 +73,7 @@ export class TestService {
   #serve(stream: ServerHttp2Stream, path: string): void {
     const frames = new Deframer();
     const messages: Buffer[] = [];
-    stream.on('error', () => {}); // the client disconnected
+    stream.on('error', () => {}); // Ignore the error from a client that disconnects.
     stream.on('data', (chunk: Buffer) => messages.push(...frames.push(chunk)));
     stream.on('end', () => void this.#answer(stream, path, messages[0] ?? Buffer.alloc(0)));
   }
