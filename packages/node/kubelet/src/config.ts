@@ -26,7 +26,7 @@ export interface KubeletConfig {
   readonly nodeName: string;
   readonly nodeIp: string;
   readonly nodeExternalIp?: string | undefined;
-  /** Set with an external cloud provider. `givenIp` is `--node-ip`, if specified. */
+  /** Defined only if the node uses an external cloud provider. `givenIp` is `--node-ip`, if specified. */
   readonly cloud: { readonly givenIp: string | undefined } | undefined;
   readonly address: string;
   readonly port: number;
@@ -59,7 +59,7 @@ export interface KubeletConfig {
   readonly endedLogs: { readonly ageMaxMs: number; readonly bytesMax: number };
   /** The parsed `KubeletConfiguration`, with defaults and flags applied. */
   readonly settings: KubeletSettings;
-  /** The same settings in the file's format, for `/configz`. */
+  /** The effective settings in `KubeletConfiguration` format, as served at `/configz`. */
   readonly effective: Readonly<Record<string, unknown>>;
   /** Hard and soft eviction thresholds. */
   readonly thresholds: readonly Threshold[];
@@ -185,7 +185,8 @@ function parseLabel(text: string): [string, string] {
 function hostPathRules({ privateHostPaths = [], sharedHostPaths = [] }: KubeletFlags): HostPathRules {
   for (const [flag, paths] of Object.entries({ 'private-host-paths': privateHostPaths, 'shared-host-paths': sharedHostPaths }))
     for (const path of paths) if (!path.startsWith('/')) throw new ConfigError(`--${flag}: want absolute paths, not "${path}"`);
-  // The user's own directories. A service account's home is often below /var/lib.
+  // hostPath volumes in the user's own directories always map to the machine, even below a node-private path.
+  // A system user's home is often below /var/lib.
   const ofUser = [process.env['HOME'] ?? '/', '/run/user', '/run/media'];
   return { private: privateHostPaths, shared: [...ofUser, ...sharedHostPaths] };
 }

@@ -157,7 +157,7 @@ test('a CSI driver in a pod mounts volumes for other pods', options, async (t) =
   const { subject, start } = await startNode(t, await host.shared());
   await start();
   const hostPath = (name: string, path: string) => ({ name, hostPath: { path, type: 'DirectoryOrCreate' as const } });
-  const seen = '/var/lib/kubelet'; // as in the manifests of public drivers
+  const seen = '/var/lib/kubelet'; // The kubelet directory that the manifests of public CSI drivers assume.
   subject.addPod('driver', {
     ...script(''),
     containers: [

@@ -218,7 +218,7 @@ test('a restarted kubelet adopts running pods and removes those deleted while it
     ['stays'],
   );
   assert.deepEqual(subject.pod('stays')?.status, before.status);
-  // Neither the pod nor the node was ever unready, which would have removed Service endpoints.
+  // Neither the pod nor the node may become unready during the restart, because that would remove Service endpoints.
   for (const { object } of subject.api.storage.eventsAfter(revision)) {
     if (object.kind === 'Pod' || object.kind === 'Node')
       assert.ok(isReady(object as Pod), `${object.kind} ${object.metadata.name}`);

@@ -54,7 +54,7 @@ import { localStats } from './volumes/local-stats.js';
 export interface KubeletDeps {
   readonly client: ApiClient;
   readonly runtime: ContainerRuntime;
-  /** Default: the real machine. */
+  /** Access to the machine's kernel and disks. Defaults to the real machine. */
   readonly host?: NodeHost;
   /** Rewrites each pod from the API before it runs, for a simulated node. */
   readonly adaptPod?: ((pod: Pod) => Pod) | undefined;
@@ -239,7 +239,7 @@ export class Kubelet {
   async #runPods(): Promise<void> {
     const { signal, adaptPod = (pod: Pod) => pod } = this.#deps;
     const workers = this.#workers;
-    // A consistent list: pods missing from a stale cache would be removed as orphans.
+    // Start with a consistent read, because pods missing from a stale watch cache would be removed as orphans.
     const pods = this.#factory.informer(resourceTypes.pods, {
       fieldSelector: `spec.nodeName=${this.#config.nodeName}`,
       initialResourceVersion: '',
@@ -247,7 +247,7 @@ export class Kubelet {
     await this.#services.synced(signal);
     const seen = (pod: Pod) => (isMirror(pod) ? this.#staticPods.seen(pod) : workers.update(withApiSource(adaptPod(pod))));
     await pods.synced(signal);
-    // If not all waiting pods fit, the oldest are admitted.
+    // Process pods in creation order, so that the oldest are admitted if not all fit on the node.
     const createdAt = ({ metadata }: Pod) => metadata.creationTimestamp ?? '';
     const listed = new Set(pods.list().toSorted((a, b) => compareText(createdAt(a), createdAt(b))));
     for (const pod of listed) seen(pod);
@@ -311,7 +311,10 @@ export class Kubelet {
     return this.#factory.informer(resourceTypes.services);
   }
 
-  /** Resolves once pods may run; changes to the node's pod CIDR keep reaching the runtime. */
+  /**
+   * Starts passing the Node's pod CIDR to the runtime whenever it changes, and resolves once the runtime is
+   * ready to run pods.
+   */
   #runtimeReady(): Promise<void> {
     const { signal } = this.#deps;
     return new Promise((resolve, reject) => {

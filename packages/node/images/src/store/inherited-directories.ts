@@ -14,10 +14,11 @@ interface Layer {
 }
 
 /**
- * A directory that a layer has files in but does not list keeps the mode and owner that a lower layer gave it (`/tmp`, for example).
- * Unpacked layers are shared between images with different lower layers, so the image gets a top layer with only those directories.
+ * Builds an extra top layer that restores the mode and owner of directories such as `/tmp`. A layer that has
+ * files in a directory but no tar entry for it must inherit these from a lower layer. The unpacked layer
+ * itself cannot be corrected, because images with different lower layers share it.
  * @param names the image's layers, the lowest first
- * @returns undefined if the image needs none, as most do
+ * @returns undefined if the image needs no extra layer, as is usual
  */
 export async function inheritedDirectories(store: LayerDirectories, names: readonly string[]): Promise<NewLayer | undefined> {
   const root = await realpath(store.dir);
@@ -30,7 +31,7 @@ export async function inheritedDirectories(store: LayerDirectories, names: reado
     if (found?.isMasked !== true) continue;
     const chain: (TarEntry | undefined)[] = [found.entry];
     for (let parent = dirname(path); parent !== '.'; parent = dirname(parent)) chain.push((await lookUp(layers, parent))?.entry);
-    // An upper layer may have deleted or replaced an ancestor.
+    // Skip the directory if an upper layer deleted or replaced one of its ancestors.
     if (chain.every((entry) => entry !== undefined)) for (const entry of chain.reverse()) entries.set(entry.name, entry);
   }
   if (entries.size === 0) return undefined;
@@ -42,8 +43,9 @@ export async function inheritedDirectories(store: LayerDirectories, names: reado
 }
 
 /**
+ * Finds a directory's mode and owner in the topmost layer that has a tar entry for it.
  * @param layers the topmost first
- * @returns the directory as it should be, and whether overlayfs would show something else
+ * @returns that entry, and whether overlayfs would show a different mode or owner from a higher layer
  */
 async function lookUp(layers: readonly Layer[], name: string): Promise<{ entry: TarEntry; isMasked: boolean } | undefined> {
   let shown: TarEntry | undefined;

@@ -19,7 +19,7 @@ export async function writeJson(path: string, value: unknown): Promise<void> {
 /** @returns undefined if the file is missing or was truncated by a power failure */
 export async function readJson<T>(path: string): Promise<T | undefined> {
   try {
-    return JSON.parse(await readFile(path, 'utf8')) as T; // written by `writeJson` alone
+    return JSON.parse(await readFile(path, 'utf8')) as T; // The cast is safe, because only `writeJson` writes these files.
   } catch (error) {
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;

@@ -90,7 +90,7 @@ export class LayerDirectories {
       const folder = join(this.#work, `${name}${deletedPart}${randomBytes(4).toString('hex')}`);
       await rm(this.#record(name), { force: true });
       await rename(join(this.dir, name), folder).catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== 'ENOENT') throw error; // deleted manually
+        if (error.code !== 'ENOENT') throw error; // ENOENT means that the layer was already deleted manually.
       });
       taken.push(folder);
     }

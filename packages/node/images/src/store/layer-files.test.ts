@@ -55,7 +55,7 @@ test(
     sh('mkdir before after; truncate -s 16M disk; mkfs.ext4 -q disk; mount -o loop disk before');
     t.after(() => sh('umount before after'));
     await add(await open('before'), [{ name: 'program', type: '0', data: 'content' }]);
-    sh('cp disk cut; mount -o loop cut after'); // the copy lacks what is only in the page cache
+    sh('cp disk cut; mount -o loop cut after'); // Simulates a power failure: the disk copy lacks unsynced writes.
     const store = await open('after');
     const [image] = await store.list();
     assert.equal(readFileSync(join(store.layersDir, image!.layers[0]!, 'program'), 'utf8'), 'content');

@@ -17,7 +17,7 @@ const images = [
   image('new', 30, 0, nowMs - 1),
 ];
 
-// Numbers as in Kubernetes' pkg/kubelet/images/image_gc_manager.go.
+// The expected values follow the thresholds of Kubernetes' image garbage collection.
 const cases = [
   { name: 'deletes no image below the high threshold', availableBytes: 160, remove: [], wantedBytes: 0 },
   {

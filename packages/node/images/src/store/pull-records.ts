@@ -10,14 +10,14 @@ export interface PullIntent {
   readonly node: string;
   /** The fully qualified reference. */
   readonly name: string;
-  /** The ID of a preloaded image that had this name before. The pull does not restrict it. */
+  /** The ID of the preloaded image that had this name before the pull. It stays usable without credentials. */
   readonly preloadedId?: string | undefined;
 }
 
 /**
- * Records which images kubelets have pulled, and who may use them. A grant is any text that
- * identifies a user; only its hash is stored. Each is an empty file in its image's directory, so
- * kubelets that share an image store need no lock.
+ * Records which images kubelets have pulled, and who may use them. A grant is a string that identifies who
+ * has access, such as a pull Secret. Each is stored as an empty file, named by its hash, in the image's
+ * directory, so kubelets that share an image store need no lock.
  */
 export class PullRecords {
   readonly #pulled: string;
@@ -28,19 +28,23 @@ export class PullRecords {
     this.#intents = join(imageDir, 'pulls', 'intents');
   }
 
-  /** @returns a test for grants, or undefined if no kubelet has pulled the image */
+  /**
+   * @returns a predicate for whether an identity has been granted access to the image, or undefined if no
+   * kubelet has pulled it
+   */
   async grantsOf(imageId: string): Promise<((grant: string) => boolean) | undefined> {
     const names = await readdir(join(this.#pulled, hash(imageId))).catch(ignoreCodes('ENOENT'));
     return names && ((grant) => names.includes(hash(grant)));
   }
 
-  /** Marks an image as pulled, durably, and adds grants. */
+  /** Durably records that an image was pulled, and grants the given identities access to it. */
   async grant(imageId: string, grants: readonly string[]): Promise<void> {
     const dir = join(this.#pulled, hash(imageId));
     const isNew = (await mkdir(dir, { recursive: true, mode: 0o700 })) !== undefined;
     for (const grant of grants) if (!existsSync(join(dir, hash(grant)))) await writeFile(join(dir, hash(grant)), '');
     if (!isNew) return;
-    // A lost grant only costs a pull, but an image without a record is open to every pod.
+    // Sync the new record directory, because any pod may use an image without a record. Losing the files in
+    // it would only cause another pull.
     const parent = await open(this.#pulled);
     await parent.sync().finally(() => parent.close());
   }
@@ -49,7 +53,10 @@ export class PullRecords {
     await rm(join(this.#pulled, hash(imageId)), { recursive: true, force: true });
   }
 
-  /** Deletes the records of all other images, unless they have changed since a wall-clock time. */
+  /**
+   * Deletes the pull records of images that are not in `imageIds`, except records modified since the
+   * wall-clock time `sinceMs`.
+   */
   async keepOnly(imageIds: readonly string[], sinceMs: number): Promise<void> {
     const kept = new Set(imageIds.map(hash));
     for (const name of (await readdir(this.#pulled).catch(ignoreCodes('ENOENT'))) ?? []) {

@@ -13,7 +13,7 @@ const singleSyncsMax = 200;
 export async function syncTree(root: string): Promise<void> {
   const sync = (...args: readonly string[]) => promisify(execFile)('sync', args);
   const paths = await listSmallTree(root).catch(ignoreCodes('EACCES', 'ENOENT', 'ENAMETOOLONG'));
-  // syncfs also covers files that cannot be opened.
+  // If syncing the files individually fails, fall back to syncfs, which does not need to open them.
   const isSynced =
     paths !== undefined &&
     (await sync('--', ...paths, dirname(root)).then(

@@ -16,7 +16,7 @@ export interface FakeRegistry {
   readonly layer: Buffer;
   readonly layerDigest: string;
   readonly manifest: Buffer;
-  /** `GET /v2/app/manifests/1`, in order. */
+  /** The requests received so far, in order, such as `GET /v2/app/manifests/1`. */
   readonly requests: string[];
   readonly documents: Map<string, Buffer>;
   intercept: Interceptor;

@@ -6,7 +6,7 @@ import { freePort } from '@flotilla/testing';
 import { request } from 'undici';
 
 export interface TestRegistry {
-  /** `http://127.0.0.1:40123`. */
+  /** The registry's base URL, such as `http://127.0.0.1:40123`. */
   readonly url: string;
   /** The registry host in image references, such as `127.0.0.1:40123`. */
   readonly host: string;
@@ -30,7 +30,7 @@ export async function startRegistry(): Promise<TestRegistry> {
     storage: { filesystem: { rootdirectory: join(dir, 'data') }, delete: { enabled: true } },
     http: { addr: host, secret: 'for-tests' },
   };
-  await writeFile(join(dir, 'config.yml'), JSON.stringify(config)); // JSON is YAML
+  await writeFile(join(dir, 'config.yml'), JSON.stringify(config)); // JSON is valid YAML, so no YAML serializer is needed.
   const server = spawn('docker-registry', ['serve', join(dir, 'config.yml')], { stdio: ['ignore', 'ignore', 'pipe'] });
   let said = '';
   server.stderr.setEncoding('utf8').on('data', (text: string) => {

@@ -30,7 +30,7 @@ export function runInUserNamespace(command: readonly string[]): Promise<string> 
   });
 }
 
-/** For tests that call `runInUserNamespace`. */
+/** A test requirement that is met if `runInUserNamespace` works on this host. */
 export async function subordinateIds(): Promise<Requirement> {
   const [{ status }] = await Promise.allSettled([runInUserNamespace(['mount', '-t', 'tmpfs', 'none', '/mnt'])]);
   return feature('user namespaces with subordinate IDs (uidmap)', status === 'fulfilled');

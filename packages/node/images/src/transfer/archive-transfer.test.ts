@@ -11,7 +11,7 @@ import { digestOf } from '../digest.js';
 import { transferHeartbeatMs, transferSilenceMsMax } from '../limits.js';
 import { ArchiveSender, receiveArchive } from './archive-transfer.js';
 
-/** Without `load`, the receiver neither reads nor responds. */
+/** Connects an archive sender to a receiver over loopback. Without `load`, the receiver neither reads nor responds. */
 async function connectPair(t: TestContext, load?: Parameters<typeof receiveArchive>[2]) {
   const clock = new ManualClock();
   const server = createServer().listen(0, '127.0.0.1');
@@ -26,10 +26,10 @@ async function connectPair(t: TestContext, load?: Parameters<typeof receiveArchi
 }
 
 const digest = async (archive: AsyncIterable<Buffer>) => digestOf(await buffer(archive));
-/** More than the sockets can buffer. */
+/** The archive is larger than the socket buffers, so a receiver that does not read causes backpressure. */
 const chunks = [Buffer.alloc(0), ...new Array<Buffer>(256).fill(randomBytes(65_537))];
 
-test('a receiver that fails or hangs does not keep the archive from the others', async (t) => {
+test('a broadcast delivers the archive to healthy receivers even if others fail or hang', async (t) => {
   const healthy = await connectPair(t, digest);
   const failing = await connectPair(t, () => Promise.reject(new Error('disk full')));
   const hung = await connectPair(t);

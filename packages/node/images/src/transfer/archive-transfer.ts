@@ -24,7 +24,7 @@ export async function receiveArchive(
   clock: Clock,
   load: (archive: AsyncIterable<Buffer>) => Promise<string>,
 ): Promise<void> {
-  // A failing reader destroys its source, but the socket must still carry the error.
+  // Read through a PassThrough, because a failing reader destroys its source and the socket must stay open to send the error.
   const input = socket.pipe(new PassThrough());
   socket.once('close', () => input.end());
   if (socket.destroyed) input.end();
@@ -38,7 +38,7 @@ export async function receiveArchive(
     (error: unknown) => ({ error: errorMessage(error) }),
   );
   cancelHeartbeat();
-  // Closing with unread input would reset the connection and lose the result.
+  // Drain the remaining input, because closing with unread data would reset the connection and lose the result.
   socket
     .unpipe(input)
     .resume()
@@ -98,7 +98,7 @@ export class ArchiveSender {
   }
 }
 
-/** Leaving the loop closes the socket. */
+/** Reads the receiver's JSON result, skipping heartbeats, and then closes the socket. */
 async function readResult(socket: Duplex, clock: Clock): Promise<LoadResult> {
   const startTimeout = () =>
     clock.after(transferSilenceMsMax, () => socket.destroy(new Error(`no response for ${transferSilenceMsMax / 1_000} s`)));
@@ -111,7 +111,8 @@ async function readResult(socket: Duplex, clock: Clock): Promise<LoadResult> {
       line = `${line}${text}`.trimStart();
       if (line.length > documentBytesMax) throw new Error('the response is too large');
       if (!line.endsWith('\n')) continue;
-      const { output, error } = JSON.parse(line) as Record<string, unknown>; // checked below
+      // The cast is safe, because the fields are checked below.
+      const { output, error } = JSON.parse(line) as Record<string, unknown>;
       return typeof output === 'string' ? { output } : { error: String(error) };
     }
     throw new Error('the connection closed before the image was loaded');

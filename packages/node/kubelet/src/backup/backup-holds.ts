@@ -1,7 +1,7 @@
 import { type BackupVolume, claimNameOf, type Pod } from '@flotilla/api';
 import { podUid } from '../pod-model/pod-state.js';
 
-/** A copy in progress. */
+/** A volume backup in progress. Until it is released, pods that can write to its volumes start no containers. */
 export interface Hold {
   readonly volumes: readonly BackupVolume[];
   /** The UIDs of the paused pods. */
@@ -22,7 +22,11 @@ export function writesTo(pod: Pod, { claim }: BackupVolume): boolean {
 export class BackupHolds {
   #current: Hold | undefined;
 
-  /** @throws Error if another copy is in progress, since its end would resume this one's pods */
+  /**
+   * Marks the volumes as being backed up.
+   * @throws Error if another backup is in progress, because finishing one would resume the pods that the
+   * other has paused
+   */
   acquire(volumes: readonly BackupVolume[], aborter: AbortController): Hold {
     if (this.#current !== undefined) throw new Error('another backup is in progress; try again when it has finished');
     let notify = () => {};
@@ -46,7 +50,7 @@ export class BackupHolds {
     while (this.#current?.volumes.some((volume) => writesTo(pod, volume))) await this.#current.released;
   }
 
-  /** Resumes the paused pods, so that they can terminate gracefully. */
+  /** Aborts the current backup for a node shutdown, so that its paused pods resume and can terminate gracefully. */
   abort(): void {
     this.#current?.aborter.abort(new Error('the node is shutting down'));
   }

@@ -4,9 +4,9 @@ import { listPids, readStat } from '@flotilla/runtimes';
 
 export interface RunningContainer {
   readonly id: string;
-  /** One of its processes, if the runtime reports one. */
+  /** The PID of one of the container's processes, if the runtime reports one. */
   readonly pid: number | undefined;
-  /** Whether it has its own mount namespace. */
+  /** Whether the container has its own mount namespace. */
   readonly ownRoot: boolean;
 }
 
@@ -20,7 +20,8 @@ export function processesOf({ id, pid, ownRoot }: RunningContainer): readonly nu
   if (members.length === 0 && pid !== undefined) {
     const scopeOf = (one: number) => (ownRoot ? unlessGone(() => readlinkSync(`/proc/${one}/ns/mnt`)) : readStat(one)?.sessionId);
     const scope = scopeOf(pid);
-    // A privileged container can enter the host's mount namespace.
+    // Never match on the mount namespace or session of the kubelet or PID 1: a privileged container can enter
+    // the host's mount namespace.
     const isPrivate = ![undefined, scopeOf(process.pid), scopeOf(1)].includes(scope);
     members = all.filter((one) => one.pid === pid || (isPrivate && scopeOf(one.pid) === scope));
   }

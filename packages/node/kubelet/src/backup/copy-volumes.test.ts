@@ -29,7 +29,10 @@ function podWith(claims: readonly string[], metadata: Pod['metadata'] = {}): Pod
   };
 }
 
-/** A node whose one container is a real process with a child. Only short timers fire by themselves. */
+/**
+ * Creates a fake node whose only container is a real process with a child. Short timers run in real time;
+ * tests advance the clock for longer ones.
+ */
 async function setUp(t: TestContext, annotations: Record<string, string> = {}) {
   const rootDir = mkdtempSync(join(tmpdir(), 'flotilla-copy-'));
   for (const name of ['a', 'b', 'c', 'd']) mkdirSync(join(rootDir, 'volumes', name), { recursive: true });
@@ -112,14 +115,14 @@ test('resumes paused processes when the kubelet is killed', async (t) => {
   await until(() => pausedCount() === 0);
 });
 
-test('fails if a container ran during the copy', async (t) => {
+test('a volume backup fails if an unpaused container ran during the copy', async (t) => {
   const { containers, output, start } = await setUp(t);
   await start();
   containers.push({ id: randomUUID(), name: 'late', state: 'CONTAINER_RUNNING' });
   assert.match((await text(output)).slice(-200), /pod default\/db could not be paused/);
 });
 
-test('runs hooks instead of pausing, and the post-hook even if the client disconnects', async (t) => {
+test("a backup runs a pod's hooks instead of pausing it, and runs the post-hook even if the client disconnects", async (t) => {
   const node = await setUp(t, { [backupAnnotations.preHook]: '["lock"]', [backupAnnotations.postHook]: '["unlock"]' });
   await node.start();
   assert.deepEqual([node.pausedCount(), node.commands], [0, ['lock']]);

@@ -21,7 +21,10 @@ export interface VolumeBackupDeps extends QuiesceDeps {
   pods(): readonly Pod[] | undefined;
 }
 
-/** The caller never supplies a path: a volume is either provisioned here, or in use by a pod. */
+/**
+ * Returns a volume's directory, if this node provisioned the volume or a pod here uses it. Clients cannot
+ * supply arbitrary paths.
+ */
 function directoryOf({ rootDir, claims }: VolumeBackupDeps, { name, claim }: BackupVolume): string | undefined {
   const inUse = claims.locals().find(({ pvcRef }) => pvcRef.namespace === claim?.namespace && pvcRef.name === claim.name);
   const path = inUse?.path ?? join(rootDir, 'volumes', name);
@@ -57,7 +60,7 @@ export async function copyVolumes(deps: VolumeBackupDeps, volumes: readonly Back
   const aborter = new AbortController();
   output.once('close', () => aborter.abort(new Error('the client disconnected')));
   const terminating = () => (deps.pods() ?? []).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
-  // A pod that is stuck terminating must not fail every backup.
+  // Only pods deleted during the backup abort it. Otherwise a pod stuck in Terminating would fail every backup.
   const alreadyTerminating = new Set(terminating().map(keyOf));
   const beat = () => {
     writeFrame(output, volumeFrames.heartbeat);

@@ -2,7 +2,7 @@
 export const transferStallMs = 60_000;
 export const heartbeatMs = 2_000;
 export const defaultHookTimeout = '5m';
-/** After this, a thread in uninterruptible sleep counts as stopped: it runs no more user code. */
+/** How long after SIGSTOP a thread in uninterruptible sleep counts as stopped. It cannot run any more user code. */
 export const stopWaitMs = 5_000;
 export const pauseTimeoutMs = 30_000;
 export const pausePollMs = 10;

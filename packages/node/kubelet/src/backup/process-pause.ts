@@ -3,7 +3,7 @@ import { type Clock, ignoreCodes, sleep } from '@flotilla/base';
 import { threadStates } from './container-processes.js';
 import { pausePollMs, pauseTimeoutMs, stopWaitMs } from './limits.js';
 
-/** Collects PIDs, and resumes them in reverse order when its input closes. */
+/** A shell script that reads the PIDs of paused processes from stdin, and resumes them in reverse order when stdin closes. */
 const watchdogScript = 'trap "" HUP INT TERM; all=; while read -r pid; do all="$pid $all"; done; kill -CONT $all';
 
 /**
@@ -20,7 +20,10 @@ export class ProcessPause {
     this.#watchdog.stdin.on('error', () => {});
   }
 
-  /** @param find lists the processes, parents first; it is repeated to catch concurrent forks */
+  /**
+   * Sends SIGSTOP to the processes and waits until all have stopped.
+   * @param find lists their PIDs, parents first; called repeatedly to catch concurrent forks
+   */
   async stop(find: () => readonly number[], clock: Clock): Promise<void> {
     const startMs = clock.monotonicMs();
     for (let quietRounds = 0; quietRounds < 2; ) {

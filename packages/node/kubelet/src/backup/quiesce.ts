@@ -57,7 +57,8 @@ async function whilePaused({ runtime, clock }: QuiesceDeps, pods: readonly Pod[]
       }
     }
     await copy();
-    // A container may have been starting already, or its processes may be invisible, as in a VM.
+    // Fail the backup if a running container was not paused. It may have been starting, or its processes may
+    // be invisible, as in a VM.
     for (const pod of pods) {
       if ((await runningIds(pod)).some((id) => !pausedIds.has(id)))
         throw new Error(`a container of pod ${keyOf(pod)} could not be paused; try again, or give the pod a backup hook`);

@@ -28,7 +28,7 @@ export function packVolume(directory: string, mayChange: boolean): Tar {
     '--one-file-system',
     '--blocking-factor=128',
     '--warning=no-file-ignored', // tar would warn about each socket
-    // Unchanged files yield the same bytes, which a repository deduplicates.
+    // Make the archive reproducible, so that a backup repository can deduplicate unchanged files.
     '--sort=name',
     '--pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime',
     '.',
@@ -37,8 +37,8 @@ export function packVolume(directory: string, mayChange: boolean): Tar {
 }
 
 /**
- * Extracts an archive. GNU tar rejects `..`, strips leading slashes, and creates symlinks that
- * lead outside only at the end. That confines it only if the directory is empty and private.
+ * Extracts an archive. GNU tar rejects `..`, strips leading slashes, and creates escaping symlinks last. This
+ * prevents writes outside the directory only if it is empty and no other process can modify it.
  */
 export function unpackVolume(emptyDirectory: string): Tar {
   // --ignore-zeros reads to the end of the input, so that writing the padding cannot fail.
@@ -46,13 +46,13 @@ export function unpackVolume(emptyDirectory: string): Tar {
 }
 
 function runTar(directory: string, flags: readonly string[], successCodes: readonly number[]): Tar {
-  const env = { PATH: process.env['PATH'], LC_ALL: 'C' }; // without TAR_OPTIONS
+  const env = { PATH: process.env['PATH'], LC_ALL: 'C' }; // A minimal environment, so that tar does not inherit TAR_OPTIONS.
   const child = spawn('tar', [`--directory=${directory}`, ...commonFlags, ...flags], { env });
   let stderr = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     stderr = (stderr + text).slice(-errorTextMax);
   });
-  child.stdin.on('error', () => {}); // `ended` reports why tar failed
+  child.stdin.on('error', () => {}); // Ignore pipe errors, because `ended` reports why tar failed.
   const ended = new Promise<Error | undefined>((resolve) => {
     child.once('error', (error) => resolve(new Error(`${error.message}; install GNU tar on the node`)));
     child.once('close', (code, signal) => {

@@ -68,7 +68,7 @@ test('rejects archives whose names or links lead out of the volume', async (t) =
   }
 });
 
-test('publishes only a complete upload, and never replaces a volume', async (t) => {
+test('a restore creates a volume only from a complete upload, and never overwrites an existing volume', async (t) => {
   const { rootDir, sh, pack, restore } = setUp(t);
   sh('echo first >source/file');
   const first = await pack();

@@ -48,7 +48,7 @@ export class VolumeRestores {
       throw new Error(`${volume} already exists; move it away to restore the volume`);
     }
     await mkdir(dirname(staging), { recursive: true, mode: 0o700 });
-    await mkdir(staging); // fails for a concurrent upload: two archives must never share a directory
+    await mkdir(staging); // Not recursive, so that a concurrent upload fails instead of extracting into the same directory.
     const tar = unpackVolume(staging);
     this.#uploads.set(name, { tar, expectedSha256: sha256, hash: createHash('sha256'), cancelExpiry: () => {} });
     this.#touch(name);
@@ -64,7 +64,11 @@ export class VolumeRestores {
     if (tar.stdin.destroyed) throw (await tar.ended) ?? new Error('the upload has already ended');
   }
 
-  /** @returns the volume's path, or undefined if the caller must ask again */
+  /**
+   * Finishes an upload and turns it into the volume.
+   * @returns the volume's path, or undefined if this takes longer than `commitWaitMs` and the caller must
+   * retry
+   */
   async commit(name: string): Promise<string | undefined> {
     const upload = this.#touch(name);
     upload.committed ??= this.#publish(name, upload);

@@ -146,7 +146,7 @@ test('rejects contradictory or invalid image pull settings', () => {
     assert.throws(() => readConfig(flags, { members }), ConfigError, JSON.stringify(members));
 });
 
-test('only a root directory of an earlier release predates credential verification', async (t) => {
+test('image pull credential verification is on by default for a new root directory, but not for one from an earlier release', async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-roots-'));
   t.after(() => rm(dir, { recursive: true }));
   markNewNode(join(dir, 'new'));

@@ -70,7 +70,7 @@ export function absolute(amount: Amount, capacity: number): number {
 
 function signalOf(name: string): Signal {
   if (!Object.hasOwn(signals, name)) throw new RangeError(`unsupported eviction signal ${name}`);
-  return name as Signal; // checked above
+  return name as Signal; // The cast is safe, because the name was validated above.
 }
 
 function positive(text: string, problem: string): Amount {

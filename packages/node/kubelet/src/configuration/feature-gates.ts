@@ -1,7 +1,7 @@
 import { ConfigError } from '@flotilla/base';
 import { checkFeatureGates, type IgnoredSetting, isFeatureGate, kubernetesRelease } from '@flotilla/process';
 
-/** `crashLoopBackOff` is applied without its gate. */
+/** Feature gates that cannot be disabled: the `crashLoopBackOff` field always takes effect. */
 export const alwaysEnabledGates: readonly string[] = ['KubeletCrashLoopBackOffMax'];
 
 /**

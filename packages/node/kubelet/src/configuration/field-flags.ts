@@ -5,7 +5,7 @@ import { booleanFlag, listFlag } from '@flotilla/process';
 type Command = Parameters<typeof booleanFlag>[0];
 type Fields = Readonly<Record<string, unknown>>;
 
-/** `=` and `<` are maps, written as `key=value,…` and `key<value,…`. */
+/** The syntax of a flag's value. `=` stands for a map written as `key=value,…`, and `<` for one written as `key<value,…`. */
 type ValueType = 'string' | 'integer' | 'boolean' | 'list' | '=' | '<';
 
 /** Flags that only set a field of the KubeletConfiguration, which supplies the default and validates the value. */

@@ -2,7 +2,7 @@ import { isRecord, parseGoDuration, quantityValue, type Taint } from '@flotilla/
 
 /** A configuration field that the kubelet implements. */
 export class Field<T> {
-  /** The default value, in the file's format. */
+  /** The default value, as it would be written in a `KubeletConfiguration` file. */
   readonly byDefault: unknown;
   /** Whether a value selects the default, as Go's zero values in generated files do. */
   readonly isUnset: (value: unknown) => boolean;
@@ -63,7 +63,7 @@ export function integer(byDefault: number, bounds: { readonly min: number; reado
   const { min, max = 2 ** 31 - 1, zero } = bounds;
   const read = (value: unknown) => {
     if (!Number.isInteger(value)) throw new RangeError(`${JSON.stringify(value)} is not an integer`);
-    const number = value as number; // checked above
+    const number = value as number; // The cast is safe, because the value was validated above.
     if (number < min || number > max) throw new RangeError(`${number} must be between ${min} and ${max}, inclusive`);
     return number;
   };
@@ -115,7 +115,8 @@ export function taints(): Field<readonly Taint[]> {
       const { key, value: of = '', effect } = isRecord(taint) ? taint : {};
       if (typeof key !== 'string' || typeof of !== 'string' || typeof effect !== 'string')
         throw new TypeError('each taint needs a key and an effect');
-      return { key, effect: effect as Taint['effect'], ...(of !== '' && { value: of }) }; // the API server validates the effect
+      // The cast is safe, because the API server validates the effect.
+      return { key, effect: effect as Taint['effect'], ...(of !== '' && { value: of }) };
     });
   });
 }
@@ -132,7 +133,8 @@ export function graceByPriority(): Field<readonly PriorityGrace[]> {
       const { priority = 0, shutdownGracePeriodSeconds = 0 } = isRecord(entry) ? entry : {};
       if (!Number.isInteger(priority) || !Number.isInteger(shutdownGracePeriodSeconds))
         throw new TypeError('want a priority and shutdownGracePeriodSeconds');
-      return { priority, shutdownGracePeriodSeconds } as PriorityGrace; // checked above
+      // The cast is safe, because both fields were validated above.
+      return { priority, shutdownGracePeriodSeconds } as PriorityGrace;
     });
   });
 }

@@ -31,7 +31,10 @@ export function checkImagePullSettings(settings: KubeletSettings): void {
   }
 }
 
-/** Patterns match the reference as the pod spells it. */
+/**
+ * Whether an image matches an allowlist pattern. The reference is compared without its tag or digest, and is
+ * not normalized.
+ */
 export function isAllowlisted(reference: string, patterns: readonly string[]): boolean {
   const name = withoutVersion(reference);
   return patterns.some((pattern) => (pattern.endsWith('/*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
@@ -41,13 +44,19 @@ function withoutVersion(reference: string): string {
   return reference.replace(/@.*$/, '').replace(/:[^/]*$/, '');
 }
 
-/** Whether a release that verified no credentials set up this node, and its owner has not opted in. */
+/**
+ * Whether the root directory comes from a release without image pull credential verification, and the
+ * administrator has not opted in since.
+ */
 export function predatesVerification(rootDir: string): boolean {
   const has = (name: string) => existsSync(join(rootDir, name));
   return !has(verificationMarker) && ['pods', 'runtimes', 'cri.json'].some(has);
 }
 
-/** Must run before anything else is written to a new root directory. */
+/**
+ * Creates the marker file that enables pull credential verification on a new node. Call it before writing
+ * anything else to the root directory, which would otherwise look like an upgraded one.
+ */
 export function markNewNode(rootDir: string): void {
   if (predatesVerification(rootDir) || existsSync(join(rootDir, verificationMarker))) return;
   mkdirSync(rootDir, { recursive: true, mode: 0o750 });

@@ -77,7 +77,7 @@ export const kubeletConfiguration = {
   enableSystemLogHandler: boolean(true),
   enableSystemLogQuery: boolean(false),
 
-  // OpenTelemetry.
+  // OpenTelemetry tracing.
   tracing: members(),
 
   // Image pulls. By default, any number run concurrently.

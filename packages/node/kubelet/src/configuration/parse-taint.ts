@@ -2,7 +2,7 @@ import type { Taint } from '@flotilla/api';
 import { ConfigError } from '@flotilla/base';
 
 /**
- * `key=value:Effect`, `key:Effect`.
+ * Parses a taint written as `key=value:Effect` or `key:Effect`.
  * @throws ConfigError
  */
 export function parseTaint(text: string): Taint {
@@ -12,5 +12,6 @@ export function parseTaint(text: string): Taint {
       `--register-with-taints: invalid taint "${text}", want key=value:NoSchedule|PreferNoSchedule|NoExecute`,
     );
   const [, key = '', value, effect = ''] = match;
-  return { key, effect: effect as Taint['effect'], ...(value !== undefined && value !== '' && { value }) }; // the pattern allows no other effect
+  // The cast is safe, because the pattern matches only valid effects.
+  return { key, effect: effect as Taint['effect'], ...(value !== undefined && value !== '' && { value }) };
 }

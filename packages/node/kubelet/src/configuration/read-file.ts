@@ -7,13 +7,13 @@ import { configApiVersion, configKind } from './kubelet-configuration.js';
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Returns the fields of a `KubeletConfiguration` file. A file of flags yields no fields, because it
- * was already applied.
+ * Returns the fields of a `KubeletConfiguration` file. A file without `kind` holds command-line flags, which
+ * were already applied, so it yields no fields.
  * @throws ConfigError
  */
 export async function readConfigurationFile(file: string): Promise<Fields> {
-  const { parseConfig } = await import('@flotilla/yaml'); // lazy: most kubelets have no file
-  // The flag parser has already read this file successfully.
+  const { parseConfig } = await import('@flotilla/yaml'); // Imported lazily: most kubelets have no configuration file.
+  // Errors need no handling here, because the flag parser has already read this file successfully.
   const document: unknown = parseConfig(readFileSync(file));
   if (!isRecord(document) || document['kind'] === undefined) return {};
   return fieldsOf(document, `--config ${file}`);
@@ -42,7 +42,7 @@ export async function withDropIns(fields: Fields, dir: string, onSkipped: (file:
     }
     const document: unknown = read(file, () => parseConfig(readFileSync(file)));
     const patch = fieldsOf(isRecord(document) ? document : {}, `--config-dir: ${file}`);
-    merged = jsonMergePatch(merged, patch) as Fields; // merging two mappings yields a mapping
+    merged = jsonMergePatch(merged, patch) as Fields; // The cast is safe, because merging two mappings yields a mapping.
   }
   return merged;
 }

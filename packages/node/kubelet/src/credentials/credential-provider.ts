@@ -24,7 +24,7 @@ export class CredentialProvider {
   readonly #clock: Clock;
   /** Responses in the format of `.dockerconfigjson`, by repository, by registry, or under the empty key for all images. */
   readonly #cache = new Map<string, { readonly auths: string; readonly untilMs: number }>();
-  /** The replicas of a Deployment pull concurrently, and share one call. */
+  /** Provider calls in flight. Concurrent pulls, as by the replicas of a Deployment, share one call. */
   readonly #running = new Map<string, Promise<string>>();
 
   constructor(config: ProviderConfig, clock: Clock) {

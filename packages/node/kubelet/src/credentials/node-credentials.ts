@@ -17,7 +17,8 @@ export async function openNodeCredentials(
 ): Promise<NodeCredentials> {
   const providers: CredentialProvider[] = [];
   if (given !== undefined) {
-    const { readProviderConfigs } = await import('./provider-config.js'); // few nodes need the YAML parser
+    // Imported lazily, because it loads the YAML parser, which few nodes need.
+    const { readProviderConfigs } = await import('./provider-config.js');
     for (const config of await readProviderConfigs(given.config, given.binDir))
       providers.push(new CredentialProvider(config, clock));
   }

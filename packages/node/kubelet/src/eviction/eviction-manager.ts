@@ -30,7 +30,7 @@ export interface EvictionOptions {
   terminate(pod: Pod, termination: Termination): Promise<void>;
   /** Records an event on the Node. */
   recordNodeEvent(reason: string, message: string): void;
-  /** The node's conditions have changed. */
+  /** Called when the node's pressure conditions change. */
   onChange(): void;
 }
 

@@ -268,7 +268,7 @@ for (const [signal, condition, order] of [
   });
 }
 
-test("the PID signal uses the lower of the kernel's two limits", async () => {
+test('the PID eviction signal uses the lower of kernel.pid_max and kernel.threads-max as its capacity', async () => {
   const limits = ['pid_max', 'threads-max'].map((name) => Number(readFileSync(`/proc/sys/kernel/${name}`, 'utf8')));
   const { observations } = await readSignals({ machine: await readMachine('/'), rootDir: '/', imageDir: undefined });
   const { available = 0, capacity = 0 } = observations.get('pid.available') ?? {};
@@ -281,13 +281,13 @@ test('an ephemeral storage limit of zero is no limit', () => {
   assert.equal(storageExcess(pod('web', { containers }), { volumes: new Map(), containers: new Map([['main', 1]]) }), undefined);
 });
 
-test("a pod's overhead counts as requested", () => {
+test("eviction ranking counts a pod's overhead toward its requests", () => {
   const pods = [pod('vm', { overhead: { memory: '100Mi' } }, { memory: '10Mi' }), pod('plain')];
   const uses = new Map(Object.entries({ vm: use(90), plain: use(10) }));
   assert.equal(rankForEviction(pods, 'memory', uses)[0]?.metadata.name, 'plain');
 });
 
-test('ranks by usage on the full file system, and does not put a pod in CrashLoopBackOff first', async (t) => {
+test('eviction ranks pods by usage of the file system under pressure, and does not put a pod in CrashLoopBackOff first', async (t) => {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-eviction-'));
   t.after(() => rm(dir, { recursive: true }));
   await writeFile(join(dir, 'volume'), Buffer.alloc(mebi, 1));
@@ -297,7 +297,7 @@ test('ranks by usage on the full file system, and does not put a pod in CrashLoo
     containerStats: async () => new Map(Object.entries({ volume: stats(0), layer: stats(9 * mebi) })),
     listContainers: async () =>
       names.map((id) => ({ id, podUid: id, name: 'main', state: id === 'crashing' ? 'CONTAINER_EXITED' : 'CONTAINER_RUNNING' })),
-  } as unknown as ContainerRuntime; // no other methods are called
+  } as unknown as ContainerRuntime; // The cast is safe, because the test calls no other methods.
   const deps = { runtime, clock: new ManualClock(), foldersOf: ({ metadata }: Pod) => [join(dir, metadata.name ?? '')] };
   const pods = names.map((name) => pod(name));
   for (const [resource, disk, victim] of [
@@ -323,7 +323,7 @@ test('waits up to 15 s until the runtime has measured the writable layers again'
     const runtime = {
       containerStats: async () => new Map([['c', clock.wallMs() < nextMs ? stale : fresh]]),
       listContainers: async () => [{ id: 'c', podUid: 'p', name: 'main' }],
-    } as unknown as ContainerRuntime; // no other methods are called
+    } as unknown as ContainerRuntime; // The cast is safe, because the test calls no other methods.
     const uses = podUses({ runtime, clock, foldersOf: () => [] }, [pod('p')], 'ephemeral-storage');
     for (let second = 0; second < 70; second++) {
       await new Promise(setImmediate);

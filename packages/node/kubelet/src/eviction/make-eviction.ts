@@ -35,8 +35,8 @@ export function makeEviction({ config, runtime, clock, log, recorder, events, ..
   const volumesDirOf = (pod: Pod) => join(podDirOf(pod), 'volumes', 'kubernetes.io~empty-dir');
   const logs = new PodLogs(rootDir, settings.podLogsDir);
   const logsDirOf = (pod: Pod) => logs.dirOf(pod);
-  // Not the whole pod directory: subPath mounts would count volume data twice, and would include
-  // persistent volumes.
+  // The paths that count toward a pod's disk usage. Measuring the whole pod directory would include subPath
+  // mounts, which repeat volume data and may belong to persistent volumes.
   const foldersOf = (pod: Pod) => [
     ...['volumes', 'containers', 'etc-hosts'].map((name) => join(podDirOf(pod), name)),
     logsDirOf(pod),

@@ -49,7 +49,10 @@ export async function podUses(
   return uses;
 }
 
-/** Older sizes may predate the write that filled the disk, and would get another pod evicted. */
+/**
+ * Waits a bounded time for the runtime to measure the writable layers again. Older sizes may predate the
+ * write that filled the disk, so the wrong pod would be evicted.
+ */
 async function freshStats(runtime: ContainerRuntime, clock: Clock): Promise<ReadonlyMap<string, ContainerStats>> {
   const sinceMs = clock.wallMs();
   const untilMs = clock.monotonicMs() + layerStatsWait.maxMs;

@@ -2,7 +2,7 @@ import { type Container, type Draft, type Pod, type PodSpec, podAmounts, quantit
 
 /** A pod's ephemeral storage usage, in bytes. */
 export interface StorageUse {
-  /** By emptyDir volume. */
+  /** The bytes used by each emptyDir volume, keyed by volume name. */
   readonly volumes: ReadonlyMap<string, number>;
   /** By container: its writable layer plus its logs. */
   readonly containers: ReadonlyMap<string, number>;
