@@ -97,7 +97,7 @@ export const daemon = defineDaemon<KubeletFlags>({
     const terminationRequested = new Promise((resolve) => process.on('SIGUSR2', resolve));
     const terminated = new AbortController();
     const signal = AbortSignal.any([stopped, terminated.signal]);
-    process.umask(0o022); // containers of any user read what the kubelet creates
+    process.umask(0o022); // Containers must be able to read the kubelet's files, whichever user they run as.
     keepHeapSmall();
     const members = await readFields(flags, log);
     const config = readConfig(flags, {
@@ -156,7 +156,10 @@ export const daemon = defineDaemon<KubeletFlags>({
   },
 });
 
-/** The fields of `--config` and `--config-dir`, over the defaults that an upgraded node keeps. */
+/**
+ * Reads the fields from `--config` and `--config-dir`. On a node upgraded from a release without pull
+ * credential verification, that policy defaults to `NeverVerify`.
+ */
 async function readFields({ config, configDir, rootDir }: KubeletFlags, log: Logger): Promise<Readonly<Record<string, unknown>>> {
   const ofFile = config === undefined ? {} : await readConfigurationFile(config);
   const onSkipped = (file: string) => log.warn({ file }, 'ignoring a file in --config-dir: its name must end in .conf');

@@ -67,13 +67,13 @@ export async function openRuntime(
       });
     }
     const { ProcessRuntime, builtInCatalog } = await import('@flotilla/runtimes/process');
-    // Earlier releases told users to add their images to packages/kubelet/images.
+    // Also search packages/kubelet/images, where users of earlier releases may have added their own images.
     const formerCatalog = join(builtInCatalog, '../../../kubelet/images');
     const imageCatalogs = [formerCatalog, builtInCatalog, ...(imageCatalog === undefined ? [] : [imageCatalog])];
     return new ProcessRuntime({ ...options, imageCatalogs });
   } catch (error) {
     if (error instanceof RuntimeError) throw new ConfigError(error.message);
-    const { code } = error as NodeJS.ErrnoException; // fs errors carry a code
+    const { code } = error as NodeJS.ErrnoException; // The cast is safe, because fs errors have a code.
     if (code === 'EACCES' || code === 'EROFS' || code === 'ENOTDIR' || code === 'EEXIST')
       throw new ConfigError(`--root-dir: cannot write to ${rootDir}: ${code}; fix its permissions or choose another directory`);
     throw error;

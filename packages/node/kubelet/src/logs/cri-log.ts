@@ -1,6 +1,6 @@
 /** One record in the CRI log format. */
 interface LogRecord {
-  /** RFC 3339 with nanoseconds, as written. */
+  /** The RFC 3339 timestamp with nanoseconds, exactly as it appears in the log file. */
   readonly time: string;
   readonly stream: 'stdout' | 'stderr';
   /** The record is part of a longer line, so no newline follows it. */
@@ -27,7 +27,7 @@ export function parseLogLine(line: Buffer): LogRecord | undefined {
 
 export interface RenderOptions {
   readonly timestamps: boolean;
-  /** Unix milliseconds. */
+  /** Records older than this Unix time in milliseconds are omitted. */
   readonly sinceMs: number | undefined;
 }
 

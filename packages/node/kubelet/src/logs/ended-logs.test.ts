@@ -78,7 +78,7 @@ test('trim deletes expired logs, then the oldest over the size limit, and their 
     ['second', 2_000],
     ['third', 1_000],
   ] as const) {
-    await write(name, 'c/0.log', agoMs, 'x'.repeat(50)); // 90 bytes
+    await write(name, 'c/0.log', agoMs, 'x'.repeat(50)); // Each file is 90 bytes, including the CRI log prefix.
     await logs.keepPod(pod(name, 'web'), folder(name));
   }
   await logs.trim();

@@ -149,13 +149,16 @@ function hasLines(stats: Stats): boolean {
   return stats.isFile() && stats.size > 0;
 }
 
-/** Log shippers can replace the file at any time, so only a regular file stays at the target. */
+/**
+ * Moves a log file into the archive. Anything but a regular file is discarded, because a log shipper can
+ * replace the file at any time.
+ */
 async function moveLogFile(source: PinnedPath, name: string, target: string): Promise<void> {
   if (await rename(source.at(name), target).then(() => true, ignoreCodes('EXDEV'))) {
     if (!(await lstat(target)).isFile()) await removeTree(target);
     return;
   }
-  // /var/log is on another file system. The original is deleted with its container.
+  // The rename failed across file systems, so copy the file. The original is deleted with its container.
   await (await source.entry(name)).use(async (file) => {
     const stats = await file.stat();
     if (!hasLines(stats)) return;
@@ -171,7 +174,7 @@ async function namesIn(dir: string): Promise<readonly string[]> {
 
 async function readPod(path: string): Promise<EndedPod | undefined> {
   try {
-    return JSON.parse(await readFile(path, 'utf8')) as EndedPod; // only this module writes the file
+    return JSON.parse(await readFile(path, 'utf8')) as EndedPod; // The cast is safe, because only this module writes the file.
   } catch {
     return undefined;
   }

@@ -9,7 +9,7 @@ export const standardPodLogsDir = '/var/log/pods';
 
 /** Kubernetes' layout of container logs: `pods/<namespace>_<pod>_<uid>/<container>/<attempt>.log`, with symlinks in `containers/`. */
 export class PodLogs {
-  /** Stands in for `/var/log` unless `podLogsDir` is set. */
+  /** `<root-dir>/logs`, which this node uses instead of `/var/log` unless `podLogsDir` is set. */
   readonly #ownDir: string;
   readonly #podsDir: string;
   readonly #linksDir: string;
@@ -20,7 +20,10 @@ export class PodLogs {
     this.#linksDir = join(dirname(this.#podsDir), 'containers');
   }
 
-  /** A pod keeps the directory that it started with: its sandbox and containers record that path. */
+  /**
+   * Returns a pod's log directory. An existing one under the root directory takes precedence over
+   * `podLogsDir`, because the pod's sandbox and containers have recorded that path.
+   */
   dirOf({ metadata: { namespace, name, uid } }: Pick<Pod, 'metadata'>): string {
     const entry = `${namespace}_${name}_${uid}`;
     return [join(this.#ownDir, entry), join(this.#ownDir, 'pods', entry)].find(existsSync) ?? join(this.#podsDir, entry);
@@ -38,7 +41,10 @@ export class PodLogs {
     return dirname(this.#podsDir) === this.#ownDir ? `${this.#ownDir}${match[1]}` : path;
   }
 
-  /** Links are relative, so that they resolve wherever the directory is mounted or moved. */
+  /**
+   * Creates the symlink to a container's log in `containers/`. It is relative, so that it resolves wherever
+   * the log directory is mounted or moved.
+   */
   async link(pod: Pod, container: string, attempt: number, containerId: string): Promise<void> {
     const file = this.fileOf(pod, container, attempt);
     const name = `${pod.metadata.name}_${pod.metadata.namespace}_${container}-${containerId}`;
@@ -75,7 +81,10 @@ export class PodLogs {
   }
 }
 
-/** A rootless node may not read the machine's log directories. */
+/**
+ * Lists a directory, or returns nothing if it is missing or unreadable, as the machine's log directories can
+ * be for a rootless node.
+ */
 async function namesIn(dir: string): Promise<readonly string[]> {
   return (await readdir(dir).catch(ignoreCodes('ENOENT', 'ENOTDIR', 'EACCES'))) ?? [];
 }

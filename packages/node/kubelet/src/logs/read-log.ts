@@ -64,7 +64,7 @@ async function* logLines(source: LogSource, options: LogOptions, signal: AbortSi
       // Checked before reading, so that the last lines of a rotated file are not skipped.
       const isRotated = await isReplaced(source.path, file);
       if (file !== undefined && (await file.stat()).size < position) {
-        position = 0; // truncated, as by logrotate
+        position = 0; // The file was truncated, for example by logrotate, so read it from the start.
         rest = Buffer.alloc(0);
       }
       for (;;) {
@@ -115,7 +115,10 @@ class ChangeWaiter {
     this.#wake?.();
   };
 
-  /** The directory may have been recreated. Without it, or at the inotify limit, polling remains. */
+  /**
+   * Restarts the watch on the log directory, which may have been recreated. If the directory is missing or
+   * the inotify limit is reached, changes are detected by polling only.
+   */
   watchAgain(): void {
     this.#watcher?.close();
     try {

@@ -19,7 +19,7 @@ export interface EndedLogQuery {
 }
 
 export interface EndedLine {
-  /** RFC 3339, as written. */
+  /** The RFC 3339 timestamp, exactly as it appears in the log file. */
   readonly time: string;
   readonly pod: string;
   readonly container: string;

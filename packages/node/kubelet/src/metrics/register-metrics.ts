@@ -52,7 +52,7 @@ export function registerMetrics(
   });
 }
 
-/** The other metrics stay available while the runtime is down. */
+/** Turns a runtime error into an empty result, so that a scrape still returns the other metrics while the runtime is down. */
 function noneWhileDown(error: unknown): readonly never[] {
   if (error instanceof RuntimeError) return [];
   throw error;

@@ -4,7 +4,7 @@ import type { PodStatus } from '@flotilla/api';
 import { Registry } from 'prom-client';
 import { terminationCounter } from './terminations.js';
 
-test('counts each exit once, whether it appears in the state or the last state', async () => {
+test('counts each container exit once, whether it appears in state or in lastState', async () => {
   const registry = new Registry();
   const count = terminationCounter({ registry });
   const container = { name: 'app', image: 'app', imageID: '', ready: false, restartCount: 0 };

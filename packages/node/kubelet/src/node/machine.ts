@@ -44,7 +44,10 @@ export async function readMachine(dir: string): Promise<Machine> {
   };
 }
 
-/** Either limit stops new processes. With systemd's `pid_max`, that of threads is far lower. */
+/**
+ * Returns the lower of `pid_max` and `threads-max`, because either limits new processes. systemd raises
+ * `pid_max` far above `threads-max`.
+ */
 function pidsMax(): number {
   const limits = ['pid_max', 'threads-max']
     .map((name) => Number(readText(`/proc/sys/kernel/${name}`)))

@@ -57,7 +57,7 @@ test('times out a hung Lease renewal, then rereads the Node and restores its Rea
     },
   } as unknown as ResourceClient<Node>;
   let seen: Node | undefined;
-  // Stale, as if its watch had died silently.
+  // A fake informer that keeps returning an outdated Node, as if its watch had failed silently.
   const informer = { get: () => seen, hasSynced: true } as unknown as Informer<Node>;
   const agent = new NodeAgent({
     capabilities: () => undefined,

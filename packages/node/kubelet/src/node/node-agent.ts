@@ -56,10 +56,7 @@ export class NodeAgent {
   #sentAtMs = Number.NEGATIVE_INFINITY;
   #lease: Lease | undefined;
   #renewedAtMs = Number.POSITIVE_INFINITY;
-  /**
-   * The informer's cache may be stale, as after missed heartbeats, so the Node must be read from
-   * the API.
-   */
+  /** True if the Node must be read from the API because the informer's cache may be outdated, as after missed heartbeats. */
   #mustRereadNode = false;
   #allocatable: Readonly<Record<string, string>> = {};
   readonly #cancels = new Map<string, Cancel>();
@@ -103,7 +100,7 @@ export class NodeAgent {
    * Sends the status now if it has changed. Called when the node's readiness changes, for example.
    */
   report(): Promise<void> {
-    this.#isStale = true; // an update in flight may predate this change
+    this.#isStale = true; // Forces another status update, because one in flight may predate this change.
     this.#reporting ??= this.#reportNewest().finally(() => {
       this.#reporting = undefined;
     });
@@ -209,7 +206,7 @@ export class NodeAgent {
       this.#mustRereadNode = true;
       void this.report();
     } catch (error) {
-      this.#lease = undefined; // possibly modified or deleted: reload it next time
+      this.#lease = undefined; // The Lease may have been modified or deleted, so reread it at the next renewal.
       log.warn({ err: error, node: facts.name }, 'failed to renew the node lease');
     }
   }

@@ -63,7 +63,7 @@ test("with an external cloud provider, registers with the uninitialized taint an
   assert.equal(given.status.addresses?.[0]?.address, '10.0.0.1');
 });
 
-test("the status shows the runtime's features and handlers, and keeps them until it responds", async () => {
+test("the Node status shows the runtime's features and handlers, and keeps the previous ones until the runtime responds", async () => {
   const runtime = Object.assign(new HollowRuntime(() => {}), { handlers: async () => ['runc', ''] });
   const state = {
     ready: true,

@@ -28,7 +28,10 @@ export interface NodeProperties {
 export interface NodeState extends Readiness {
   readonly pressures: ReadonlySet<PressureCondition>;
   readonly images: readonly ContainerImage[];
-  /** Undefined until the runtime has responded; the status keeps its values meanwhile. */
+  /**
+   * The runtime's features and handlers. Undefined until it has responded, which leaves them unchanged in the
+   * Node's status.
+   */
   readonly capabilities?: RuntimeCapabilities | undefined;
 }
 
@@ -71,7 +74,7 @@ export function newNode(facts: NodeProperties, status: NodeStatus): Node {
   };
 }
 
-/** The OS and architecture labels that the Node has lost or that differ; undefined if none. */
+/** Returns a patch that restores the Node's OS and architecture labels, or undefined if they are correct. */
 export function platformLabelsPatch(facts: NodeProperties, { metadata }: Node): Readonly<Record<string, string>> | undefined {
   const wrong = Object.entries(newNode(facts, {}).metadata.labels ?? {}).filter(
     ([key, value]) => (key === 'kubernetes.io/os' || key === 'kubernetes.io/arch') && metadata.labels?.[key] !== value,

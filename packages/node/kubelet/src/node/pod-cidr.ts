@@ -9,9 +9,9 @@ import type { RuntimeMonitor } from './runtime-monitor.js';
 export interface PodCidrOptions {
   readonly rootDir: string;
   readonly monitor: RuntimeMonitor;
-  /** Pod IPs are local addresses of the host. */
+  /** Whether to make the pod CIDR local to the host, so that pods can bind its addresses. */
   readonly isLocal: boolean;
-  /** Save the CIDR to disk, because static pods start before the API server is reachable. */
+  /** Whether to save the pod CIDR to disk, for static pods that start before the API server is reachable. */
   readonly isKept: boolean;
 }
 
@@ -49,7 +49,7 @@ export class PodCidr {
     try {
       if (this.#options.isKept) writeFileAtomic(this.#file, `${cidr}\n`);
     } catch (error) {
-      ignoreCodes('ENOSPC', 'EDQUOT')(error); // on a full disk, the next start saves the CIDR
+      ignoreCodes('ENOSPC', 'EDQUOT')(error); // Ignore a full disk: the next kubelet start tries to save the CIDR again.
     }
     await this.#updateRuntime(cidr);
   }

@@ -134,7 +134,7 @@ export class RuntimeMonitor {
     const { clock, log, onChange } = this.#options;
     const isDown = clock.monotonicMs() - this.#answeredAtMs > runtimeSilenceMaxMs;
     const message = isDown ? 'container runtime is down' : problemOf(this.#status);
-    this.#notifyWaiters(); // `untilRuntimeReady` may be met without a change in readiness
+    this.#notifyWaiters(); // Always notify, because the runtime can become ready while the node's readiness is unchanged.
     if (message === this.#readiness.message) return;
     const ready = message === '';
     if (ready) log.info({ podCIDR: this.#podCidr }, 'the node is ready to run pods');

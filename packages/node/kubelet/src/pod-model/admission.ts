@@ -69,7 +69,7 @@ function shortages(pod: Pod, node: Node, others: readonly Pod[]): readonly Short
   const used = others.map(requestsOf).reduce(addAmounts, {});
   return Object.entries(requestsOf(pod)).flatMap(([name, amount]) => {
     const most = allocatable[name] ?? (name.startsWith('hugepages-') ? '0' : undefined);
-    if (most === undefined) return []; // a cluster-level resource
+    if (most === undefined) return []; // Skip resources that the node does not advertise: they are managed at cluster level.
     const [requested, taken, capacity] = [amount, used[name] ?? '0', most].map((text) => amountOf(name, text)) as [
       number,
       number,

@@ -18,7 +18,10 @@ export function isNodeCritical(pod: Pod): boolean {
   return isCritical(pod) && pod.spec.priorityClassName === 'system-node-critical';
 }
 
-/** Overwrites the source that the pod's author may have claimed. Every pod from the API must pass through here. */
+/**
+ * Sets the pod's config source annotation to `api`, so that it cannot pose as a static pod. Must be applied
+ * to every pod from the API.
+ */
 export function withApiSource(pod: Pod): Pod {
   return { ...pod, metadata: { ...pod.metadata, annotations: { ...pod.metadata.annotations, [sourceAnnotation]: 'api' } } };
 }

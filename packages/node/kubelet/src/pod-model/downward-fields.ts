@@ -77,7 +77,7 @@ function formatMap(map: Readonly<Record<string, string>> = {}): string {
     .join('\n');
 }
 
-/** Looks up a key that a user chose, which may be `constructor`. */
+/** Looks up a user-supplied key, ignoring inherited properties such as `constructor`. */
 export function ownValue(map: Readonly<Record<string, string>> | undefined, key: string): string | undefined {
   return map !== undefined && Object.hasOwn(map, key) ? map[key] : undefined;
 }

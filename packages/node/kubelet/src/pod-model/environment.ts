@@ -58,7 +58,10 @@ export async function containerEnv(given: EnvironmentInput): Promise<EnvEntry[]>
   return [...env].map(([name, value]) => ({ name, value }));
 }
 
-/** All variables come from one version of an object, so a password never belongs to another user name. */
+/**
+ * Memoizes reads by name, so that related variables, such as a user name and password, come from the same
+ * version of a ConfigMap or Secret.
+ */
 function readOnce<T>(read: (namespace: string, name: string) => Promise<T>): typeof read {
   const reads = new Map<string, Promise<T>>();
   return (namespace, name) => {
@@ -132,7 +135,7 @@ async function valueFrom(input: EnvironmentInput, source: EnvVarSource): Promise
   return source.fileKeyRef === undefined ? '' : fileValue(input, source.fileKeyRef);
 }
 
-/** As in Kubernetes, an empty value counts as missing. */
+/** Resolves a `fileKeyRef`. As in Kubernetes, an empty value counts as a missing key. */
 async function fileValue(input: EnvironmentInput, selector: FileKeySelector): Promise<string | undefined> {
   const { volumeName, path, key, optional } = selector;
   const file = `file "${path}" of volume "${volumeName}"`;

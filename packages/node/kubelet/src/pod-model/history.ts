@@ -2,7 +2,10 @@ import type { ContainerStatus as ApiContainerStatus, ContainerStateTerminated, P
 import { isStatic } from './critical.js';
 import { type Attempt, latestOf, podUid, type RuntimePod } from './pod-state.js';
 
-/** `Attempt.restart` by container ID. */
+/**
+ * The restarts that the kubelet has decided on, by container ID: of that container alone, or of all
+ * containers in the pod.
+ */
 export type Restarts = Readonly<Record<string, Attempt['restart']>>;
 
 /** The terminated state of a container that is not running, but whose exit was never observed. */
@@ -19,7 +22,7 @@ export const unknownEnd: ContainerStateTerminated = {
  */
 export function withHistory(pod: Pod, runtime: RuntimePod, restarts: Restarts = {}): RuntimePod {
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
-  // A static pod starts without its mirror's status, so that status says nothing about this run.
+  // Ignore a static pod's status: it comes from the mirror pod, and may describe an earlier run.
   const reported = isStatic(pod) ? [] : [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
   const lost = reported.flatMap((status) => lostAttempt(pod, status, latestOf(runtime, status.name)) ?? []);
   const containers = [...runtime.containers, ...lost].map((attempt) =>
@@ -28,7 +31,7 @@ export function withHistory(pod: Pod, runtime: RuntimePod, restarts: Restarts = 
   return { ...runtime, containers };
 }
 
-/** How the newest attempt in a container's status has ended, given that it no longer exists. */
+/** Derives a terminated state from the API status of a container that no longer exists in the runtime. */
 export function lastEndOf({ state, lastState, containerID }: ApiContainerStatus): ContainerStateTerminated | undefined {
   if (state?.running === undefined) return state?.terminated ?? lastState?.terminated;
   const message = 'The container was running, but the container runtime no longer has it';

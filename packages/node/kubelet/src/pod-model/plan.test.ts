@@ -69,7 +69,10 @@ function decide(spec: Partial<PodSpec>, containers: readonly ContainerStatus[], 
   });
 }
 
-/** `+app#1` starts the second attempt, `-app` kills, `?app` waits, `=Failed` ends the pod. */
+/**
+ * Formats a plan for assertions: `+app#1` starts container `app` as attempt 1, `-app` kills it, `?app` leaves
+ * it waiting, and `=Failed` is the pod's final phase.
+ */
 function summary({ kill, start, waiting, finished }: Plan): string {
   const parts = [
     ...kill.map(({ status: { name } }) => `-${name}`),

@@ -5,7 +5,7 @@ import { currentRound, type Finish, finishOf, hasCompleted, hasPassed, restartsA
 
 export interface PlanInput {
   readonly pod: Pod;
-  /** As returned by `withHistory`. */
+  /** The pod's runtime state, including the lost containers and pending restarts that `withHistory` adds. */
   readonly runtime: RuntimePod;
   readonly nowMs: number;
   /** When the pod was first seen by a kubelet, for `activeDeadlineSeconds`. */
@@ -33,7 +33,7 @@ export interface Start {
 export interface Kill {
   readonly status: ContainerStatus;
   readonly message: string;
-  /** The container runs again whatever its exit code. */
+  /** True if the container is restarted after the kill, regardless of its exit code. */
   readonly restarts: boolean;
   /** Overrides the pod's termination grace period. */
   readonly graceSeconds?: number | bigint | undefined;
@@ -43,7 +43,7 @@ export interface Kill {
 export interface Plan {
   readonly createSandbox: boolean;
   readonly kill: readonly Kill[];
-  /** After the kills, the pod starts over in its sandbox, from its first init container. */
+  /** True if the pod restarts from its first init container, in the same sandbox, once its containers are killed. */
   readonly restartAll: boolean;
   readonly start: readonly Start[];
   /** Containers that wait, with the reason that their status shows. */
@@ -191,7 +191,7 @@ function wakeIn(draft: Draft, ms: number): void {
   draft.wakeInMs = Math.min(ms, draft.wakeInMs ?? Number.POSITIVE_INFINITY);
 }
 
-/** 80000 → `1m20s`, as Go prints a duration of whole seconds. */
+/** Formats whole seconds as a Go duration. For example, 80000 ms becomes `1m20s`. */
 export function goDuration(ms: number): string {
   const seconds = Math.round(ms / 1_000);
   return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;

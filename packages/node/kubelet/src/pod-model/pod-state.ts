@@ -6,11 +6,11 @@ import { gracePeriodSecondsDefault } from '../limits.js';
 /** One run of a container. The optional fields are added by `withHistory`. */
 export interface Attempt extends ContainerStatus {
   /**
-   * The container runs again whatever its exit code: alone, because the kubelet killed it for a
-   * restart, or with all others, because of a `RestartAllContainers` rule.
+   * Set if the container must restart regardless of its exit code: `container` if the kubelet killed it for a
+   * restart, or `all` for a `RestartAllContainers` rule.
    */
   readonly restart?: 'container' | 'all' | undefined;
-  /** The runtime has no record of this attempt, so this is all that is known about its end. */
+  /** Set if the runtime has no record of this container: its terminated state, derived from the pod's status. */
   readonly lost?: ContainerStateTerminated;
 }
 
@@ -25,7 +25,7 @@ export function podUid(pod: Pod): string {
   return pod.metadata.uid ?? '';
 }
 
-/** `default/web-1`. */
+/** Returns `namespace/name`, such as `default/web-1`. */
 export function podKey(pod: Pod): string {
   return `${pod.metadata.namespace}/${pod.metadata.name}`;
 }
@@ -46,7 +46,7 @@ export function latestOf(runtime: RuntimePod, name: string): Attempt | undefined
   return attemptsOf(runtime, name)[0];
 }
 
-/** Whether an init container is a sidecar. Not for app containers, which may have the same policy. */
+/** Whether an init container is a sidecar. Do not pass app containers, which can also have `restartPolicy: Always`. */
 export function isSidecar(container: Container): boolean {
   return container.restartPolicy === 'Always';
 }
@@ -56,14 +56,15 @@ export function containersOf({ initContainers = [], containers }: PodSpec): read
   return [...initContainers, ...containers];
 }
 
-/** A new image or new resources may fix a crash, so they start a new restart backoff. */
+/**
+ * The key of a container's restart backoff. It includes the image and resources, so that a change that may
+ * fix a crash resets the backoff.
+ */
 export function backoffKey(pod: Pod, { name, image, resources = {} }: Container): string {
   return `${podUid(pod)}/${name}/${image}/${jsonText(resources)}`;
 }
 
-/**
- * A changed hash restarts the container. The image is the only mutable field that requires this.
- */
+/** Hashes the fields whose change restarts a container. The image is the only mutable one. */
 export function specHashOf(container: Container): string {
   return createHash('sha256')
     .update(JSON.stringify([container.name, container.image]))

@@ -14,8 +14,8 @@ export interface Finish {
 }
 
 /**
- * The terminal phase in the pod's status, which never changes. A mirror pod's does not bind its
- * static pod, which must run again after a node shutdown.
+ * Returns the terminal phase already recorded in the pod's status, which is final. Static pods are exempt:
+ * they must run again even if a node shutdown left their mirror pod Failed.
  */
 export function recordedFinish(pod: Pod): Finish | undefined {
   const { phase, reason, message } = pod.status ?? {};
@@ -23,15 +23,15 @@ export function recordedFinish(pod: Pod): Finish | undefined {
 }
 
 /**
- * The containers that were started in the ready sandbox since the last restart of all containers.
- * Init containers run once per round: what they prepared in an earlier sandbox may be lost.
+ * Keeps only the containers started in the ready sandbox since the last `RestartAllContainers`. Earlier runs
+ * of init containers do not count, because what they prepared may be lost.
  */
 export function currentRound({ sandbox, containers }: RuntimePod): RuntimePod {
   const id = sandbox?.state === 'SANDBOX_READY' ? sandbox.id : undefined;
   return { sandbox, containers: containers.filter(({ podSandboxId, restart }) => podSandboxId === id && restart !== 'all') };
 }
 
-/** Whether a later container exists, which proves that this init container was done. */
+/** Whether a container later in the start order exists, which proves that the pod has progressed past this init container. */
 export function hasPassed({ spec }: Pod, runtime: RuntimePod, initContainer: Container): boolean {
   const all = containersOf(spec);
   return all.slice(all.indexOf(initContainer) + 1).some(({ name }) => runtime.containers.some((status) => status.name === name));
@@ -42,7 +42,10 @@ export function hasCompleted(status: Attempt | undefined): boolean {
   return status?.state === 'CONTAINER_EXITED' && initExitCode(status) === 0;
 }
 
-/** An OOM kill fails an init container even if its main process survived and exited with 0. */
+/**
+ * The effective exit code of an init container. An OOM kill counts as a failure even if the main process
+ * survived and exited with 0.
+ */
 function initExitCode({ exitCode = 0, reason }: Attempt): number {
   return exitCode === 0 && reason === 'OOMKilled' ? 137 : exitCode;
 }

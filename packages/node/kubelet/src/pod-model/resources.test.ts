@@ -8,7 +8,7 @@ const podOf = (spec: PodSpec): Pod => ({ apiVersion: 'v1', kind: 'Pod', metadata
 const limited = { name: 'a', resources: { requests: { cpu: '100m' }, limits: { cpu: '200m', memory: '1000' } } };
 const unlimited = { name: 'b' };
 
-test('a pod has a limit only if it or all of its containers have one', () => {
+test("a pod's cgroup has a resource limit only if the pod or all of its containers set one", () => {
   const table: readonly (readonly [PodSpec, readonly (number | undefined)[]])[] = [
     [{ containers: [limited, limited] }, [2_000, 400, 200]],
     [{ containers: [limited], initContainers: [limited] }, [1_000, 200, 100]],
@@ -40,7 +40,7 @@ test('only system-node-critical pods are protected from the OOM killer by their 
   assert.equal(adjustment('system-cluster-critical', 2_000_000_000), 1_000);
 });
 
-test("a sidecar's OOM score is no worse than an app container's, and a pod-level request is shared", () => {
+test("a sidecar's OOM score is no higher than an app container's, and a pod-level memory request is split among containers", () => {
   const tenths = (count: number) => ({ requests: { memory: String(Math.ceil((totalmem() * count) / 10) + 10) } });
   const sidecar = { name: 's', restartPolicy: 'Always' };
   const app = { name: 'a', resources: tenths(2) };

@@ -54,7 +54,10 @@ export function podResources({ spec }: Pick<Pod, 'spec'>, { podPidsLimit = -1 }:
   };
 }
 
-/** A container without a limit gets the pod-level one, so that its program can read it from its own cgroup. */
+/**
+ * Computes a container's resources for the runtime. A container without a limit gets the pod-level one, so
+ * that its process can read the limit from its own cgroup.
+ */
 export function containerResources(pod: Pod, container: Container, settings: CgroupSettings = {}): ContainerResources {
   const { limits = {}, requests = {} } = container.resources ?? {};
   const podLimits = pod.spec.resources?.limits ?? {};
@@ -68,7 +71,7 @@ export function containerResources(pod: Pod, container: Container, settings: Cgr
   };
 }
 
-/** Zero means unset, as in Kubernetes. */
+/** Parses a quantity to bytes. Returns undefined for zero, which Kubernetes treats as unset. */
 function bytes(quantity = '0'): number | undefined {
   return quantityValue(quantity) || undefined;
 }

@@ -5,9 +5,9 @@ import type { Refusal } from './admission.js';
 // Decides how to handle a pod whose fields this node cannot apply. `pod-fields.test.ts` classifies
 // every field of the schema.
 
-/** A feature that is absent is not supported. */
+/** The features that this node supports. An omitted field means unsupported. */
 export interface NodeFeatures extends Partial<RuntimeFeatures> {
-  /** Containers have their own namespaces, root file system and user. False for `process://`. */
+  /** Whether containers have their own Linux namespaces, root file system and user. False for the `process://` runtime. */
   readonly isolation?: boolean;
 }
 
@@ -16,7 +16,10 @@ export async function nodeFeatures(runtime: ContainerRuntime, handler = ''): Pro
   return { ...(await runtime.features?.(handler)), isolation: runtime.ownRoot };
 }
 
-/** The requirements for which Kubernetes rejects a pod at admission. */
+/**
+ * Returns an admission rejection, as Kubernetes does, if the pod requires a feature that the node lacks, such
+ * as AppArmor.
+ */
 export function featureRefusal(
   { spec }: Pod,
   features: NodeFeatures,
@@ -38,7 +41,7 @@ export function featureRefusal(
   return undefined;
 }
 
-/** Why the pod gets no sandbox. It stays Pending. */
+/** Returns why this node cannot create the pod's sandbox, if it cannot. The pod then stays Pending. */
 export function sandboxProblem({ spec }: Pod, features: NodeFeatures): string | undefined {
   if (spec.hostUsers === false && !features.userNamespaces) {
     const runtime = spec.runtimeClassName ? `the handler of RuntimeClass "${spec.runtimeClassName}"` : 'runtime';
@@ -63,13 +66,14 @@ export function containerProblem(pod: Pod, container: Container, features: NodeF
     if ((subPath || subPathExpr) && !features.imageVolumeSubPaths)
       return `cannot mount a subPath of image volume "${name}": it needs the built-in runtime, containerd 2.2 or CRI-O 1.33`;
   }
-  return featureRefusal(pod, features, [container])?.message; // ephemeral containers are added after admission
+  // Repeat the admission check, because ephemeral containers are added after admission.
+  return featureRefusal(pod, features, [container])?.message;
 }
 
 const seeDoctor = 'run "flotilla doctor" on the node';
 const serviceAccountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** Messages for Warning events: the container runs, but without these fields. */
+/** Returns Warning event messages for the fields that this node ignores when it runs the container. */
 export function ignoredFields({ spec }: Pod, container: Container, features: NodeFeatures): readonly string[] {
   const {
     windowsOptions,
@@ -116,7 +120,7 @@ function warn(isSupported: boolean | undefined, fields: Readonly<Record<string, 
   return isSupported || names.length === 0 ? [] : [`Not applying ${names.join(', ')}: ${why}`];
 }
 
-/** Charts often set empty objects and lists, which request nothing. */
+/** Whether a field has a non-empty value. Helm charts often set empty objects and lists, which request nothing. */
 function isSet(value: unknown): boolean {
   if (Array.isArray(value) || isRecord(value)) return Object.values(value).some(isSet);
   return value !== undefined && value !== false && value !== '';

@@ -24,7 +24,7 @@ export function apiConfigSource(configMaps: ResourceClient<ConfigMap>, secrets: 
       return answer;
     } catch (error) {
       if (!known.has(key) || hasReason(error, 'Forbidden', 'Unauthorized')) throw error;
-      return known.get(key) as T | undefined; // the key includes the kind
+      return known.get(key) as T | undefined; // The cast is safe, because the cache key includes the kind.
     }
   };
   const secretObject = (namespace: string, name: string) =>

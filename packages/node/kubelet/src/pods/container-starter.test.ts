@@ -14,7 +14,7 @@ const clock = new ManualClock();
 /** A fake runtime that has `here:1`, pulls `there:1` in 1.5 s, and rejects `runAsNonRoot`. */
 class Runtime extends HollowRuntime {
   override async imageStatus({ image }: ImageSpec) {
-    // HollowRuntime's return type excludes undefined.
+    // The cast is needed because HollowRuntime's return type excludes undefined.
     return (image === 'here:1' ? { ref: image, sizeBytes: 1, names: [image] } : undefined) as never;
   }
 
@@ -57,7 +57,7 @@ async function start(more: Partial<Container>, times = 1, volumes: Volume[] = []
     mounts: async () => [],
     logPath: () => '',
   });
-  // No other fields are read.
+  // The partial sandbox configuration suffices, because the fake runtime reads no other fields.
   const sandbox = await runtime.runPodSandbox({ podUid: 'u', namespace: 'default', name: 'web' } as never);
   const next = { container, attempt: 0, createdId: undefined, previousFinishedAtMs: undefined };
   for (let i = 0; i < times; i++) {
