@@ -9,7 +9,7 @@ import { type SpreadDefaults, systemDefaults } from './plugins/pod-topology-spre
 export interface PluginArgs {
   readonly scoring: ScoringStrategy;
   readonly volumeTimeoutMs: number;
-  /** Applies to every pod of the profile. */
+  /** Node affinity that is added to every pod that this scheduler profile schedules. */
   readonly addedAffinity: NodeAffinity;
   readonly spreadDefaults: SpreadDefaults;
   readonly affinityWeights: AffinityWeights;

@@ -21,8 +21,8 @@ export interface NamedRejection extends Rejection {
 const names = new WeakMap<Rejection, NamedRejection>();
 
 /**
- * Adds the plugin's name. Memoized, since most rejections are constants returned thousands of times
- * per pod.
+ * Returns the rejection with the name of the plugin that made it. Memoized, because most rejections are
+ * constants that are returned thousands of times per pod.
  */
 export function named(rejection: Rejection, { name }: Plugin): NamedRejection {
   let known = names.get(rejection);
@@ -45,24 +45,24 @@ export type NodeRejections = ReadonlyMap<string, NamedRejection>;
 export interface PostFilterResult {
   /** The node on which preemption has freed or is freeing resources for the pod. */
   readonly nominatedNodeName?: string;
-  /** Whether this attempt chose victims, rather than keeping an earlier nomination. */
+  /** True if new pods were chosen for preemption, rather than an earlier node nomination being kept. */
   readonly preempted?: boolean;
   /** Added to the pod's FailedScheduling message. */
   readonly message: string;
 }
 
-/** `wait` delays the binding until the promise settles; a rejection requeues the pod. */
+/** The result of a permit plugin. `wait` delays the binding until the promise settles, and a rejection requeues the pod. */
 type PermitResult = 'allow' | { readonly reject: string } | { readonly wait: Promise<void> };
 
 /**
- * Set by a plugin whose `preBind` waits for another component, so that the binding does not block
- * later pods.
+ * A cycle state flag, set by a plugin whose `preBind` waits for another component such as a volume
+ * provisioner. The binding then does not count towards the limit on concurrent bindings.
  */
 export const waitsForOthers = stateKey<boolean>('waitsForOthers');
 
 /**
- * A scheduler plugin. Extension points run in this order, and unset ones are skipped. All except
- * the last four are synchronous, so that a cycle sees a consistent cluster state.
+ * A scheduler plugin. Its extension points run in the order of declaration, and unset ones are skipped. All
+ * before `permit` are synchronous, so that a scheduling cycle sees a consistent cluster state.
  */
 export interface Plugin {
   readonly name: string;
@@ -80,13 +80,13 @@ export interface Plugin {
    */
   wakes?(event: ClusterEvent, pod: PodInfo): boolean;
   preFilter?(state: CycleState, pod: PodInfo, snapshot: Snapshot): PreFilterResult | undefined;
-  /** @returns undefined when the pod can run there */
+  /** @returns why the pod cannot run on the node, or undefined if it can */
   filter?(state: CycleState, pod: PodInfo, node: NodeInfo): Rejection | undefined;
   /** Runs when no node is feasible, for preemption. */
   postFilter?(state: CycleState, pod: PodInfo, snapshot: Snapshot, rejections: NodeRejections): PostFilterResult | undefined;
-  /** @returns false when its score would be the same for every node */
+  /** @returns false to skip this plugin's `score`, because it would be the same for every node */
   preScore?(state: CycleState, pod: PodInfo, nodes: readonly NodeInfo[], snapshot: Snapshot): boolean;
-  /** Higher is better; after normalizeScores between 0 and 100. */
+  /** Scores a node; higher is better. After `normalizeScores`, the score must be between 0 and 100. */
   score?(state: CycleState, pod: PodInfo, node: NodeInfo, snapshot: Snapshot): number;
   /** Modifies `scores` in place; `scores[i]` belongs to `nodes[i]`. */
   normalizeScores?(state: CycleState, scores: number[], nodes: readonly NodeInfo[]): void;
@@ -107,7 +107,10 @@ export interface ProfilePlugin {
   readonly weight: number;
 }
 
-/** Lets plugins run the scheduler's filters against a hypothetical snapshot. */
+/**
+ * Lets plugins run the scheduler's filters against a simulated cluster state, such as a node without its
+ * preemption victims.
+ */
 export interface Trial {
   /** Whether the pod passes all filters on the node in this snapshot. */
   fits(pod: PodInfo, node: NodeInfo, snapshot: Snapshot): boolean;

@@ -8,9 +8,9 @@ const fits = 1;
 const rejected = 2;
 
 /**
- * Cached filter and score results for pods of one shape, indexed by node position. Uses typed
- * arrays because hundreds of nodes are evaluated per pod. A node's results are invalidated when it
- * changes.
+ * Cached filter and score results for pods with the same scheduling requirements (see `Plugin.shape`),
+ * indexed by node position. Uses typed arrays because hundreds of nodes are evaluated per pod. A node's
+ * results are invalidated when it changes.
  */
 export class ShapeResults {
   #nodes: readonly NodeInfo[] = [];
@@ -56,8 +56,9 @@ export class ShapeResults {
   }
 
   /**
-   * @param ask computes a node's score for the plugin with the given index
-   * @returns a new array
+   * Returns a new array with one plugin's score for each node.
+   * @param scorer the plugin's index
+   * @param ask computes a score that is not cached
    */
   scores(scorer: number, nodes: readonly NodeInfo[], ask: (scorer: number, node: NodeInfo) => number): number[] {
     const known = this.#scores[scorer] ?? new Float64Array();

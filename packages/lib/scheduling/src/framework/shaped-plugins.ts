@@ -8,8 +8,9 @@ import { type NamedRejection, named, type Plugin } from './plugin.js';
 import { ShapeResults } from './shape-results.js';
 
 /**
- * Runs and caches the plugins that depend only on the node and the pod's shape. Most pods resemble
- * the previous one and most nodes are unchanged, so most results can be reused.
+ * Runs the plugins that depend only on the node and on the pod fields that their `shape` method returns, and
+ * caches the results. Most pods resemble the previous one and most nodes are unchanged, so most results can
+ * be reused.
  */
 export class ShapedPlugins {
   readonly #plugins: readonly Plugin[];
@@ -23,7 +24,10 @@ export class ShapedPlugins {
     this.#scorers = plugins.filter((plugin) => plugin.score !== undefined);
   }
 
-  /** @returns undefined for a hypothetical snapshot, whose results are not cached */
+  /**
+   * Returns the cached filter and score results that apply to the pod, or undefined for a simulated snapshot,
+   * whose results are not cached.
+   */
   verdictsFor(pod: PodInfo, snapshot: Snapshot): ShapeResults | undefined {
     if (snapshot.changes === undefined) return undefined;
     const shape = jsonText(this.#plugins.map((plugin) => plugin.shape?.(pod)));
@@ -36,7 +40,7 @@ export class ShapedPlugins {
     return verdicts;
   }
 
-  /** The first plugin that rejects decides. */
+  /** Runs the filter plugins in order and returns the first rejection. */
   filter(state: CycleState, pod: PodInfo, node: NodeInfo): NamedRejection | undefined {
     for (const plugin of this.#filters) {
       const rejection = plugin.filter?.(state, pod, node);

@@ -54,7 +54,7 @@ const cases: readonly (readonly [string, Plugin, typeof big, ClusterEvent, boole
   ['requeues when a taint is removed', taintToleration, big, nodeUpdated(tainted, large), true],
   ['ignores an added taint', taintToleration, big, nodeUpdated(large, tainted), false],
   ['requeues when the host port is freed', nodePorts, port(80), podDeleted(port(80)), true],
-  ['ignores another freed port', nodePorts, port(80), podDeleted(port(81)), false],
+  ['ignores a freed host port that the pod does not need', nodePorts, port(80), podDeleted(port(81)), false],
   ['requeues when a pod that matches the affinity is added', affinity, wantsDb, podAdded(db()), true],
   ['ignores an unrelated added pod', affinity, wantsDb, podAdded(), false],
   ['requeues when a pod that matches the anti-affinity is deleted', affinity, fearsDb, podDeleted(db()), true],
@@ -67,5 +67,5 @@ const cases: readonly (readonly [string, Plugin, typeof big, ClusterEvent, boole
 ];
 
 for (const [title, plugin, pod, event, expected] of cases) {
-  test(`${plugin.name}: ${title}`, () => assert.equal(plugin.wakes?.(event, podInfo(pod)), expected));
+  test(`the ${plugin.name} queueing hint ${title}`, () => assert.equal(plugin.wakes?.(event, podInfo(pod)), expected));
 }

@@ -124,7 +124,7 @@ const cases: Record<string, Case> = {
     on: [[makeNode('a')], [makeNode('b')]],
     filter: { a: 'left out', b: 'ok' },
   },
-  'NodeAffinity: a term that requires two different names conflicts': {
+  'NodeAffinity: a term that requires two different node names makes the pod unschedulable': {
     plugin: nodeAffinity,
     pod: affinity(
       [],
@@ -191,7 +191,7 @@ const cases: Record<string, Case> = {
     on: [[makeNode('empty')], [makeNode('half'), [makePod('x', { cpu: '2', memory: '4Gi' })]]],
     score: { empty: 75, half: 25 },
   },
-  'NodeResourcesBalancedAllocation: a balanced pod scores all nodes equally': {
+  'NodeResourcesBalancedAllocation: nodes score equally if the pod requests equal fractions of CPU and memory': {
     plugin: nodeResourcesBalancedAllocation,
     pod: makePod('p', { cpu: '1', memory: '2Gi' }),
     on: [[makeNode('even')], [makeNode('cpu-heavy'), [makePod('x', { cpu: '3' })]]],

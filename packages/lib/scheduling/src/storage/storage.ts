@@ -30,6 +30,6 @@ export interface Storage {
   reserve(volume: Volume, claim: Claim, signal: AbortSignal): Promise<void>;
   /** Requests a volume on a node from the provisioner of the claim's StorageClass. */
   request(claim: Claim, nodeName: string, signal: AbortSignal): Promise<void>;
-  /** Resolves at the next change of any of these objects. */
+  /** Resolves the next time that a storage object, such as a claim or a volume, changes. */
   changed(signal: AbortSignal): Promise<void>;
 }

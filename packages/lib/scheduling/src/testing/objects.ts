@@ -43,7 +43,7 @@ export function makePod(name: string, shape: PodShape = {}): Persisted<Pod> {
   };
 }
 
-/** The same pod, on a node. */
+/** Returns a copy of the pod with `spec.nodeName` set. */
 export function placed(pod: Persisted<Pod>, nodeName: string): Persisted<Pod> {
   return { ...pod, spec: { ...pod.spec, nodeName } };
 }

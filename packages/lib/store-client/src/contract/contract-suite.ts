@@ -75,7 +75,7 @@ function readAndWrite(check: Check): void {
     const { kvs } = await kv.range({ ...all, keysOnly: true });
     assert(kvs.every(({ value }) => value.length === 0));
   });
-  check('keys and values are any bytes, in any size up to the limit', async (kv) => {
+  check('stores binary keys and a 1 MB value unchanged', async (kv) => {
     const key = Uint8Array.from({ length: 256 }, (_, i) => i);
     const value = Uint8Array.from({ length: 1_000_000 }, (_, i) => i % 251);
     await kv.put({ key, value });
@@ -227,7 +227,7 @@ function watches(check: Check): void {
     );
     watch.cancel();
   });
-  check('a watch that is not read misses nothing', async (kv) => {
+  check('a watch delivers all events to a consumer that starts reading late', async (kv) => {
     const watch = kv.watch(all);
     await watch.created;
     const value = new Uint8Array(10_000);

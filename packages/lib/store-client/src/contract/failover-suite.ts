@@ -12,9 +12,9 @@ export interface OpenedCluster {
 }
 
 interface Fixture {
-  /** The client under test. It connects to each member through a relay. */
+  /** The client under test. It connects to each member through a TCP proxy that can inject faults. */
   readonly kv: KeyValueStore;
-  /** A client that connects directly, so the relays' faults do not affect it. */
+  /** A second client that bypasses the fault-injecting proxies, to observe and modify the store during an outage. */
   readonly witness: KeyValueStore;
   readonly relays: readonly Relay[];
 }
@@ -127,7 +127,7 @@ function brokenRequests(check: Stage): void {
     await watch.created;
     for (const relay of relays) relay.holdAnswers();
     const write = kv.put({ key, value: bytes('after') });
-    write.catch(() => {}); // awaited below
+    write.catch(() => {}); // Avoid an unhandled rejection until the write is awaited below.
     await take(watch, 1); // the write has now been applied
     down(relays);
     await assert.rejects(write, { code: 'unknown-outcome' });

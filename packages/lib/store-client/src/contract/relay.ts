@@ -16,7 +16,8 @@ export class Relay {
   private constructor(server: Server, target: URL) {
     this.#server = server;
     this.#target = target;
-    this.url = `${target.protocol}//127.0.0.1:${(server.address() as AddressInfo).port}`; // always an AddressInfo for TCP
+    // The cast is safe, because the address of a TCP server is an AddressInfo.
+    this.url = `${target.protocol}//127.0.0.1:${(server.address() as AddressInfo).port}`;
     server.on('connection', (client) => this.#relay(client));
   }
 

@@ -4,7 +4,7 @@ import type { KeyValueStore, WatchResponse, WatchStream } from '../index.js';
 /** Registers one test of the suite. */
 export type Check = (name: string, body: (kv: KeyValueStore) => Promise<void>) => void;
 
-/** Far more than any check needs on an idle machine. */
+/** The timeout of each contract test, far longer than any needs on an idle machine. */
 export const checkTimeoutMs = 60_000;
 
 export const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));

@@ -11,9 +11,9 @@ export type StoreProtocol = 'native' | 'etcd';
 const notFound = 404;
 
 /**
- * Probes every endpoint once for the native protocol. The first response decides the protocol for
- * all of them. etcd responds with 404 or, if it runs with `--listen-client-http-urls`, accepts only
- * gRPC on its other client URLs.
+ * Detects whether the store speaks Flotilla's native WebSocket protocol or is etcd. It probes every endpoint
+ * once, and the first response decides. etcd responds with 404 or, if it runs with
+ * `--listen-client-http-urls`, accepts only gRPC on its other client URLs.
  * @throws StoreError `unavailable` if no endpoint responds, with the reason for each
  */
 export async function detectProtocol({ endpoints, tls, clock }: DialerOptions): Promise<StoreProtocol> {
@@ -49,7 +49,7 @@ function protocolOf(endpoint: string, tls: TlsMaterial | undefined, clock: Clock
     });
     socket.on('error', ({ message }) => {
       if (ended) return; // caused by `terminate` above
-      // A server that supports only HTTP/2 closes HTTP/1.1 connections.
+      // Try HTTP/2 next, because a gRPC-only etcd closes HTTP/1.1 connections.
       void speaksHttp2(endpoint, tls, clock).then((yes) => (yes ? end(() => resolve('etcd')) : fail(message)));
     });
   });

@@ -80,7 +80,7 @@ class DetectedStore implements KeyValueStore {
 
   async close(): Promise<void> {
     this.#closing.abort(new StoreError('cancelled', 'the store client was closed'));
-    // A failed detection was reported to its callers, and left nothing open.
+    // Ignore a failed protocol detection: its callers already got the error, and it left nothing to close.
     const store = this.#store ?? (await this.#detection?.catch(() => undefined));
     await store?.close();
   }

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { storeErrorOf } from './errors.js';
 import { answersProgressInOrder } from './progress-versions.js';
 
-test('maps etcd errors to codes; an inconclusive error is retryable for reads but not for writes', () => {
+test('maps etcd errors to store error codes; an error with an unknown outcome is retryable for reads but not for writes', () => {
   const cases = [
     [11, 'etcdserver: mvcc: required revision has been compacted', 'compacted', 'compacted'],
     [8, 'etcdserver: mvcc: database space exceeded', 'no-space', 'no-space'],

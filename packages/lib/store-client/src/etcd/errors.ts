@@ -18,7 +18,7 @@ const codesOfTexts = new Map<string, StoreErrorCode>([
   ['etcdserver: lease already exists', 'lease-exists'],
   ['etcdserver: too large lease TTL', 'lease-ttl-too-large'],
   ['etcdserver: key not found', 'key-not-found'],
-  // etcd returns these before it proposes the request, so a retry is safe.
+  // etcd returns the following errors before it proposes the request to Raft, so a retry is safe.
   ['etcdserver: no leader', 'unavailable'],
   ['etcdserver: not capable', 'unavailable'],
   ['etcdserver: revision of auth store is old', 'auth-old-revision'],
@@ -49,7 +49,8 @@ export function storeErrorOf({ code, details }: CallFailure, write: boolean): St
     const text = details.startsWith('etcdserver: ') ? details : `etcdserver: connection lost: ${details}`;
     return new StoreError(write ? 'unknown-outcome' : 'unavailable', text);
   }
-  // gRPC's message size limit is slightly above etcd's, so gRPC rejects much larger requests first.
+  // Report gRPC's size error as etcd's "request is too large". gRPC's limit is slightly above etcd's, so much
+  // larger requests never reach etcd's check.
   if (code === grpc.resourceExhausted && details.includes('larger than max')) return storeErrors.tooLarge();
   return new StoreError(codesOfStatus.get(code) ?? 'invalid', details);
 }

@@ -17,9 +17,7 @@ export interface EtcdRequest {
   readonly call: CallDefinition;
   /** The serialized request message. */
   readonly payload: Buffer;
-  /**
-   * Whether a member without a leader may serve it. Otherwise such a member rejects it immediately.
-   */
+  /** True if an etcd member that has no leader may serve this request. Otherwise such a member rejects it immediately. */
   readonly leaderless: boolean;
   readonly traceparent?: string | undefined;
 }
@@ -208,7 +206,7 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
     // The token expired, or auth was enabled after connecting. The request was not executed.
     const needsNewToken = error.code === 'unauthenticated' || error.message === 'etcdserver: user name is empty';
     if (needsNewToken && this.#options.user !== undefined) {
-      // The next connection gets a new token.
+      // Fail the request as retryable and reconnect, which obtains a new auth token.
       this.#events.failed(id, new StoreError('unavailable', error.message));
       this.#leave(error.message);
       return;

@@ -7,7 +7,7 @@ import type { Plugin } from '../../framework/plugin.js';
  */
 export type WriteBinding = (pod: Persisted<Pod>, nodeName: string, signal: AbortSignal) => Promise<void>;
 
-/** Posts a Binding: the API server sets `spec.nodeName`, once and never again. */
+/** Binds a pod to its node by creating a Binding, from which the API server sets the immutable `spec.nodeName`. */
 export function defaultBinder(write: WriteBinding): Plugin {
   return {
     name: 'DefaultBinder',

@@ -5,7 +5,10 @@ export interface Candidate extends Victims {
   readonly nodeName: string;
 }
 
-/** Offsets negative priorities, so that every victim increases the sum. */
+/**
+ * Added to each victim's priority before they are summed, so that a victim with a negative priority still
+ * increases a node's preemption cost.
+ */
 const priorityOffset = 2 ** 31;
 
 /** The criteria for choosing a preemption candidate, in order of precedence. Lower values win. */

@@ -19,8 +19,8 @@ export function violating(pods: readonly PodInfo[], budgets: readonly PodDisrupt
 }
 
 /**
- * Whether the budget covers the pod. A pod in `disruptedPods` is already counted. An empty selector
- * matches no pod here.
+ * Whether evicting the pod would consume this PodDisruptionBudget. False if `status.disruptedPods` already
+ * lists the pod, or if the selector is empty.
  */
 function protects({ metadata, spec, status }: PodDisruptionBudget, { pod }: PodInfo): boolean {
   const { selector = {} } = spec ?? {};

@@ -9,7 +9,10 @@ import { bestCandidate, type Candidate } from './best-candidate.js';
 import type { Budgets } from './budgets.js';
 import { selectVictims } from './victims.js';
 
-/** Begins with the DynamicResources plugin's text for pods without claims, as in Kubernetes. */
+/**
+ * The prefix of preemption failure messages. To match kube-scheduler, it includes the text that the
+ * DynamicResources plugin reports for pods without ResourceClaims.
+ */
 const prefix = 'no new claims to deallocate, preemption: ';
 
 /** The minimum number of candidate nodes for preemption. */
@@ -51,7 +54,8 @@ export function defaultPreemption(trial: Trial, evict: Evict, budgets: Budgets, 
 function whyNotEligible({ pod, priority }: PodInfo, snapshot: Snapshot, rejections: NodeRejections): string | undefined {
   if (pod.spec.preemptionPolicy === 'Never') return 'not eligible due to preemptionPolicy=Never';
   const node = snapshot.get(pod.status?.nominatedNodeName ?? '');
-  // Waiting for the victims is pointless if the node was cordoned or tainted meanwhile.
+  // Allow a new preemption if the nominated node is gone or was cordoned or tainted, because waiting for its
+  // victims to terminate would not help.
   if (node === undefined || rejections.get(node.name)?.unresolvable === true) return undefined;
   for (const other of node.pods()) {
     if (other.priority < priority && isBeingPreempted(other.pod)) {

@@ -49,7 +49,7 @@ function byImportance(a: PodInfo, b: PodInfo): number {
   return b.priority - a.priority || startMs(a) - startMs(b);
 }
 
-/** A pod that has not started counts as the youngest. */
+/** Returns the pod's start time. A pod that has not started sorts after all others. */
 export function startMs({ pod }: PodInfo): number {
   const started = Date.parse(pod.status?.startTime ?? '');
   return Number.isNaN(started) ? Number.MAX_SAFE_INTEGER : started;

@@ -3,7 +3,10 @@ import type { Plugin } from '../../framework/plugin.js';
 import { nodeScoreMax } from '../../limits.js';
 
 const mebibyte = 1024 * 1024;
-/** Image sizes between which the score grows; the maximum is per container. */
+/**
+ * A node's score grows with the size of the pod's images that it already has, from this minimum up to a
+ * maximum per container.
+ */
 const bytesMin = 23 * mebibyte;
 const bytesPerContainerMax = 1_000 * mebibyte;
 
@@ -36,7 +39,7 @@ function containersOf({ spec }: Pod): readonly Container[] {
   return [...(spec.initContainers ?? []), ...spec.containers];
 }
 
-/** An image without a tag is `:latest`. */
+/** Appends `:latest` to an image name that has no tag. */
 function normalizedName(image: string): string {
   return image.lastIndexOf(':') > image.lastIndexOf('/') ? image : `${image}:latest`;
 }

@@ -17,7 +17,7 @@ export interface FilterCounts {
 export interface AffinityWeights {
   /** The score weight of an existing pod's required affinity term that matches the incoming pod. */
   readonly hardPodAffinityWeight: number;
-  /** Preferences of existing pods count only if the incoming one has some. */
+  /** If true, the preferred terms of existing pods are scored only if the incoming pod has preferred terms of its own. */
   readonly ignorePreferredTermsOfExistingPods: boolean;
 }
 
@@ -73,7 +73,10 @@ export function beginScoreCounts(
   return { counts, sharesOf };
 }
 
-/** A node without the label is in no domain. */
+/**
+ * Records that the node contributes `amount` to its topology domain. Does nothing if the node lacks the
+ * `topologyKey` label.
+ */
 function share(shares: Share[], to: TopologyCounts, { topologyKey }: AffinityTerm, node: NodeInfo, amount: number): void {
   const domain = node.labels[topologyKey];
   if (domain !== undefined) shares.push({ to, topologyKey, domain, amount });

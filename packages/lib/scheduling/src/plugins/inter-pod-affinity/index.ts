@@ -72,7 +72,7 @@ export function interPodAffinity(namespaceLabels: NamespaceLabels, weights = usu
   };
 }
 
-/** Everything that determines which pods this pod's terms match, and whose terms match it. */
+/** Returns the cache key for a pod's affinity counts: its namespace, labels, and affinity and anti-affinity terms. */
 function kindOf({ pod: { metadata, spec } }: PodInfo): string {
   const { podAffinity, podAntiAffinity } = spec.affinity ?? {};
   return JSON.stringify([metadata.namespace, metadata.labels, podAffinity, podAntiAffinity]);
@@ -89,6 +89,7 @@ function affinitySatisfied(pod: PodInfo, node: NodeInfo, counts: TopologyCounts,
   const terms = pod.requiredAffinity;
   if (terms.some(({ topologyKey }) => node.labels[topologyKey] === undefined)) return false;
   if (terms.every(({ topologyKey }) => counts.at(topologyKey, node) > 0)) return true;
-  // The first pod of a group with affinity to itself has no peer yet.
+  // If no pod matches yet, allow a pod that matches its own affinity terms. Otherwise the first pod of such a
+  // group could never be scheduled.
   return counts.isEmpty && terms.every((term) => matches(term, pod));
 }

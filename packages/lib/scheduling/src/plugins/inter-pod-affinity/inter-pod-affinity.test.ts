@@ -66,7 +66,7 @@ const filters: Record<string, { pod: PodShape; on: Placement; expected: Record<s
     on: [[nodes.a1, [app('lonely', far(term('db', host)))]], [nodes.a2]],
     expected: { a1: existingReason, a2: 'ok' },
   },
-  'pods of other namespaces do not count': {
+  'anti-affinity ignores pods in other namespaces by default': {
     pod: far(term('db', zone)),
     on: [[nodes.a1, [app('db', { namespace: 'other' })]]],
     expected: { a1: 'ok' },
@@ -109,7 +109,7 @@ test('scores sum the preferred affinity and anti-affinity of the incoming and ex
   assert.equal(runScore(plugin, makePod('indifferent'), [[nodes.a1], [nodes.b1]]), undefined);
 });
 
-test('a node without the topology key is not in the domain of the empty value', () => {
+test('anti-affinity treats a missing topology label as different from an empty one', () => {
   const edge = makeNode('edge', { labels: { edge: '' } });
   const shape = far(term('web', 'edge'));
   const on: Placement = [[edge, [app('web', shape)]], [nodes.none]];

@@ -27,7 +27,7 @@ export function nodeAffinityWith(added: NodeAffinity): Plugin {
       const node = nodeOf(event);
       return node !== undefined && suitsProfile(node) && matchesRequiredNodes(pod, node);
     },
-    /** A pod that names its nodes (a DaemonSet's) need not be tried on all others. */
+    /** Restricts the candidate nodes if the node affinity selects them by `metadata.name`, as it does for DaemonSet pods. */
     preFilter(_state, { pod }) {
       const nodeNames = namedNodes(pod);
       if (nodeNames === undefined) return undefined;

@@ -7,7 +7,7 @@ export function namedNodes(pod: Pod): ReadonlySet<string> | undefined {
   for (const { matchFields } of terms) {
     const named = matchFields?.filter(({ key, operator }) => key === 'metadata.name' && operator === 'In') ?? [];
     const [first, ...others] = named.map(({ values }) => new Set(values ?? []));
-    if (first === undefined) return undefined; // this alternative allows any name
+    if (first === undefined) return undefined; // Terms are ORed, and this one matches any node name.
     for (const name of first) if (others.every((set) => set.has(name))) names.add(name);
   }
   return terms.length === 0 ? undefined : names;

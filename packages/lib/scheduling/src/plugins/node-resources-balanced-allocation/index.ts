@@ -8,16 +8,22 @@ const balanced = ['cpu', 'memory'];
 export const nodeResourcesBalancedAllocation: Plugin = {
   name: 'NodeResourcesBalancedAllocation',
   shape: ({ requests }) => [...requests],
-  /** A pod without requests does not change the balance. */
+  /** Skips scoring for a pod without CPU or memory requests, because it cannot change a node's balance between them. */
   preScore: (_state, pod) => balanced.some((name) => (pod.requests.get(name) ?? 0) > 0),
-  /** 75 if the pod leaves the balance unchanged, up to 100 if it improves it, and down to 50. */
+  /**
+   * Scores 75 if the pod leaves the node's balance of CPU and memory unchanged, up to 100 if it improves the
+   * balance, and down to 50 if it worsens it.
+   */
   score(_state, pod, node) {
     const improvement = balanceOf(node, pod.requests) - balanceOf(node, new Map());
     return nodeScoreMax / 2 + Math.trunc((nodeScoreMax / 2 + improvement) / 2);
   },
 };
 
-/** From 50, if one resource is full and the other unused, to 100 if both are used equally. */
+/**
+ * Rates how evenly a node's CPU and memory are requested: from 50 if one is full and the other unused, to 100
+ * if both are equally utilized.
+ */
 function balanceOf(node: NodeInfo, added: ReadonlyMap<string, number>): number {
   const fractions = balanced.flatMap((name) => {
     const allocatable = node.allocatable.get(name) ?? 0;

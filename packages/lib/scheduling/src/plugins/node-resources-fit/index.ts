@@ -4,7 +4,10 @@ import { nodeOf } from '../../framework/cluster-event.js';
 import type { Plugin } from '../../framework/plugin.js';
 import type { ScoringStrategy } from './scoring.js';
 
-/** Filters nodes by their unrequested resources, and scores them by the strategy. */
+/**
+ * Rejects nodes whose remaining allocatable resources do not cover the pod's requests, and scores the others
+ * with `score`.
+ */
 export const nodeResourcesFit = (score: ScoringStrategy): Plugin => ({
   name: 'NodeResourcesFit',
   shape: ({ requests, nonZeroRequests }) => [[...requests], [...nonZeroRequests]],
@@ -43,7 +46,7 @@ function grows(before: Resources, after: Resources, requests: Resources): boolea
   return ['pods', ...requests.keys()].some((name) => (after.get(name) ?? 0) > (before.get(name) ?? 0));
 }
 
-/** Caches `shrinks` per event, because each event is checked against every unschedulable pod. */
+/** Caches whether a pod update lowered the pod's requests, because each update is checked against every unschedulable pod. */
 const shrinking = new WeakMap<object, boolean>();
 
 function shrinks(event: { readonly before: Pod; readonly after: Pod }): boolean {

@@ -16,7 +16,7 @@ function resizing(desired: string, actual: string, reason?: string) {
   return makePod('resizing', { cpu: desired, status: { containerStatuses, conditions } });
 }
 
-test('a resizing pod occupies the larger request, unless the resize is infeasible', () => {
+test('during an in-place resize, the larger of the desired and actual requests counts, unless the resize is infeasible', () => {
   const results = runFilter(plugin, makePod('p', { cpu: '2' }), [
     [makeNode('shrinking'), [resizing('1', '3')]],
     [makeNode('deferred'), [resizing('3', '1', 'Deferred')]],
@@ -25,7 +25,7 @@ test('a resizing pod occupies the larger request, unless the resize is infeasibl
   assert.deepEqual(results, { shrinking: 'Insufficient cpu', deferred: 'Insufficient cpu', infeasible: 'ok' });
 });
 
-test('pod-level requests count like those of a container during a resize', () => {
+test('during a pod-level resize, the larger of the desired and actual requests counts, unless the resize is infeasible', () => {
   const podLevel = (desired: string, actual: string, reason?: string) => {
     const pod = resizing('100m', '100m', reason);
     const spec = { ...pod.spec, resources: { requests: { cpu: desired } } };

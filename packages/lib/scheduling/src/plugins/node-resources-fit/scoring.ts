@@ -40,7 +40,10 @@ export function requestedToCapacityRatio(
 
 const basicResources = new Set(['cpu', 'memory', 'ephemeral-storage']);
 
-/** Leaves out resources that the node lacks, and extended ones that the pod does not request. */
+/**
+ * Scores a node by the weighted mean of its per-resource scores. Omits resources that the node lacks, and
+ * extended resources that the pod does not request.
+ */
 function weightedMean(
   resources: readonly WeightedResource[],
   scoreOf: (used: number, all: number) => number | undefined,

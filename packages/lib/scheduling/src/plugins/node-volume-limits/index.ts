@@ -44,7 +44,10 @@ function limitsOf({ name }: NodeInfo, storage: Source): ReadonlyMap<string, numb
   );
 }
 
-/** A volume occupies its slot until it is detached, which may be long after its pod is gone. */
+/**
+ * Returns the CSI volumes attached to the node. Each counts towards the node's volume limit until it is
+ * detached, which may be long after its pod is gone.
+ */
 function attachedTo({ name }: NodeInfo, storage: Source): Volumes {
   const volumes = new Map<string, string>();
   for (const { spec } of storage.attachments(name)) {
@@ -54,7 +57,10 @@ function attachedTo({ name }: NodeInfo, storage: Source): Volumes {
   return volumes;
 }
 
-/** An unbound claim counts for the driver that will provision it. */
+/**
+ * Returns the volumes that the pods' claims use, each with its CSI driver. An unbound claim is attributed to
+ * the provisioner of its StorageClass.
+ */
 function volumesOf(pods: readonly Pod[], storage: Source): Volumes {
   const volumes = new Map<string, string>();
   for (const pod of pods) {

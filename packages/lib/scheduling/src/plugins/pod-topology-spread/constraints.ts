@@ -4,7 +4,10 @@ import { hardEffects, matchesRequiredNodes, untoleratedTaint } from '@flotilla/c
 import { selectorWithKeys } from '../../cache/affinity-term.js';
 import type { NodeInfo } from '../../cache/node-info.js';
 
-/** Selects the siblings of a pod: those of its Services and of its controller; undefined when it has neither. */
+/**
+ * Returns the selector for default topology spreading, built from the pod's Services and its controller, or
+ * undefined if it has neither.
+ */
 export type DefaultSelector = (pod: Pod) => readonly Requirement[] | undefined;
 
 export interface SpreadConstraint {
@@ -12,7 +15,10 @@ export interface SpreadConstraint {
   readonly topologyKey: string;
   readonly selector: readonly Requirement[];
   readonly minDomains: number;
-  /** Nodes that the pod's own affinity or taints exclude are not counted as domains. */
+  /**
+   * True if `nodeAffinityPolicy` is Honor: the skew ignores nodes that the pod's node affinity excludes.
+   * `honorsTaints` does the same for untolerated taints.
+   */
   readonly honorsAffinity: boolean;
   readonly honorsTaints: boolean;
 }
@@ -71,7 +77,7 @@ export function selects({ selector }: SpreadConstraint, pod: Pod): boolean {
   return matchesRequirements(selector, pod.metadata.labels ?? {});
 }
 
-/** Whether the node's domain counts for this constraint. */
+/** Whether the constraint's `nodeAffinityPolicy` and `nodeTaintsPolicy` include this node in the skew calculation. */
 export function counts({ honorsAffinity, honorsTaints }: SpreadConstraint, pod: Pod, { node }: NodeInfo): boolean {
   if (node === undefined) return false;
   if (honorsAffinity && !matchesRequiredNodes(pod, node)) return false;
@@ -82,7 +88,10 @@ export function hasAllKeys(constraints: readonly SpreadConstraint[], node: NodeI
   return constraints.every(({ topologyKey }) => node.labels[topologyKey] !== undefined);
 }
 
-/** Siblings of `pod` on the node; terminating pods do not count. An empty selector counts none. */
+/**
+ * Counts the non-terminating pods on the node that are in the namespace of `pod` and match the constraint's
+ * selector. An empty selector matches none.
+ */
 export function countSiblings(constraint: SpreadConstraint, pod: Pod, node: NodeInfo): number {
   if (constraint.selector.length === 0) return 0;
   let count = 0;

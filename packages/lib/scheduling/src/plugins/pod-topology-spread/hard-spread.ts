@@ -9,7 +9,7 @@ import type { SiblingCounter } from './count-siblings.js';
 interface CountedConstraint {
   readonly constraint: SpreadConstraint;
   readonly siblings: TopologyCounts;
-  /** The minimum count over all domains; 0 while there are fewer domains than minDomains. */
+  /** The lowest number of matching pods in any topology domain, or 0 if there are fewer domains than `minDomains`. */
   readonly min: number;
   /** 1 if the pod matches the constraint's own selector, otherwise 0. */
   readonly self: number;
@@ -23,7 +23,10 @@ const missingLabel: Rejection = {
 };
 const tooMany: Rejection = { reasons: ["node(s) didn't match pod topology spread constraints"] };
 
-/** @returns undefined when there is no such constraint */
+/**
+ * Counts the matching pods per topology domain for each DoNotSchedule constraint.
+ * @returns undefined if there are no constraints
+ */
 export function countHardSpread(
   pod: Pod,
   constraints: readonly SpreadConstraint[],

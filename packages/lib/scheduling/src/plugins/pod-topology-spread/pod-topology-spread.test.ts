@@ -44,12 +44,12 @@ const filters: Record<string, { pod: ReturnType<typeof spread>; on: Placement; e
     on: [[node('a1', 'a'), many(2)], [node('b1', 'b')]],
     expected: { a1: 'ok', b1: 'ok' },
   },
-  'pods that do not match the selector do not count': {
+  'the skew ignores pods that do not match the selector': {
     pod: spread({ labelSelector: { matchLabels: { app: 'other' } } }),
     on: [[node('a1', 'a'), many(5)], [node('b1', 'b')]],
     expected: { a1: 'ok', b1: 'ok' },
   },
-  'the global minimum is 0 below minDomains': {
+  'with fewer domains than minDomains, skew is measured against 0 pods': {
     pod: spread({ minDomains: 3 }),
     on: [
       [node('a1', 'a'), many(1)],
@@ -57,7 +57,7 @@ const filters: Record<string, { pod: ReturnType<typeof spread>; on: Placement; e
     ],
     expected: { a1: reason, b1: reason },
   },
-  'nodes that fail the node affinity form no domain': {
+  'the skew ignores nodes that do not match the pod’s nodeSelector': {
     pod: spread({}, { nodeSelector: { zone: 'a' } }),
     on: [[node('a1', 'a'), many(5)], [node('b1', 'b')]],
     expected: { a1: 'ok', b1: 'ok' },
@@ -67,7 +67,7 @@ const filters: Record<string, { pod: ReturnType<typeof spread>; on: Placement; e
     on: [[node('a1', 'a'), many(5)], [node('b1', 'b')]],
     expected: { a1: reason, b1: 'ok' },
   },
-  'terminating pods do not count': {
+  'the skew ignores terminating pods': {
     pod: spread(),
     on: [
       [node('a1', 'a'), [web({ deletionTimestamp: '2026-01-01T00:00:00Z' }), web()]],
@@ -90,7 +90,7 @@ test('ScheduleAnyway prefers the emptier domain', () => {
   assert.equal(scores['none'], 0);
 });
 
-test('pods with siblings and no constraints are spread over hosts by default', () => {
+test('a pod without spread constraints prefers hosts with fewer pods that match its default selector', () => {
   const defaults = podTopologySpread(() => [{ key: 'app', operator: '=', values: ['web'] }]);
   const on: Placement = [[node('n1'), many(2)], [node('n2'), many(1)], [node('n3')]];
   const scores = runScore(defaults, web(), on)!;

@@ -3,7 +3,7 @@ import { nodeOf } from '../../framework/cluster-event.js';
 import { normalizeToMax } from '../../framework/normalize.js';
 import type { Plugin } from '../../framework/plugin.js';
 
-/** The same for all taints, which keeps the message short in a large cluster. */
+/** The rejection reason does not name the taint, which keeps the FailedScheduling message short in a large cluster. */
 export const untolerated = 'node(s) had untolerated taint(s)';
 
 /** Keeps pods off nodes whose taints they do not tolerate, and prefers nodes with fewer `PreferNoSchedule` ones. */

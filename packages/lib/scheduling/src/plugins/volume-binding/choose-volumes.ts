@@ -21,12 +21,16 @@ export interface Choice {
   readonly volume: Persisted<PersistentVolume> | undefined;
 }
 
-/** A choice made for an assumed pod, which the informers may not show yet. */
+/** The volume chosen for a claim of a pod that is still being bound. The informer caches may not reflect it yet. */
 export interface AssumedChoice extends Choice {
   readonly nodeName: string;
 }
 
-/** @returns why some claim gets no volume: none exists or can be provisioned, or storage is full */
+/**
+ * Chooses a volume on the node for each claim.
+ * @returns `none` if no volume exists or can be provisioned for some claim, or `full` if storage capacity is
+ * insufficient
+ */
 export function chooseVolumes(
   claims: readonly Persisted<PersistentVolumeClaim>[],
   node: Persisted<Node>,
@@ -38,7 +42,7 @@ export function chooseVolumes(
   const volumes = storage.volumes();
   const reachable = volumes.filter((volume) => isReachableFrom(volume, node));
   for (const claim of [...claims].sort((a, b) => compareQuantities(sizeOf(a), sizeOf(b)))) {
-    // Pods that share a claim follow the choice made for the first of them.
+    // If another pod that uses this claim is being bound, reuse the volume or node that was chosen for it.
     const shared = assumed.find((choice) => choice.claim.metadata.uid === claim.metadata.uid);
     const asked = claim.metadata.annotations?.[selectedNode] ?? (shared?.volume === undefined ? shared?.nodeName : undefined);
     if (asked !== undefined) {

@@ -17,7 +17,7 @@ export async function untilBound(
 ): Promise<void> {
   const timeout = AbortSignal.timeout(timeoutMs);
   const either = AbortSignal.any([signal, timeout]);
-  // Every choice is checked each time, so that a slow claim does not hide the failure of another.
+  // Check all claims without short-circuiting, so that a slow claim does not hide the failure of another.
   while (choices.map((choice) => isReady(storage, choice, node)).includes(false)) {
     try {
       await storage.changed(either);
@@ -35,11 +35,12 @@ function isReady(storage: Storage, { claim: { metadata }, volume: chosen }: Choi
   }
   if (isBound(claim)) {
     const volume = storage.volume(claim.spec.volumeName ?? '');
-    if (volume === undefined) return false; // the volume informer is behind
+    if (volume === undefined) return false; // Keep waiting: the informer cache does not have the volume yet.
     if (isReachableFrom(volume, node)) return true;
     throw new Error(`pv "${volume.metadata.name}" node affinity doesn't match node "${node.metadata.name}"`);
   }
-  // The scheduler's own write was conditional, so any newer version includes or follows it.
+  // Detect a provisioning request or volume reservation that was undone. The scheduler wrote it with a
+  // resourceVersion precondition, so a newer version without it cannot be a stale cache entry.
   if (chosen === undefined) {
     const isNewer = claim.metadata.resourceVersion !== metadata.resourceVersion;
     if (isNewer && claim.metadata.annotations?.[volumeAnnotations.selectedNode] !== node.metadata.name) {

@@ -97,7 +97,7 @@ test("enforces the CSI driver's volume limit per node", () => {
     storage.setClaim(name, wants('now'));
     storage.bind(name, name);
   }
-  storage.setClaim('made', wants('made')); // provisioned by the same CSI driver
+  storage.setClaim('made', wants('made')); // an unbound claim that the same CSI driver will provision
   storage.setLimit('a', 'test', 1);
   const plugin = nodeVolumeLimits(storage);
   const filter = (claim: string) => runFilter(plugin, user('p', claim), [[makeNode('a'), [user('q', 'one')]], [makeNode('b')]]);
@@ -108,7 +108,7 @@ test("enforces the CSI driver's volume limit per node", () => {
   assert.deepEqual(runFilter(plugin, makePod('p'), [[makeNode('a'), [user('q', 'one')]]]), { a: 'ok' });
 });
 
-test('an attached volume counts until it is detached, and only once', () => {
+test('an attached volume counts once towards the node’s volume limit, even if no pod uses it', () => {
   const storage = storageOf();
   for (const name of ['old', 'older', 'new']) {
     storage.setVolume(name, { csi: { driver: 'test', volumeHandle: name } });
@@ -123,7 +123,7 @@ test('an attached volume counts until it is detached, and only once', () => {
   assert.equal(filter('old'), 'ok');
 });
 
-test("a volume's legacy zone label applies, also to nodes that have only a region", () => {
+test('a volume’s legacy zone label excludes nodes in other zones and nodes with only a region label', () => {
   const storage = storageOf();
   storage.setVolume('disk', {}, { 'failure-domain.beta.kubernetes.io/zone': 'east' });
   storage.setClaim('disk', wants('now'));
@@ -152,7 +152,7 @@ test('the legacy storage class annotation selects the binding mode and the provi
   assert.equal(runFilter(volumeBinding(storage, 1_000), user('p', 'data'), nodes)['b'], 'ok');
 });
 
-test('an allowed topology with an empty value does not match a node without the label', () => {
+test('an allowedTopologies term with an empty value does not match a node without the label', () => {
   const storage = storageOf();
   storage.setClass('disks', {
     volumeBindingMode: 'WaitForFirstConsumer',

@@ -26,7 +26,7 @@ export function volumeZone(storage: Pick<Storage, 'claim' | 'volume'>): Plugin {
         const labels = storage.volume(volumeName)?.metadata.labels ?? {};
         return topologies.flatMap((key) => {
           const zones = (labels[key] ?? '').split('__');
-          // A missing, empty or malformed label restricts nothing.
+          // A volume whose zone or region label is missing, empty or malformed excludes no nodes.
           return zones.includes('') ? [] : [{ key, zones }];
         });
       });
