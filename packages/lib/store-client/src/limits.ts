@@ -5,8 +5,8 @@ export const pendingRequestsMax = 10_000;
 export const pendingBytesMax = 64 * 1024 * 1024;
 
 /**
- * How long a request may wait for a connection, or be retried as not executed, before it fails with
- * `unavailable`. A member without a leader rejects a request after two election timeouts, so this
+ * How long a request may wait for a connection, or be retried after members rejected it unexecuted, before it
+ * fails with `unavailable`. A member without a leader rejects a request after two election timeouts, so this
  * leaves time to try all members of a three-member cluster.
  */
 export const retryWindowMs = 5_000;
@@ -37,8 +37,8 @@ export const retryBackoff = { baseMs: 25, maxMs: 400 };
 export const unavailableSwitchMs = 1_500;
 
 /**
- * After a switch, the old connection stays open this long for in-flight responses. Longer than a
- * member waits for a leader.
+ * After the client switches to another store member, the old connection stays open this long for in-flight
+ * responses. It is longer than a member waits for a leader.
  */
 export const drainMs = 3_000;
 
@@ -46,7 +46,8 @@ export const drainMs = 3_000;
 export const watchWindowBytes = 1024 * 1024;
 
 /**
- * The target size of a message of frames, so that a large batch does not delay its first responses.
+ * The size at which a WebSocket message of batched frames is sent, so that a large batch does not delay its
+ * first responses.
  */
 export const messageBytesTarget = 256 * 1024;
 
@@ -59,17 +60,23 @@ export const answerBytesMax = 1024 * 1024 * 1024;
  */
 export const grpcKeepAlive = { intervalMs: 6_000, timeoutMs: 4_000 };
 
-/** HTTP/2's default window of 64 KiB would need many round trips for a large response. */
+/**
+ * The HTTP/2 flow-control window for etcd connections. The default of 64 KiB would need many round trips for
+ * a large response.
+ */
 export const grpcWindowBytes = 1024 * 1024;
 
 /** The interval at which a watch progress request is repeated until etcd responds. */
 export const progressRetryMs = 100;
 
-/** The number of key changes that `ProvenProgress` keeps in its index: about 10 MB. */
+/**
+ * The number of key changes (about 10 MB) that the client remembers in order to compute watch progress for
+ * older etcd versions.
+ */
 export const indexedChanges = 50_000;
 
 /**
- * The index starts this many revisions early, so that a new watch from a slightly older revision
- * does not restart it.
+ * The index of changed keys, from which watch progress is computed, starts this many revisions before a
+ * watch. A new watch from a slightly older revision then needs no rebuild.
  */
 export const indexMarginRevisions = 1_000;

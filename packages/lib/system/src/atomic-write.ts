@@ -21,7 +21,7 @@ export function writeFileAtomic(path: string, data: string | Uint8Array, options
   const { mode = 0o600, directoryMode, durable = true } = options;
   const directory = dirname(resolve(path));
   const firstCreated = directoryMode === undefined ? undefined : mkdirSync(directory, { recursive: true, mode: directoryMode });
-  // Writers in different PID namespaces can have the same PID.
+  // The temporary name includes a timestamp, because writers in different PID namespaces can have the same PID.
   const temporary = `${path}.${process.pid}-${process.hrtime.bigint().toString(36)}.new`;
   try {
     withFile(openSync(temporary, 'wx', mode), (fd) => {

@@ -1,7 +1,10 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The leaf cgroup that a supervisor or standalone daemon moves into. Its children inherit it. */
+/**
+ * The name of the leaf cgroup that a Flotilla process moves into, so that its original cgroup can enable
+ * controllers for child cgroups. Child processes inherit it.
+ */
 const leaf = 'control';
 /** The top-level cgroup of the pods that flotilla.service runs. */
 export const unitPodsCgroup = 'flotilla';
@@ -20,8 +23,9 @@ export function leaveRoomForGroups(root = '/'): string | undefined {
   const own = /^0::(.*)$/m.exec(readFileSync(join(root, 'proc/self/cgroup'), 'utf8'))?.[1] ?? '/';
   if (own.endsWith(`/${leaf}`)) return join(mounted, own.slice(0, -leaf.length - 1));
   if (own.endsWith('/system.slice/flotilla.service')) {
-    // The unit's processes stay in its cgroup, by which journald attributes their output. Pods go beside it: systemd cannot start a process
-    // in a cgroup that delegates controllers, so pods below it would block every restart.
+    // Under systemd, stay in the unit's cgroup, which journald uses to attribute log output, and put pods in
+    // a top-level cgroup. Pods below the unit would block every restart, because systemd cannot start a
+    // process in a cgroup that delegates controllers.
     mkdirSync(join(mounted, unitPodsCgroup), { recursive: true });
     return join(mounted, unitPodsCgroup);
   }

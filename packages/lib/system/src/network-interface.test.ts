@@ -31,16 +31,16 @@ async function announceWith(script: string | undefined) {
   return { args: readFileSync(args, 'utf8').trim(), byKernel: readFileSync(arpNotify, 'utf8').trim() === '1' };
 }
 
-test('announces with the arping of iputils', async () => {
+test('sends gratuitous ARP with the arping of iputils', async () => {
   assert.deepEqual(await announceWith('true'), { args: '-U -c 2 -I eth0 192.0.2.10', byKernel: false });
 });
 
-test("names the sender address for Thomas Habets' arping, and accepts that nothing replies", async () => {
+test('passes the source address to Thomas Habets’ arping, and treats no replies as success', async () => {
   const script = 'if [ "$1" = -h ]; then echo "ARPing 2.23"; else echo "2 packets transmitted, 0 packets received"; exit 1; fi';
   assert.deepEqual(await announceWith(script), { args: '-U -c 2 -W 0.5 -i eth0 -S 192.0.2.10 192.0.2.10', byKernel: false });
 });
 
-test('announces through the kernel if arping is missing or fails', async () => {
+test('makes the kernel send gratuitous ARP if arping is missing or fails', async () => {
   assert.equal((await announceWith(undefined)).byKernel, true);
   assert.equal((await announceWith('exit 2')).byKernel, true);
 });

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { errorMessage } from '@flotilla/base';
 
 const run = promisify(execFile);
-/** Two announcements take about a second. */
+/** The timeout of `arping`, which takes about a second to send two gratuitous ARP packets. */
 const arpingTimeoutMs = 5_000;
 
 /** An interface that can carry a virtual IP. */
@@ -56,7 +56,7 @@ export async function removeAddress({ name }: NetworkInterface, cidr: string): P
 export function isAddressMissing({ name }: NetworkInterface, address: string): boolean {
   const interfaces = networkInterfaces();
   if (interfaces[name] === undefined) return false;
-  // An address with a label is listed under that label.
+  // Search under other interface names too, because Node.js lists an address with a label such as `eth0:1` under that label.
   const entries = Object.entries(interfaces).flatMap(([label, list = []]) => (label === 'lo' && name !== 'lo' ? [] : list));
   return !entries.some((entry) => entry.address === address);
 }

@@ -1,11 +1,11 @@
 /**
- * A request to publish a port. A process inside a network namespace sends it to its supervisor over
+ * A request to publish a port. A process inside a Linux network namespace sends it to its parent process over
  * the Node.js IPC channel. The response carries a socket bound outside the namespace.
  */
 export interface ListenRequest {
   readonly door: 'open';
   readonly protocol: PortProtocol;
-  /** A loopback address outside the namespace. */
+  /** The loopback address to listen on, outside the requester's Linux network namespace. */
   readonly host: string;
   readonly port: number;
 }
@@ -13,7 +13,7 @@ export interface ListenRequest {
 export type PortProtocol = 'TCP' | 'UDP';
 
 export interface ListenResponse {
-  /** The `portKey` of the request. */
+  /** Identifies the request that this responds to, such as `TCP 127.0.0.1:80`. */
   readonly door: string;
   /** Why the port cannot be published. Set instead of sending a socket. */
   readonly refused?: string;

@@ -11,12 +11,13 @@ const subscribeMs = 1_000;
 const restartMsMax = 60_000;
 
 /**
- * Whether a table still has its `canaryChain`.
+ * Whether an nftables table still has its marker rule (`canaryChain`), which shows that it was not flushed or
+ * deleted.
  * @param table the table's family and name
  * @param nft runs nft and returns its output
  */
 export async function hasCanary(table: string, nft: (args: readonly SafeText[]) => Promise<string>): Promise<boolean> {
-  // After any failure the caller rewrites the table, which reports a lasting error.
+  // Treat any nft failure as a flushed table. The caller then rewrites the table, which reports the error if it persists.
   return (await nft([safe`--terse`, ...`list chain ${table} canary`.split(' ').map(safeName)]).catch(() => '')).includes(
     'return',
   );
@@ -40,13 +41,13 @@ export function watchRuleDeletions(relevant: RegExp, deleted: () => void, log: L
     const startedMs = performance.now();
     child = monitor;
     monitor.unref();
-    (monitor.stdout as Socket).unref(); // a pipe is a socket
+    (monitor.stdout as Socket).unref(); // The cast is safe, because a child's stdio pipe is a `net.Socket`.
     createInterface(monitor.stdout).on(
       'line',
       (line) => ((line.startsWith('delete ') && relevant.test(line)) || line.includes('ERROR')) && deleted(),
     );
     timer = setTimeout(deleted, subscribeMs).unref();
-    monitor.on('error', () => {}); // 'close' follows
+    monitor.on('error', () => {}); // The 'close' handler also handles a failed spawn.
     monitor.once('close', (code, signal) => {
       clearTimeout(timer);
       if (child === undefined) return;

@@ -8,7 +8,7 @@ const halfClosedQuietMs = 30_000;
 export interface Relayed {
   readonly bytesFromClient: number;
   readonly bytesFromBackend: number;
-  /** Resets both sides with a RST. */
+  /** Closes the client and backend sockets with a TCP RST. */
   reset(): void;
 }
 
@@ -63,7 +63,8 @@ export function relaySockets(client: Socket, backend: Socket, clock: Clock, onCl
     cancelHalfClosed = clock.after(halfClosedQuietMs, () => {
       const isFlushed = client.writableLength + backend.writableLength === 0;
       if (!isFlushed || client.bytesRead + backend.bytesRead !== seen) return watchHalfClosed();
-      // A RST would discard the rest of a complete stream that is still in the kernel's buffer.
+      // Close a socket that has written its whole stream without a RST, which would discard the data still in
+      // the kernel's send buffer.
       for (const socket of [client, backend]) if (socket.writableEnded) socket.destroy();
       relayed.reset();
     });
@@ -100,7 +101,7 @@ interface ResettableSocket extends Socket {
  */
 export function abortSocket(socket: Socket): void {
   if (socket.destroyed) return;
-  // libuv rejects a reset during a shutdown
+  // Skip the RST while a FIN is being sent, because libuv rejects a reset during a shutdown.
   const finUnderWay = socket.writableEnded && !socket.writableFinished;
   if (!socket.connecting && !finUnderWay) (socket as ResettableSocket).resetAndClosing = true;
   socket.destroy();

@@ -4,7 +4,7 @@ import type { Target } from '@flotilla/protobuf/grpc';
 
 /** Kubernetes' TracingConfiguration, used by the API server and the kubelet. */
 export interface TracingConfiguration {
-  /** `host:port`, or `unix:///path`. */
+  /** The address of the OTLP collector: `host:port` or `unix:///path`. */
   readonly endpoint?: string;
   /** Applies only to traces that start in this process. */
   readonly samplingRatePerMillion?: number;
@@ -103,7 +103,7 @@ function endpointProblem(endpoint: string): string | undefined {
     const target = collectorAt(endpoint);
     return 'host' in target && target.host === '' ? 'want host:port' : undefined;
   } catch {
-    // Not an address.
+    // The endpoint cannot be parsed as a gRPC target.
     return 'want host:port';
   }
 }

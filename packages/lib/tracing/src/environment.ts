@@ -28,7 +28,7 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text.trim());
   } catch {
-    // Not percent-encoded.
+    // The text is not valid percent-encoding, so use it undecoded.
     return text.trim();
   }
 }

@@ -54,7 +54,7 @@ export class Exporter {
     this.#cancelTimer?.();
     const cancel = this.#options.clock.after(lastExportTimeoutMs, () => this.#client.close());
     if (this.#failures === 0) await this.#sending;
-    if (this.#failures === 0) await this.#sendAll(1); // the awaited export may have failed
+    if (this.#failures === 0) await this.#sendAll(1); // Check again, because the export awaited above may have failed.
     cancel();
     this.#client.close();
   }

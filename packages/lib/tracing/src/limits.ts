@@ -3,7 +3,7 @@ export const queuedSpansMax = 2_048;
 export const batchSpansMax = 512;
 /** The longest that a span waits for its batch to fill. Short, because a user may be watching. */
 export const batchDelayMs = 1_000;
-/** OTLP's default. */
+/** The timeout of one export request, which is the OTLP default. */
 export const exportTimeoutMs = 10_000;
 /** The backoff between failed exports. */
 export const retryBackoff = { baseMs: 1_000, maxMs: 60_000 } as const;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeSpans, exportTraces } from './otlp.js';
 
-/** The same span, encoded by the reference protobuf library from the published `.proto` files. */
+/** The expected encoding of the test's span, produced by the reference protobuf library from OTLP's `.proto` files. */
 const published =
   '0ab3010a1b0a190a0c736572766963652e6e616d6512090a076b7562656c65741293010a0a0a08666c6f74696c6c611284010a104bf92f3577b34da6a3ce' +
   '929d0e0e4736120800f067aa0ba902b722084bf92f3577b34da62a0773796e63506f6430033990d02d36fe9c971741002f928ffe9c97174a070a01611202' +

@@ -17,7 +17,7 @@ const header = /^([0-9a-f]{2})-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})(-.*)?
 export function parseTraceparent(text: string | undefined): SpanContext | undefined {
   const [, version, traceId = '', spanId = '', flags = '', rest] = header.exec(text ?? '') ?? [];
   if (version === undefined || version === 'ff') return undefined;
-  // Only later versions may add fields.
+  // Reject extra fields in version 00 of `traceparent`. Only later versions may have them.
   if (version === '00' && rest !== undefined) return undefined;
   if (/^0+$/.test(traceId) || /^0+$/.test(spanId)) return undefined;
   return { traceId, spanId, sampled: (Number.parseInt(flags, 16) & 1) === 1 };

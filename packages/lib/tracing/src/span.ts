@@ -79,7 +79,7 @@ export class Span {
     return this;
   }
 
-  /** Whether the span qualifies for export so far. See `onlyWithSpansWithin`. */
+  /** True unless this span is to be exported only if it has child spans, and has none yet. */
   get isTold(): boolean {
     return !this.#start.onlyWithSpansWithin || this.#hasSpansWithin;
   }

@@ -95,7 +95,7 @@ test('the current span survives awaits and is propagated in traceparent', async 
   assert.deepEqual(request?.attributes, { code: 500 });
 });
 
-test('an unsampled trace records no spans, and a sampled traceparent is continued at rate 0', async () => {
+test('at sampling rate 0, spans are recorded only for requests whose traceparent is sampled', async () => {
   const { tracer, ended } = tracing(0);
   const quiet = tracer.root('quiet');
   await tracer.run(quiet, () => tracer.trace('inner', {}, async (span) => assert.equal(span, undefined)));
@@ -110,7 +110,7 @@ test('an unsampled trace records no spans, and a sampled traceparent is continue
   );
 });
 
-test('a sync span without children is not exported, and work that outlives a span is not part of it', async () => {
+test('a span with onlyWithSpansWithin is not exported without children, and an ended span is no longer propagated', async () => {
   const { tracer, ended } = tracing();
   const parent = tracer.ofObject('4bf92f35-77b3-4da6-a3ce-929d0e0e4736');
   const look = (work: () => Promise<void>) => tracer.trace('syncPod', { parent, onlyWithSpansWithin: true }, work);

@@ -100,7 +100,10 @@ export class Tracer {
     return trace && { ...trace, sampled: isSampled(trace.traceId, this.#options.samplingRatePerMillion) };
   }
 
-  /** Returns the UID for an object created in this span's trace. A trace yields only one UID. */
+  /**
+   * Derives the UID for a new object from the span's trace ID, so that the trace can be found from the
+   * object. All spans of a trace yield the same UID.
+   */
   uidIn({ context }: Span): string {
     return uidOfTrace(context.traceId);
   }

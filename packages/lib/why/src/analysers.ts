@@ -34,7 +34,7 @@ function analyser<T extends KubernetesObject>(
   type: ResourceType<T>,
   analyse: (view: View, object: Persisted<NoInfer<T>>) => Analysis,
 ): Analyser {
-  return { type, analyse } as unknown as Analyser; // `analyse` is called only with objects of `type`
+  return { type, analyse } as unknown as Analyser; // The cast is safe, because `analyse` is called only with objects of `type`.
 }
 
 function finalizersOnly(_view: View, { kind, metadata }: Persisted): Analysis {
@@ -42,7 +42,7 @@ function finalizersOnly(_view: View, { kind, metadata }: Persisted): Analysis {
   return { summary: `${kind} ${metadata.name} ${state}; only finalizers are checked for this kind.`, findings: [] };
 }
 
-/** In report order, with the widest impact first. */
+/** The analyser for each kind, in the order of the report: kinds whose problems have the widest impact come first. */
 export const analysers: readonly Analyser[] = [
   analyser(types.nodes, analyseNode),
   analyser(types.validatingWebhookConfigurations, analyseWebhooks),
@@ -71,7 +71,10 @@ export function analyseObject(view: View, { group: apiGroup, plural }: ResourceN
   return { summary, findings: group([...stuckFinalizers(view, object), ...findings]) };
 }
 
-/** Owners whose analysers decide which of their objects still matter: a pod that failed before its Job succeeded does not. */
+/**
+ * Kinds whose dependents are diagnosed through their owner, which knows whether a failure still matters. For
+ * example, a failed pod of a completed Job does not.
+ */
 const judgingOwners: readonly string[] = [
   'Deployment',
   'ReplicaSet',

@@ -15,20 +15,20 @@ export interface Fix {
 
 /** One root cause. */
 export interface Finding {
-  /** Equal for the same root cause, however it was reached. */
+  /** The key by which findings are merged. It is the same for one root cause, whichever object's analysis found it. */
   readonly id: string;
-  /** Machine-readable: `MissingSecret`. */
+  /** A machine-readable name for the cause, such as `MissingSecret`. */
   readonly reason: string;
   readonly cause: string;
   readonly evidence: readonly string[];
   readonly fix: Fix;
-  /** From the symptom to the root: Ingress, Service, Pod, Secret. */
+  /** The objects that lead from the symptom to the root cause, such as Ingress, Service, Pod, Secret. */
   readonly chain: readonly ObjectRef[];
   /** Every object whose problem has this cause. */
   readonly affected: readonly ObjectRef[];
 }
 
-/** What an analyser returns. */
+/** The diagnosis of one object: a summary of its state and the problems found. */
 export interface Analysis {
   /** The object's state in one sentence. */
   readonly summary: string;
@@ -43,7 +43,10 @@ interface FindingParts {
   readonly command?: string | undefined;
   /** Another object that is at fault, such as a missing Secret. */
   readonly root?: ObjectRef;
-  /** Identifies the cause instead of the chain's last object; for example, the pod's workload. */
+  /**
+   * Findings with the same reason and scope are merged. It defaults to the object at fault; a workload as the
+   * scope merges the findings of its replicas.
+   */
   readonly scope?: string;
 }
 
@@ -60,7 +63,7 @@ export function finding(object: Persisted, { reason, cause, evidence = [], fix, 
   };
 }
 
-/** The findings of a dependency as findings of `object`. */
+/** Attributes the findings of a dependency to `object`, by prepending it to their causal chain and their affected objects. */
 export function via(object: Persisted, findings: readonly Finding[]): readonly Finding[] {
   const own = refOf(object);
   return group(findings).map((one) => ({ ...one, chain: [own, ...one.chain], affected: [own, ...one.affected] }));
@@ -82,7 +85,7 @@ export function refOf({ apiVersion = '', kind = '', metadata: { name, namespace 
   return { apiVersion, kind, ...(namespace !== undefined && { namespace }), name };
 }
 
-/** An object in the namespace of another. */
+/** Returns a reference to the object with this kind and name in the same namespace as the given object. */
 export function refBeside({ metadata: { namespace } }: Persisted, kind: string, name: string, apiVersion = 'v1'): ObjectRef {
   return { apiVersion, kind, ...(namespace !== undefined && { namespace }), name };
 }

@@ -24,7 +24,7 @@ const connect = (endpoints: readonly string[]): KeyValueStore => openEtcd({ endp
 
 const key = new Uint8Array(Buffer.from('a'));
 
-describe('a real etcd', requires(longRun, program('etcd', 'etcdctl')), () => {
+describe('the etcd client against a real etcd server', requires(longRun, program('etcd', 'etcdctl')), () => {
   contractSuite('etcd', async () => {
     const etcd = await RealEtcd.start();
     return { kv: connect(etcd.endpoints), close: () => etcd.close() };
@@ -84,7 +84,7 @@ describe('a real etcd', requires(longRun, program('etcd', 'etcdctl')), () => {
         () => assert.fail('written without a quorum'),
         (error) => String(error.code),
       );
-    // The remaining member takes a while to notice that it has no leader.
+    // Repeat the write until the remaining member notices that it has no leader.
     let code = await outcome();
     while (code === 'unknown-outcome') code = await outcome();
     assert.equal(code, 'unavailable');

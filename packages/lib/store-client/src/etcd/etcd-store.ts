@@ -99,7 +99,7 @@ class EtcdStore implements KeyValueStore {
   }
 
   async leaseKeepAlive(id: bigint): Promise<number> {
-    // Not marked as a write: renewal is idempotent.
+    // Lease renewal is idempotent, so it is sent like a read and retried if its response is lost.
     const answer = await this.#request<WireLeaseResponse>('Lease/LeaseKeepAlive', { ID: id.toString() });
     return numberOf(answer.TTL);
   }
@@ -118,6 +118,6 @@ class EtcdStore implements KeyValueStore {
     const payload = call.requestSerialize(message);
     const traceparent = this.#traceparent?.();
     const answer = await this.#remote.request({ call, payload, leaderless, traceparent }, payload.length, write, signal);
-    return answer as Answer; // the response type that `etcd.proto` declares for the method
+    return answer as Answer; // The cast is safe, because `Answer` is the method's response type in `etcd.proto`.
   }
 }

@@ -8,9 +8,7 @@ export interface Long {
   readonly low: number;
 }
 
-/**
- * An outgoing message, with the same field names. 64-bit integers are numbers or decimal strings.
- */
+/** A request message for etcd, with the field names of `etcd.proto`. 64-bit integers are numbers or decimal strings. */
 export type Message = Readonly<Record<string, unknown>>;
 
 export interface WireHeader {

@@ -65,7 +65,7 @@ test('reports progress only after the watch has delivered every event up to that
   assert.equal(calls.at(-1), '1 at 12', 'again, without anything new');
 });
 
-test('restarts the index for a watch that starts before it', async () => {
+test('rebuilds the index of changed keys when a new watch starts before the first indexed revision', async () => {
   progress.created(1, { key: bytes('a'), startRevision: 5_000 }, 9_000);
   progress.created(2, { key: bytes('b'), startRevision: 4_500 }, 9_000);
   progress.created(3, { key: bytes('b'), startRevision: 3_000 }, 9_000);
@@ -79,7 +79,7 @@ test('compaction cancels only the watches that need the compacted revisions', as
   assert.deepEqual(calls, ['index from 1', '1 ends: compacted', 'index ends', 'index from 100']);
 });
 
-test('sends idle watches a progress notification before the index drops old entries', async () => {
+test('sends idle watches a progress notification before old revisions are dropped from the index of changed keys', async () => {
   progress.created(1, { key: bytes('quiet'), startRevision: 1 }, 1);
   for (let revision = 1; revision <= 2 * indexedChanges; revision++) change(revision, 'loud');
   assert.deepEqual(calls.slice(1), [`1 at ${2 * indexedChanges}`]);
@@ -88,7 +88,7 @@ test('sends idle watches a progress notification before the index drops old entr
   assert.equal(calls.at(-1), `1 at ${2 * indexedChanges + 1}`, 'the index still covers it');
 });
 
-test('sends no progress notification if the watch on all keys is rejected', async () => {
+test('sends no progress notification if etcd rejects the internal watch on all keys from which progress is computed', async () => {
   progress.created(1, { key: bytes('a'), startRevision: 5 }, 9);
   index.ended(storeErrors.leaseNotFound());
   await request(1, 9);

@@ -32,12 +32,10 @@ interface Watched {
 const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 
 /**
- * Computes progress notifications on the client, for etcd versions that can send them ahead of
- * events (etcd issue 15220, fixed in 3.4.31 and 3.5.13).
- *
- * A watch on all keys builds an index of the keys that each revision changed. Every revision
- * changes at least one key, so the progress of that watch is always known. Another watch has
- * reached a revision once it has delivered the last change to its own keys up to that revision.
+ * Computes watch progress notifications on the client, because etcd before 3.4.31 and 3.5.13 can send them
+ * ahead of events. A watch on all keys builds an index of the keys that each revision changed. Every revision
+ * changes at least one key, so the progress of that watch is always known. Another watch has reached a
+ * revision once it has delivered the last change to its own keys up to that revision.
  */
 export class ProvenProgress {
   readonly #link: ProgressLink;
@@ -81,7 +79,7 @@ export class ProvenProgress {
     this.#watches.clear();
   }
 
-  /** Restarts the index from an earlier revision if it does not cover `next`. */
+  /** Rebuilds the index of changed keys from an earlier revision if it does not reach back to revision `next`. */
   #cover(next: number): void {
     if (this.#index === undefined || next < this.#index.from) this.#start(Math.max(1, next - indexMarginRevisions));
   }
@@ -110,8 +108,8 @@ export class ProvenProgress {
   }
 
   /**
-   * After a compaction, restarts the index at the compact revision. Ends the watches that are
-   * behind it, because they may have missed events.
+   * After a compaction, rebuilds the index of changed keys from the compact revision. Ends the watches that
+   * are behind that revision, because they may have missed events.
    */
   #restart(error: StoreError): void {
     const from = error.compactRevision;
@@ -123,7 +121,8 @@ export class ProvenProgress {
   #advanced(full: boolean): void {
     for (const [id, watch] of this.#watches) this.#check(id, watch);
     if (!full || this.#index === undefined) return;
-    // Advance idle watches before dropping the index entries that prove their progress.
+    // Send idle watches a progress notification now. Once the old revisions are dropped from the index,
+    // nothing shows that those watches missed no events.
     for (const [id, watch] of this.#watches)
       if (watch.target === undefined) this.#notifyIfReached(id, watch, this.#index.position);
     this.#index.drop();
@@ -158,7 +157,7 @@ export class ProvenProgress {
         if ([...this.#watches.values()].some(({ target }) => target === Number.POSITIVE_INFINITY)) this.#fetchRevision();
       },
       () => {
-        // The connection is failing; the watch repeats its request on the next one.
+        // Ignore the error: the connection is failing, and each watch repeats its progress request after reconnecting.
         this.#fetchingRevision = false;
       },
     );

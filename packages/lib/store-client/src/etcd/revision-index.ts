@@ -39,7 +39,7 @@ export class RevisionIndex {
   drop(): void {
     const kept = this.#entries.slice(-this.#capacity);
     const oldest = kept[0]?.revision ?? this.#position;
-    // The oldest revision may have lost some of its changes.
+    // Drop the oldest remaining revision too, because the slice may have cut off some of its changes.
     this.#entries = kept.filter(({ revision }) => revision > oldest);
     this.#from = oldest + 1;
   }

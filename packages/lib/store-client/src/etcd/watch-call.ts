@@ -32,7 +32,7 @@ export class WatchCall {
   readonly #stream: WatchCallStream;
   readonly #clock: Clock;
   readonly #events: WatchCallEvents;
-  /** Bytes delivered but not yet acknowledged. */
+  /** The size in bytes of the watch responses that the consumer has not acknowledged yet, for flow control. */
   #ahead = 0;
   #cancelRetry: Cancel | undefined;
   #over = false;
@@ -53,7 +53,8 @@ export class WatchCall {
   }
 
   /**
-   * Repeats the request until etcd responds, because etcd ignores it while the watch is unsynced.
+   * Requests a progress notification, and repeats the request until etcd responds. etcd ignores it while the
+   * watch is catching up.
    */
   requestProgress(): void {
     if (this.#over) return;

@@ -4,8 +4,8 @@ import type { TlsMaterial } from './member-connection.js';
 
 export interface DialerOptions {
   /**
-   * `https://host:2379`, or `http://…` without TLS. The client starts at a random endpoint, to
-   * spread the load.
+   * The members' URLs, such as `https://host:2379`, or `http://…` without TLS. The client starts at a random
+   * one, to spread the load.
    */
   readonly endpoints: readonly string[];
   /** Read for each new connection, so that rotated certificates are picked up. */

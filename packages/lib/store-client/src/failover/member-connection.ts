@@ -23,7 +23,7 @@ export interface Outgoing<Request> {
 /** A driver's connection to one member. Results are reported through `MemberEvents`. */
 export interface MemberConnection<Request> {
   send(outgoing: Outgoing<Request>): void;
-  /** The caller no longer waits for the response to this request. */
+  /** Tells the connection that the caller no longer waits for the response to request `id`. */
   abandon(id: number): void;
   createWatch(id: number, request: WatchRequest): void;
   /**
@@ -42,8 +42,8 @@ export interface MemberEvents<Answer> {
   alive(): void;
   answered(id: number, answer: Answer): void;
   /**
-   * `unavailable` means that the request was not executed or is a read, so it is retried. Every
-   * other error is final.
+   * Reports a failed request. It is retried if the error code is `unavailable`, which means that it was not
+   * executed or is a read. Every other error is final.
    */
   failed(id: number, error: StoreError): void;
   watchCreated(id: number, revision: number): void;
@@ -55,7 +55,7 @@ export interface MemberEvents<Answer> {
    * responses may still arrive.
    */
   leaving(reason: string): void;
-  /** The last event. It is reported exactly once, even if the connection never opened. */
+  /** Reports that the connection has closed. Called last and exactly once, even if the connection never opened. */
   closed(reason: string): void;
 }
 

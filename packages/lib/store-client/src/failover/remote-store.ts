@@ -130,7 +130,8 @@ export class RemoteStore<Request, Answer> {
   }
 
   #nextId(): number {
-    this.#lastId = this.#lastId >= 0xffff_ffff ? 1 : this.#lastId + 1; // by the time it wraps, old ids are settled
+    // Wrapping around is safe, because the oldest requests have long since completed.
+    this.#lastId = this.#lastId >= 0xffff_ffff ? 1 : this.#lastId + 1;
     return this.#lastId;
   }
 }

@@ -56,14 +56,13 @@ export class RemoteWatch implements WatchStream, AsyncIterator<WatchResponse, un
   onCreated(revision: number): void {
     if (this.#next === 0) this.#next = revision + 1;
     this.#resolveCreated(revision);
-    // The progress request may have been lost with the previous connection.
+    // Repeat a pending progress request, because it may have been lost with the previous connection.
     if (this.#progressWanted) this.#link.progress(this);
   }
 
   onResponse(response: WatchResponse, bytes: number): void {
     if (this.#end !== undefined) return;
-    // Events before `#next` were delivered on an earlier connection. Progress notifications may
-    // repeat.
+    // Skip events that were already delivered on an earlier connection. Progress notifications may be delivered again.
     if (response.events.length > 0 && response.revision < this.#next) {
       this.#consumed(bytes);
       return;

@@ -30,7 +30,7 @@ interface Pending<Request, Answer> extends Outgoing<Request> {
 export class Requests<Request, Answer> {
   readonly #clock: Clock;
   readonly #random: Random;
-  // Insertion order, which is deadline order.
+  // The pending requests by ID, oldest first, which the deadline checks rely on.
   readonly #pending = new Map<number, Pending<Request, Answer>>();
   readonly #retries = new Set<number>();
   readonly #send: (request: Outgoing<Request>) => Link | undefined;
@@ -190,7 +190,7 @@ export class Requests<Request, Answer> {
     let dueMs = Number.POSITIVE_INFINITY;
     for (const pending of this.#pending.values()) {
       dueMs = Math.min(dueMs, deadlineMs(pending));
-      // The remaining requests are newer and due later.
+      // Stop searching for the earliest deadline, because the remaining requests are newer and expire later.
       if (pending.createdMs + retryWindowMs > nowMs) break;
     }
     if (dueMs === Number.POSITIVE_INFINITY) return;

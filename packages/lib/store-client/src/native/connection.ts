@@ -33,12 +33,13 @@ export class Connection implements MemberConnection<NativeRequest> {
       perMessageDeflate: false,
       maxPayload: answerBytesMax,
       skipUTF8Validation: true,
-      // Masking only protects proxies from browser scripts. A zero mask saves both sides a pass
-      // over the data.
+      // Use an all-zero WebSocket mask, which saves the client and the server a pass over the data. Masking
+      // only protects proxies from browser scripts.
       generateMask() {},
     });
     this.#batch = new FrameBatch((message) => this.#socket.send(message));
-    this.#socket.on('message', (data) => this.#receive(data as Buffer)); // binaryType is nodebuffer, ws's default
+    // The cast is safe, because `binaryType` defaults to nodebuffer.
+    this.#socket.on('message', (data) => this.#receive(data as Buffer));
     this.#socket.on('error', (error) => this.#close(error.message));
     this.#socket.on('close', (code, reason) => this.#close(reason.toString() || `closed with code ${code}`));
     this.#timer = clock.after(dialTimeoutMs, () => this.#close('connection timed out'));
@@ -46,7 +47,8 @@ export class Connection implements MemberConnection<NativeRequest> {
 
   send({ id, request: { type, payload, traceparent } }: Outgoing<NativeRequest>): void {
     if (payload.length > this.#requestBytesMax) {
-      this.#events.failed(id, storeErrors.tooLarge()); // sending it would make the member close the connection
+      // Fail locally, because an oversized request would make the member close the connection.
+      this.#events.failed(id, storeErrors.tooLarge());
       return;
     }
     if (traceparent !== undefined && this.#takesTraces) this.#send(frameTypes.trace, id, (w) => w.raw(Buffer.from(traceparent)));

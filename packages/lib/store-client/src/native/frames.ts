@@ -25,7 +25,10 @@ export const frameTypes = {
   watchProgress: 8,
   /** client → server: the number of bytes of this watch's responses that were consumed. */
   watchAck: 9,
-  /** The `traceparent` of the next request. Sent only if the member set `takesTraces`. */
+  /**
+   * A frame with the `traceparent` of the next request. Sent only if the member announced tracing support in
+   * its `hello` frame.
+   */
   trace: 10,
 
   answer: 16,
@@ -34,7 +37,7 @@ export const frameTypes = {
   watchCreated: 18,
   /** payload: a watch response, then the IDs (u32) of other watches that get the same response. */
   watchEvents: 19,
-  /** payload: an error, or nothing after a cancel. */
+  /** The frame that ends a watch. Its payload is an error, or empty if the client cancelled the watch. */
   watchEnd: 20,
 } as const;
 
@@ -159,7 +162,7 @@ export function readError(r: ByteReader): StoreError {
 
 export interface Hello {
   readonly memberId: bigint;
-  /** The member rejects larger commands. */
+  /** The size in bytes of the largest request that the store member accepts. */
   readonly requestBytesMax: number;
   /** Whether the member accepts `trace` frames. */
   readonly takesTraces: boolean;
@@ -185,7 +188,7 @@ export function readStatus(r: ByteReader): StoreStatus {
     bigint,
     bigint,
     bigint,
-  ]; // `map` preserves the array's length
+  ]; // The tuple cast is safe, because `map` preserves the array's length.
   const raftTerm = r.u53();
   const raftIndex = r.u53();
   const raftAppliedIndex = r.u53();

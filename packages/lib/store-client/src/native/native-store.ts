@@ -87,7 +87,7 @@ class NativeStore implements KeyValueStore {
   }
 
   async leaseKeepAlive(id: bigint): Promise<number> {
-    // Not marked as a write: renewal is idempotent.
+    // Lease renewal is idempotent, so it is sent like a read and retried if its response is lost.
     const answer = await this.#command({ leaseKeepAlive: { id } }, undefined, false);
     answer.i64();
     return answer.u53();
