@@ -28,7 +28,7 @@ export interface ContainerStarterOptions {
   readonly events: EventSink;
   readonly config: ConfigSource;
   readonly hostIp: string;
-  /** Containers without a seccomp profile get `RuntimeDefault`. */
+  /** If true, containers without a seccomp profile get `RuntimeDefault`. */
   readonly seccompDefault: boolean;
   readonly cgroups?: CgroupSettings;
   nodeAllocatable(): Readonly<Record<string, string>>;

@@ -32,7 +32,7 @@ interface StopperDeps {
  * after it have exited. The deadlines end with this object, so a retry gets a new grace period.
  */
 export class ContainerStop {
-  /** Settles only when no stop is in progress any more, also if one of them has failed. */
+  /** Settles only after every container's stop has ended, even if one of them fails earlier. */
   readonly done: Promise<void>;
   readonly #stops: readonly Stop[];
 
@@ -59,7 +59,7 @@ export class ContainerStop {
     return new ContainerStop(deps, pod, runtime, stops);
   }
 
-  /** @param atMs an instant of the monotonic clock; earlier deadlines stay */
+  /** Moves each container's SIGKILL deadline to `atMs` on the monotonic clock, unless it is already earlier. */
   bringForward(atMs: number): void {
     for (const { deadline } of this.#stops) deadline.bringForward(atMs);
   }
@@ -104,12 +104,15 @@ async function runPreStop(
   const target = { runtime, clock, container, containerId: status.id, podIp: sandbox?.ip ?? '' };
   await unlessCutShort(runHook(handler, target, leftMs), deadline, clock).catch((error: unknown) => {
     log.warn({ err: error, pod: podKey(pod), container: status.name }, 'the preStop hook failed');
-    // A hook's output may contain secrets, and events have more readers than pods.
+    // Omit the hook's output from the event: it may contain secrets, and more users can read events than pods.
     events.record(pod, 'Warning', 'FailedPreStopHook', 'PreStopHook failed', status.name);
   });
 }
 
-/** Abandons a hook at its deadline if that is brought forward, as by a second deletion. */
+/**
+ * Waits for a preStop hook. If the grace period is shortened, as by a second deletion, it waits only until
+ * the new deadline.
+ */
 function unlessCutShort(hook: Promise<void>, deadline: StopDeadline, clock: Clock): Promise<void> {
   let cancel: Cancel | undefined;
   return new Promise((resolve, reject) => {

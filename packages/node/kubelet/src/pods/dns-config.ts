@@ -3,16 +3,19 @@ import type { Pod } from '@flotilla/api';
 import { ignoreCodes } from '@flotilla/base';
 import type { DnsConfig } from '@flotilla/runtimes';
 
-/** The limits of libc resolvers. A longer domain makes some versions of glibc abort. */
+/**
+ * The limits of libc resolvers on name servers and search domains. An overlong search domain makes some
+ * versions of glibc abort.
+ */
 const serversMax = 3;
 const searchesMax = 32;
 const domainLengthMax = 253;
 const searchLineLengthMax = 2_048;
 
 export interface ClusterDns {
-  /** `--cluster-dns` */
+  /** The cluster's DNS server addresses, from `--cluster-dns`. */
   readonly servers: readonly string[];
-  /** `--cluster-domain` */
+  /** The cluster's DNS domain, from `--cluster-domain`. */
   readonly domain: string;
 }
 
@@ -55,7 +58,7 @@ function optionText({ name = '', value }: { readonly name?: string; readonly val
   return value === undefined || value === '' ? name : `${name}:${value}`;
 }
 
-/** See resolv.conf(5): the last `search` or `domain` counts. */
+/** Parses resolv.conf(5). The last `search` or `domain` line takes precedence. */
 export function parseResolvConf(text: string): DnsConfig {
   const servers: string[] = [];
   const options: string[] = [];

@@ -9,7 +9,7 @@ import { containerEnv } from '../pod-model/environment.js';
 import { open, podWith } from '../testing/test-volumes.js';
 import { readVolumeFile } from '../volumes/read-volume-file.js';
 
-test('an env file has literal values in single quotes', () => {
+test('parses single-quoted values in an env file literally', () => {
   const text = "# note\r\n\n\t A='$(B) \\n' # why\nB='one\nC=two\n'\nD= 'x'\nA='again'\nC='3'";
   const values = ['A', 'B', 'C', 'D', 'E'].map((key) => envFileValue(text, key));
   assert.deepEqual(values, ['$(B) \\n', 'one\nC=two\n', '3', '', undefined]);

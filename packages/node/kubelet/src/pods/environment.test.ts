@@ -184,7 +184,7 @@ test("sets Service variables for the pod's namespace and the kubernetes Service"
   assert.deepEqual(names(serviceEnv(services, { ...pod, spec: { ...pod.spec, enableServiceLinks: false } })), ['KUBERNETES']);
 });
 
-test('a zero limit falls back to the node, and keys of Object.prototype are not found', async () => {
+test("a resourceFieldRef to a zero limit yields the node's allocatable amount, and key lookups ignore Object.prototype", async () => {
   const env = [
     { name: 'CPU', valueFrom: { resourceFieldRef: { resource: 'limits.cpu' } } },
     { name: 'LABEL', valueFrom: { fieldRef: { fieldPath: "metadata.labels['constructor']" } } },

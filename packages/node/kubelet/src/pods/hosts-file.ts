@@ -40,7 +40,10 @@ export function kernelHostname(pod: Pod, clusterDomain: string): string {
   return full;
 }
 
-/** A host name has 63 characters at most; `subdomain` names the headless Service that the pod belongs to. */
+/**
+ * Returns the pod's hostname, truncated to 63 characters, and the DNS domain of the headless Service that
+ * `spec.subdomain` names, if any.
+ */
 export function podHostname(
   { metadata, spec }: Pod,
   clusterDomain: string,

@@ -122,7 +122,7 @@ test('a preloaded image stays usable, also after a pod pulls it with a Secret', 
   assert.equal(await allowing('registry.example/private/ap'), 'ErrImagePull');
 });
 
-test('an image does not count as preloaded during its pull, or after a crash in it', async (t) => {
+test('an image does not count as preloaded while it is being pulled, or after the kubelet crashed during the pull', async (t) => {
   const { runtime, kubelet } = await openMachine(t);
   const start = kubelet();
   await new Promise<void>((stored) => {

@@ -13,7 +13,7 @@ export interface ImagePullerOptions {
   readonly runtime: Pick<ContainerRuntime, 'ownRoot' | 'imageStatus' | 'pullImage'>;
   readonly clock: Clock;
   readonly events: EventSink;
-  /** Undefined for a runtime without real images. */
+  /** Checks that a pod may use an image that is already on the node. Undefined for a runtime without real images. */
   readonly verifier: PullVerifier | undefined;
   /** The maximum number of concurrent pulls; 0 for no limit. */
   readonly pullsMax: number;
@@ -34,7 +34,7 @@ const anonymous: PullLogin = { credentials: {}, secretUids: [] };
 export class ImagePuller {
   readonly #options: ImagePullerOptions;
   readonly #backoff: RestartBackoff;
-  /** By pod UID and image. */
+  /** The last pull failure, keyed by pod UID and image. */
   readonly #failures = new Map<string, { readonly atMs: number; readonly message: string }>();
   readonly #queue: (() => void)[] = [];
   #active = 0;
@@ -59,7 +59,7 @@ export class ImagePuller {
       return events.record(pod, 'Normal', 'Pulled', message, container);
     }
     if (policy === 'Never') {
-      // The same message if the pod lacks credentials, which must not reveal the image.
+      // A pod without credentials for a cached image gets this message too, so that it cannot tell that the image is present.
       const message = `Container image "${spec.image}" is not present with pull policy of Never`;
       events.record(pod, 'Warning', 'ErrImageNeverPull', message, container);
       throw new StartError('ErrImageNeverPull', message);
@@ -76,7 +76,8 @@ export class ImagePuller {
   async #inspect(pod: Pod, { spec, policy, container }: ImageRequest, logins: () => Promise<readonly PullLogin[]>) {
     const { runtime, events, verifier } = this.#options;
     try {
-      if (runtime.ownRoot) parseReference(spec.image); // process:// also accepts file names
+      // Skip validation for the process:// runtime, which also accepts file names as images.
+      if (runtime.ownRoot) parseReference(spec.image);
       const present = await runtime.imageStatus(spec);
       const isUsable =
         present !== undefined && policy !== 'Always' && (await verifier?.allows(spec.image, present, logins)) !== false;
@@ -158,7 +159,10 @@ export class ImagePuller {
   }
 }
 
-/** Some registries report a private image as not found. CRI runtimes give no usable code. */
+/**
+ * Whether a pull error may mean that the credentials were rejected. That includes NotFound, which some
+ * registries return for private images, and all CRI errors, which have no usable code.
+ */
 function mayBeDenial(error: unknown): boolean {
   const cause = error instanceof Error ? error.cause : undefined;
   return !(cause instanceof ImageError) || cause.code === 'PermissionDenied' || cause.code === 'NotFound';

@@ -116,7 +116,7 @@ for (const level of ['container "main"', 'pod']) {
 }
 
 for (const step of ['resize pod 2000', 'resize main 2000']) {
-  test(`"${step}" is retried after a failure, whose condition is removed even if the watch lags`, async (t) => {
+  test(`a failed "${step}" call is retried, and PodResizeInProgress is then removed even if the pod watch lags`, async (t) => {
     const rig = new WorkerRig(t);
     await rig.add('p', {}, cpu('1'));
     rig.runtime.failing.add(step);

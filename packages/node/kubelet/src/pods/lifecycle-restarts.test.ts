@@ -99,7 +99,7 @@ test('a container that the runtime has lost follows its restart policy and keeps
   assert.deepEqual([rig.status('always')?.restartCount, rig.status('always')?.lastState?.terminated?.exitCode], [2, 137]);
 });
 
-test('a dead sandbox is stopped and replaced, and the status stays writable while init containers rerun', async (t) => {
+test('a dead sandbox is stopped and replaced, and pod status updates still succeed while init containers rerun', async (t) => {
   const rig = new WorkerRig(t);
   await rig.add('p', { restartPolicy: 'OnFailure', initContainers: [init] });
   await rig.exit('init', 0);
@@ -115,7 +115,7 @@ test('a dead sandbox is stopped and replaced, and the status stays writable whil
   assert.equal(rig.condition('p', 'Ready')?.status, 'True');
 });
 
-test('during a slow pull the status follows the other containers, and the active deadline applies', async (t) => {
+test('during a slow image pull, the status of other containers is still updated and activeDeadlineSeconds is enforced', async (t) => {
   const rig = new WorkerRig(t);
   rig.pulling.add('main');
   const containers = [

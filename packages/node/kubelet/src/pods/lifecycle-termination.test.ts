@@ -24,7 +24,7 @@ for (const step of ['status', 'stop main', 'stop sandbox', 'release', 'patch', '
   });
 }
 
-test('a pod is not terminal while a container survives a successful stop', async (t) => {
+test('a deleted pod stays Running if stopContainer succeeds but the container keeps running', async (t) => {
   const rig = new WorkerRig(t);
   await rig.add('p');
   t.mock.method(rig.runtime, 'stopContainer', async () => {});
@@ -86,7 +86,7 @@ test('the first termination sets the reason, and a later one cannot lengthen the
   assert.deepEqual([rig.workers.active(), rig.take('remove')], [[], ['remove sandbox', 'remove p']]);
 });
 
-test('a finished pod is released once, and keeps its status when evicted after a kubelet restart', async (t) => {
+test("a finished pod's volumes are released once, and an eviction after a kubelet restart does not change its status", async (t) => {
   const rig = new WorkerRig(t);
   await rig.add('p', { restartPolicy: 'Never' });
   await rig.exit('main', 0);
@@ -106,7 +106,7 @@ test('a pod that another writer marks Failed is stopped and stays Failed', async
   assert.equal(rig.status('p')?.state?.terminated?.exitCode, 0);
 });
 
-test('the files of a removed pod are deleted again after a failure', async (t) => {
+test("a failed deletion of a removed pod's files is retried", async (t) => {
   const rig = new WorkerRig(t);
   await rig.add('p');
   rig.runtime.failing.add('remove p');
@@ -130,7 +130,7 @@ test('a node halt during an eviction stops containers once and reports the evict
   assert.deepEqual([rig.take('stop main'), rig.pod('p').status?.reason], [['stop main'], 'Evicted']);
 });
 
-test('a critical pod starts after its victim has used its own grace period', async (t) => {
+test('a critical pod starts after the pod that it preempts has had its full grace period', async (t) => {
   const rig = new WorkerRig(t);
   await rig.add('victim', {}, cpu('3'));
   rig.runtime.onSigterm.set('main', 'ignore');

@@ -85,7 +85,7 @@ export function makePodStarter({
     async logins(pod, image) {
       const ofPod = await pullCredentials(pod, image, source.secretObject, events);
       const ofNode = (await credentials?.(image)) ?? [];
-      // An expired login of the node must not block a public image.
+      // Try an anonymous pull last, so that expired node credentials do not block a public image.
       const shared = ofNode.length === 0 ? [] : [...ofNode, {}];
       return [...ofPod, ...shared.map((one) => ({ credentials: one, secretUids: [] }))];
     },

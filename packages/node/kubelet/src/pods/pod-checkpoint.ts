@@ -9,9 +9,9 @@ const specFile = 'termination.json';
 const restartsFile = 'restarts.json';
 
 /**
- * Stores the parts of a spec that the next kubelet cannot get from the API: what a graceful
- * termination needs if the API is unreachable, and the resources from before a pending resize.
- * @returns whether it was stored; a full disk must not keep the pod from being synced
+ * Saves the parts of a pod spec that a restarted kubelet may not get from the API: the fields for a graceful
+ * termination during an API outage, and the resources from before a pending resize.
+ * @returns false if the write failed, so that a full disk does not fail the pod's sync
  */
 export function saveCheckpoint(podDir: string, spec: PodSpec, log: Logger): boolean {
   const { containers, initContainers = [], terminationGracePeriodSeconds, resources: ofPod = {} } = spec;
@@ -31,10 +31,11 @@ export function saveCheckpoint(podDir: string, spec: PodSpec, log: Logger): bool
   return save(join(podDir, specFile), trimmed, log);
 }
 
-/** The checkpoint of an older kubelet has no resources. */
+/** Reads the partial pod spec that `saveCheckpoint` stored. Checkpoints from older releases lack `resources`. */
 export function readCheckpoint(podDir: string, log: Logger): PodSpec | undefined {
   const spec = read(join(podDir, specFile), log);
-  return Array.isArray(spec?.['containers']) ? (spec as unknown as PodSpec) : undefined; // written by saveCheckpoint
+  // The cast is safe, because only saveCheckpoint writes this file.
+  return Array.isArray(spec?.['containers']) ? (spec as unknown as PodSpec) : undefined;
 }
 
 export function saveRestarts(podDir: string, restarts: Restarts, log: Logger): void {
@@ -42,7 +43,8 @@ export function saveRestarts(podDir: string, restarts: Restarts, log: Logger): v
 }
 
 export function readRestarts(podDir: string, log: Logger): Restarts {
-  return (read(join(podDir, restartsFile), log) ?? {}) as Restarts; // written by saveRestarts
+  // The cast is safe, because only saveRestarts writes this file.
+  return (read(join(podDir, restartsFile), log) ?? {}) as Restarts;
 }
 
 function save(path: string, value: object, log: Logger): boolean {
@@ -60,7 +62,7 @@ function read(path: string, log: Logger): Readonly<Record<string, unknown>> | un
     const value: unknown = JSON.parse(readFileSync(path, 'utf8'));
     return isRecord(value) ? value : undefined;
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException; // fs errors carry a code
+    const { code } = error as NodeJS.ErrnoException; // The cast is safe, because fs errors have a code.
     if (code !== 'ENOENT') log.warn({ err: error, path }, 'ignoring an unreadable pod checkpoint');
     return undefined;
   }

@@ -15,7 +15,7 @@ interface Field {
   readonly name: string;
   readonly path: string;
   readonly kind: string | undefined;
-  /** Sets this field and nothing else. */
+  /** A minimal pod that sets only the field under test. */
   readonly pod: Pod;
 }
 
@@ -36,7 +36,7 @@ function* walk(model: string, at: string, wrap: (value: object) => object): Gene
     const item = schema.type === 'list' ? schema.of : schema;
     const specWith = (value: unknown) => wrap({ [name]: schema.type === 'list' ? [value] : value });
     const kind = Object.entries(podFieldClasses[model] ?? {}).find(([, names]) => names.split(/\s+/).includes(name))?.[0];
-    // A volume matters only to the containers that mount it.
+    // Mount the volume under test, because a volume affects only the containers that mount it.
     const container = { name: 'c', ...(model === 'Volume' && { volumeMounts: [{ mountPath: '/v' }] as never }) };
     const spec = { containers: [container], ...specWith(samples[name] ?? (item.type === 'ref' ? {} : 'x')) };
     yield { model, name, path: `${at}.${name}`, kind, pod: { apiVersion: 'v1', kind: 'Pod', metadata: {}, spec } };
@@ -50,7 +50,7 @@ const containerOf = ({ spec }: Pod) => (spec.ephemeralContainers ?? spec.initCon
 const plain: NodeFeatures = { isolation: true };
 const capable: NodeFeatures = { ...(await new HollowRuntime(() => {}).features()), isolation: true };
 
-test('every field of a pod is classified, and only fields that exist', () => {
+test('the table of how the kubelet handles pod fields lists exactly the fields in the PodSpec schema', () => {
   assert.deepEqual(
     fieldsOf(undefined).map(({ path }) => path),
     [],
@@ -68,7 +68,7 @@ test("the kubelet's code mentions every field that is classified as applied", ()
   );
   const code = files.map((file) => readFileSync(new URL(file, root), 'utf8').replace(/\/\*.*?\*\//gs, '')).join();
   const words = new Set(code.match(/\w+/g));
-  // Probes are looked up by their kind.
+  // Strip the `Probe` suffix, because the kubelet looks up probes by kind, such as `liveness`.
   assert.deepEqual(
     fieldsOf('applied')
       .filter(({ name }) => !words.has(name.replace(/Probe$/, '')))
@@ -110,7 +110,7 @@ test('unsupported volumes and hooks fail', async () => {
   }
 });
 
-test('rejections and warnings reach the API', { timeout: 60_000 }, async (t) => {
+test('rejections and warnings for unsupported pod fields are reported to the API server', { timeout: 60_000 }, async (t) => {
   const node = await testNode(t);
   await node.start();
   await until(() => node.node() !== undefined);

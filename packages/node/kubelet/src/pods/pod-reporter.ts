@@ -33,7 +33,7 @@ export class PodReporter {
     this.#pendingSinceMs = phase === 'Pending' ? deps.clock.monotonicMs() : undefined;
   }
 
-  /** For callers that do not wait. A failure is left to the next sync, which reports again. */
+  /** Reports the pod's status without waiting. A failure is only logged, because the next sync reports again. */
   reportInBackground(): void {
     this.report().catch((error: unknown) =>
       this.#deps.log.debug({ err: error, pod: podKey(this.#subject.pod()) }, 'failed to read the state of a pod'),
@@ -47,7 +47,8 @@ export class PodReporter {
     if (subject.isGone()) return;
     const sequence = ++this.#lastStarted;
     const uid = podUid(subject.pod());
-    // Read before the runtime, so that a terminal phase never comes with older container states.
+    // Read the worker's state before querying the runtime, so that a terminal phase is never reported with
+    // outdated container states.
     const state = subject.state();
     const run = 'run' in state ? state.run : undefined;
     const seen = known ?? (await runtimePod(uid));

@@ -30,13 +30,13 @@ export class PodResizer {
   readonly #deps: ResizerDeps;
   #allocated: PodSpec;
   #actuatedSpec: PodSpec;
-  /** By container ID. */
+  /** The resources that each container actually runs with, by container ID. */
   readonly #actuated = new Map<string, Actuated>();
   #podCgroup: { readonly sandboxId: string; readonly resources: PodResources } | undefined;
   #pending: ResizeCondition | undefined;
   #inProgress: ResizeCondition | undefined;
 
-  /** @param checkpoint what an earlier kubelet stored as `actuatedSpec` */
+  /** @param checkpoint the pod spec as of the last complete resize, if it was saved before a kubelet restart */
   constructor(deps: ResizerDeps, pod: Pod, checkpoint: PodSpec | undefined) {
     this.#deps = deps;
     const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
@@ -81,7 +81,10 @@ export class PodResizer {
     return { ...pod, spec: withResources(pod.spec, this.#allocated.resources, ofContainer) };
   }
 
-  /** A running container's actual resources. One that was not seen before has just started. */
+  /**
+   * Returns the resources that a container runs with. An unknown container has just started, so its allocated
+   * resources are recorded for it.
+   */
   actuatedOf(containerId: string, container: Container): Actuated {
     const known = this.#actuated.get(containerId) ?? { container: container.resources ?? {}, pod: this.#allocated.resources };
     this.#actuated.set(containerId, known);
@@ -185,7 +188,7 @@ export class PodResizer {
 
   async #setPodCgroup(sandboxId: string, resources: PodResources): Promise<void> {
     if (equalJson(this.#podCgroup, { sandboxId, resources })) return;
-    this.#podCgroup = undefined; // a call that fails may still have changed some limits
+    this.#podCgroup = undefined; // Forget the cached limits first, because a failed call may still change some of them.
     await this.#deps.runtime.updatePodResources?.(sandboxId, resources).catch((error: unknown) => {
       throw new Error(`failed to resize the pod: ${errorMessage(error)}`, { cause: error });
     });
@@ -209,7 +212,7 @@ export class PodResizer {
   }
 }
 
-/** Undefined is unlimited. */
+/** Returns the higher of two limits, where undefined means unlimited. */
 function higherLimit(a: number | undefined, b: number | undefined): number | undefined {
   return a === undefined || b === undefined ? undefined : Math.max(a, b);
 }

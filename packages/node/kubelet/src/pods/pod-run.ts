@@ -12,7 +12,7 @@ import { PodResizer } from './pod-resizer.js';
 import type { PodWorkerDeps } from './pod-worker-deps.js';
 import type { NextSync } from './sync-loop.js';
 
-/** What a `PodRun` needs from its worker. */
+/** The parts of a `PodWorker` that its `PodRun` uses to read the pod, report its status and end it. */
 interface RunOwner {
   readonly reporter: {
     readonly startTimeMs: number;
@@ -21,7 +21,7 @@ interface RunOwner {
   };
   /** The newest desired state. */
   pod(): Pod;
-  /** Leaves the state `running`. */
+  /** Tells the pod worker to begin terminating the pod, with this final phase. */
   finish(outcome: Finish): void;
 }
 
@@ -115,7 +115,7 @@ export class PodRun {
   #observe(runtime: RuntimePod): Pod {
     const desired = this.#deps.statuses.withNewestStatus(this.#owner.pod());
     const isResized = this.resizer.allocate(desired, runtime);
-    // Downward API volumes expose labels, annotations and resources.
+    // Refresh volumes now if labels, annotations or resources changed, because downward API volumes expose them.
     const exposed = ({ metadata }: Pod) => [metadata.labels, metadata.annotations];
     if (isResized || !equalJson(exposed(desired), exposed(this.#synced))) this.#refreshVolumesAtMs = 0;
     this.#synced = this.resizer.allocated(desired);
@@ -165,7 +165,7 @@ export class PodRun {
   async #kill(pod: Pod, runtime: RuntimePod, kills: readonly Kill[]): Promise<void> {
     const restarted = kills.filter(({ restarts }) => restarts).map(({ status }) => status.id);
     this.#decideRestarts(pod, runtime, restarted, 'container');
-    await this.#owner.reporter.report(); // the grace period may be long
+    await this.#owner.reporter.report(); // Report the status before stopping containers, because the grace period may be long.
     if (this.#isInterrupted) return;
     const stops = kills.map(({ status, message, graceSeconds }) => {
       const ms = graceSeconds === undefined ? graceMs(pod) : durationMs(graceSeconds);
@@ -175,7 +175,10 @@ export class PodRun {
     await this.#during({ kind: 'killing', stop }, () => stop.done);
   }
 
-  /** Decisions are stored, so that a kubelet restart does not mistake the kills for the pod's end. */
+  /**
+   * Records on disk that these containers must restart, so that a restarted kubelet does not treat their
+   * exits as the pod's completion.
+   */
   #decideRestarts(pod: Pod, runtime: RuntimePod, ids: readonly string[], restart: 'container' | 'all'): void {
     if (ids.length === 0) return;
     const kept = Object.entries(this.#restarts).filter(([id]) => runtime.containers.some((status) => status.id === id));
@@ -197,7 +200,7 @@ export class PodRun {
     const failures = await this.#during({ kind: 'starting', starts: next.start, cancel }, async () => {
       if (next.createSandbox && runtime.sandbox !== undefined) {
         events.record(pod, 'Normal', 'SandboxChanged', 'Pod sandbox changed, it will be killed and re-created.');
-        await this.#deps.runtime.stopPodSandbox(runtime.sandbox.id); // releases its IP and host ports
+        await this.#deps.runtime.stopPodSandbox(runtime.sandbox.id); // Stopping the sandbox releases its IP and host ports.
         await removeOldSandboxes(this.#deps.runtime, podUid(pod)).catch((error: unknown) =>
           this.#deps.log.warn({ err: error, pod: podKey(pod) }, 'failed to remove an old sandbox'),
         );

@@ -133,7 +133,7 @@ export class PodStarter {
     const { container, attempt, previousFinishedAtMs } = start;
     if (previousFinishedAtMs !== undefined) backoff.next(backoffKey(pod, container), previousFinishedAtMs);
     try {
-      // Pulls and hooks can be slow, so they do not block other pods.
+      // Image pulls and hooks run outside the limit on concurrent starts, so that slow ones do not block other pods.
       if (start.createdId === undefined) await unlessAborted(containers.pull(pod, container), signal);
       if (signal.aborted) return undefined;
       const id = await limit(async () =>
@@ -163,7 +163,7 @@ export class PodStarter {
       if (signal.aborted) return; // the hook ended because its container was stopped
       const message = `PostStartHook failed: ${errorMessage(error)}`;
       log.warn({ err: error, pod: podKey(pod), container: container.name }, 'the postStart hook failed');
-      // A hook's output may contain secrets, and events have more readers than pods.
+      // Omit the hook's output from the event: it may contain secrets, and more users can read events than pods.
       events.record(pod, 'Warning', 'FailedPostStartHook', 'PostStartHook failed', container.name);
       events.record(pod, 'Normal', 'Killing', 'FailedPostStartHook', container.name);
       const deadlineMs = clock.monotonicMs() + graceMs(pod);

@@ -18,7 +18,7 @@ import type { RestartBackoff } from './restart-backoff.js';
 /** The pods that were preempted to admit a critical pod. */
 export interface Preemption {
   readonly stopped: Promise<unknown>;
-  /** When the critical pod starts even if they still run, on the monotonic clock. */
+  /** The monotonic time at which the critical pod starts even if the preempted pods are still running. */
   readonly untilMs: number;
 }
 

@@ -34,7 +34,7 @@ test('runs postStart after the container starts, and preStop before SIGTERM', { 
   const note = (text: string) => ({ exec: { command: ['/bin/sh', '-c', `echo ${text} >> ${file}`] } });
   const lifecycle = { postStart: note('postStart'), preStop: note('preStop') };
   const script = `trap 'echo TERM >> ${file}; exit 0' TERM; while :; do sleep 0.05; done`;
-  const terminationGracePeriodSeconds = 60 * 24 * 3_600; // overflows a 32-bit timer
+  const terminationGracePeriodSeconds = 60 * 24 * 3_600; // 60 days, which overflows a 32-bit millisecond timer.
   subject.addPod('web', { ...spec([container('main', script, { lifecycle })]), terminationGracePeriodSeconds });
   const pod = await subject.untilPod('web', isReady);
   requestDeletion(subject, pod, 5);
@@ -76,7 +76,7 @@ test('evicts a pod that exceeds its emptyDir sizeLimit', { timeout }, async (t) 
   await subject.untilPod('web', isReady);
   while (!(await subject.get('/containerLogs/default/web/main', 'admin')).body.includes('done'));
   await stop();
-  await subject.start(); // checks for eviction on startup
+  await subject.start(); // Restarting the kubelet triggers an immediate eviction check.
   const evicted = await subject.untilPod('web', ({ status }) => status?.phase === 'Failed');
   assert.deepEqual(
     [evicted.status?.reason, evicted.status?.message],

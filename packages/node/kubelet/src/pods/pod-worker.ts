@@ -20,7 +20,7 @@ export interface Termination {
   readonly disruption?: string;
   /** The grace period, unless the pod's own is shorter. */
   readonly graceSeconds: number;
-  /** The pod exceeded its own limits, so it gets no `DisruptionTarget` condition. */
+  /** True if the pod is evicted for exceeding its own limits, in which case it gets no `DisruptionTarget` condition. */
   readonly deserved?: boolean;
 }
 
@@ -95,7 +95,7 @@ export class PodWorker {
     this.wake('update');
   }
 
-  /** The pod was removed from the API. */
+  /** Notifies the worker that its pod was removed from the API. */
   remove(): void {
     this.#isGone = true;
     this.#deps.statuses.forget(podUid(this.#pod));
@@ -104,7 +104,7 @@ export class PodWorker {
     this.wake();
   }
 
-  /** Terminates the pod and marks it Failed. Resolves when its volumes are released, or that is overdue. */
+  /** Terminates the pod and marks it Failed. Resolves when its volumes are released or the cleanup times out. */
   terminate({ reason, message, disruption = message, graceSeconds, deserved = false }: Termination): Promise<void> {
     this.#beginTermination(
       { phase: 'Failed', reason, message, disruption: deserved ? undefined : disruption },
@@ -135,7 +135,7 @@ export class PodWorker {
     run?.interrupt();
     this.#deps.probes.stopLivenessOf(podUid(this.#pod));
     try {
-      await Promise.allSettled([stop?.done]); // avoids running a preStop hook twice
+      await Promise.allSettled([stop?.done]); // Wait for a container stop in progress, so that no preStop hook runs twice.
       await stopPod(this.#deps, this.#pod, await this.#deps.runtimePod(podUid(this.#pod)), this.#graceMs(terminating));
       this.#state = { kind: 'halted', run, outcome: terminating?.outcome };
       if (run !== undefined) await this.#reporter.report();
@@ -145,12 +145,12 @@ export class PodWorker {
   }
 
   wake(operation?: 'update'): void {
-    // A sync that stops containers waits for the last one, but each exit is reported at once.
+    // Report the status now, because a sync that is stopping containers blocks until the last one exits.
     if (this.#stop !== undefined) this.#reporter.reportInBackground();
     this.#loop.wake(operation);
   }
 
-  /** The kubelet exits; the containers keep running. */
+  /** Stops syncing the pod when the kubelet exits. Its containers keep running. */
   stop(): void {
     this.#loop.stop();
     this.#notifyWaiters();
@@ -182,7 +182,10 @@ export class PodWorker {
     if (outcome !== undefined || isTerminating(this.#pod)) this.#beginTermination(outcome);
   }
 
-  /** Enters `terminating`. In that state, it can only shorten the grace period and add an outcome. */
+  /**
+   * Moves the worker to `terminating`. If it is already in that state, a call can only shorten the grace
+   * period or set a missing outcome.
+   */
   #beginTermination(outcome: Finish | undefined, graceMaxMs = Number.POSITIVE_INFINITY): void {
     const { kind } = this.#state;
     if (kind === 'admitting' || kind === 'preempting' || kind === 'running') {
@@ -301,7 +304,7 @@ export class PodWorker {
     finished(uid);
   }
 
-  /** The wait is bounded, so that one pod that cannot be stopped does not block the eviction manager. */
+  /** Waits for the pod's cleanup, with a timeout so that a pod that cannot be stopped does not block the eviction manager. */
   #untilCleanedUp(): Promise<void> {
     if (this.#state.kind === 'halted' || this.#state.kind === 'removed') return Promise.resolve();
     const { clock, events } = this.#deps;

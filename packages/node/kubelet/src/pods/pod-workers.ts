@@ -86,7 +86,7 @@ export class PodWorkers {
    * the kubelet was down.
    */
   async removeOrphans(): Promise<void> {
-    // A pod's directory exists before its sandbox and after it.
+    // Check pod directories too, because they are created before the sandbox and deleted after it.
     const directories = (await this.#deps.volumes.podUids()).map((uid) => ({ podUid: uid, namespace: '', name: '' }));
     for (const sandbox of [...(await this.#deps.runtime.listPodSandboxes()), ...directories]) {
       if (this.#workers.has(sandbox.podUid) || this.#deps.expects(sandbox.podUid)) continue;
@@ -106,7 +106,7 @@ export class PodWorkers {
         name === metadata.name &&
         this.#workers.get(uid)?.gone !== false,
     );
-    // A pod may have several sandboxes.
+    // Append to the UID's callbacks, because a pod with several sandboxes appears more than once.
     const ends = others.map(
       ({ podUid: uid }) => new Promise<void>((resolve) => this.#ends.set(uid, [...(this.#ends.get(uid) ?? []), resolve])),
     );
@@ -148,7 +148,10 @@ export class PodWorkers {
     for (const worker of this.#workers.values()) worker.stop();
   }
 
-  /** The scheduler may have seen a new node label before the kubelet's watch did. */
+  /**
+   * Returns the Node for pod admission. If the cached Node does not match the pod, it is reread, because the
+   * scheduler may have seen a new label before the kubelet did.
+   */
   async #nodeFor(pod: Pod): Promise<Node | undefined> {
     const { node, fetchNode, log } = this.#deps;
     const cached = node();

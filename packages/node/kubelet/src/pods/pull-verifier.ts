@@ -7,7 +7,7 @@ import { KeyedLock } from '../keyed-lock.js';
 /** Registry credentials, and where they came from. */
 export interface PullLogin {
   readonly credentials: RegistryCredentials;
-  /** The UIDs of the pod's Secrets that hold them. Empty if every pod of the node may use them. */
+  /** The UIDs of the image pull Secrets that contain these credentials. Empty for node-wide credentials. */
   readonly secretUids: readonly string[];
 }
 
@@ -26,16 +26,22 @@ export interface PullVerifierOptions {
 }
 
 const everyPod = 'node';
-/** A record that is newer may belong to an image that the runtime's list did not include yet. */
+/**
+ * The minimum age of a pull record before it is pruned. A newer one may belong to an image that the runtime
+ * has not listed yet.
+ */
 const recordAgeMsMin = 60_000;
 
 /**
- * Keeps a pod from using a private image only because another pod has pulled it to the node. An
- * image that no kubelet has recorded is preloaded.
+ * Prevents a pod without credentials from using a private image that another pod pulled to the node. An image
+ * without a pull record counts as preloaded.
  */
 export class PullVerifier {
   readonly #options: PullVerifierOptions;
-  /** An image has one intent per node, so its pulls with Secrets do not overlap. */
+  /**
+   * Serializes the pulls of an image that use Secrets, because only one in-progress pull can be recorded per
+   * image and node.
+   */
   readonly #lock = new KeyedLock();
   #recovery: Promise<void> | undefined;
 
@@ -55,7 +61,7 @@ export class PullVerifier {
     if (has === undefined) return false;
     if (has(everyPod)) return true;
     const grants = (await logins()).map((login) => grantsOf(reference, login)).find((some) => some.some(has));
-    // Record the missing grants, so that a Secret keeps its access when its password is rotated.
+    // Grant access to both the credentials and their Secrets, so that a Secret keeps access after its password is rotated.
     if (grants !== undefined && !grants.every(has)) await this.#tryGrant(id, grants);
     return grants !== undefined;
   }
@@ -93,7 +99,10 @@ export class PullVerifier {
     });
   }
 
-  /** Intents are read first: a pull writes its record before it removes its intent. */
+  /**
+   * Whether the image is on the node without a kubelet having pulled it. In-progress pulls (intents) are
+   * checked first, because a pull writes its record before it removes its intent.
+   */
   async #isPreloaded(reference: string, id: string): Promise<boolean> {
     const { records } = this.#options;
     const { name } = parseReference(reference);
@@ -114,7 +123,10 @@ export class PullVerifier {
     return this.#recovery;
   }
 
-  /** If a pull with an unknown result left an image, every pod must prove its access. */
+  /**
+   * Cleans up after a failed or interrupted pull. If it left an image, no pod is granted access, so each must
+   * authenticate to the registry.
+   */
   async #settle(intent: PullIntent): Promise<void> {
     const { records, runtime } = this.#options;
     const id = (await runtime.imageStatus({ image: intent.name, command: [] }))?.id;
@@ -123,15 +135,18 @@ export class PullVerifier {
   }
 
   /**
-   * Records grants on a best-effort basis, so that a full disk does not stop the pod. A lost grant
-   * exposes nothing.
+   * Records who may use an image, and only logs a failure, so that a full disk does not stop the pod. A
+   * failed write never widens access.
    */
   async #tryGrant(id: string, grants: readonly string[]): Promise<void> {
     const { records, log } = this.#options;
     await records.grant(id, grants).catch((error: unknown) => log.warn({ err: error }, 'failed to record an image pull'));
   }
 
-  /** Each new image removes the records of deleted ones, which bounds their number. */
+  /**
+   * After a pull adds a new image, deletes the pull records of images that no longer exist, so that records
+   * do not accumulate.
+   */
   async #prune(before: Image | undefined, after: Image): Promise<void> {
     const { records, runtime, clock, log } = this.#options;
     if (after.id === before?.id) return;

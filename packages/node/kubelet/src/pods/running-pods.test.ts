@@ -66,7 +66,7 @@ test('a slow postStart hook reports ContainerCreating and does not block other p
   assert.equal(statusOf(ready, 'main')?.restartCount, 0, 'a hook has all the time that it takes');
 });
 
-test('a failed postStart hook stops the container, and its output reaches no event', async (t) => {
+test('a failed postStart hook stops the container, and its output appears in no event', async (t) => {
   const subject = await virtualNode(t);
   const lifecycle = { postStart: { exec: { command: ['because'] } }, preStop: { exec: { command: ['true'] } } };
   subject.addPod('web', spec([scripted('main', { termCode: 143 }, { lifecycle })], { restartPolicy: 'Never' }));
@@ -199,7 +199,7 @@ test('a deleted Node is not registered again until its kubelet restarts', async 
   await eventually('the node is registered again', () => subject.node() !== undefined);
 });
 
-test('a starting kubelet admits the oldest of the pods that do not all fit', async (t) => {
+test('on startup, the kubelet admits the oldest pods if not all fit on the node', async (t) => {
   const node = await virtualNode(t, { maxPods: 1 });
   await node.restart(() => {
     node.addPod('newer', spec([scripted('main')]));

@@ -9,7 +9,7 @@ export interface NodeIdentity {
   readonly nodeName: string;
   readonly hostIp: string;
   readonly dns: ClusterDns;
-  /** `--resolv-conf` */
+  /** The path of the host's resolver configuration, from `--resolv-conf`. */
   readonly resolvConf: string;
 }
 

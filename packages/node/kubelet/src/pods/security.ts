@@ -46,7 +46,7 @@ function groupsPolicy({ securityContext }: Pod['spec']): 'Merge' | 'Strict' {
   return securityContext?.supplementalGroupsPolicy === 'Strict' ? 'Strict' : 'Merge';
 }
 
-/** UIDs and GIDs are int64 in the API, but validation limits them to 31 bits. */
+/** Converts a UID or GID to a number. This is lossless, because API validation limits these int64 fields to 31 bits. */
 function idOf(id: number | bigint | undefined): number | undefined {
   return id === undefined ? undefined : Number(id);
 }
@@ -55,6 +55,6 @@ function profileOf(
   profile: { readonly type: string; readonly localhostProfile?: string } | undefined,
 ): SecurityProfile | undefined {
   if (profile === undefined) return undefined;
-  // Validated by the API server.
+  // The cast is safe, because the API server validates the profile type.
   return { type: profile.type as SecurityProfile['type'], localhost: profile.localhostProfile ?? '' };
 }

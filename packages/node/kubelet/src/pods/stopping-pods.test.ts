@@ -100,7 +100,7 @@ test('stops and fails a pod that exceeds activeDeadlineSeconds', async (t) => {
   assert.deepEqual([type, message], ['Normal', 'Pod was active on the node longer than the specified deadline']);
 });
 
-test('the output of a failed preStop hook reaches no event', async (t) => {
+test('the output of a failed preStop hook appears in no event', async (t) => {
   const subject = await virtualNode(t);
   const lifecycle = { preStop: { exec: { command: ['secret'] } } };
   subject.addPod('web', spec([scripted('main', {}, { lifecycle })]));

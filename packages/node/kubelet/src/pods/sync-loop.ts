@@ -7,9 +7,9 @@ import type { PodWorkerDeps } from './pod-worker-deps.js';
 
 /** When a pod needs its next sync, if before the periodic one. */
 export interface NextSync {
-  /** An instant of the monotonic clock. */
+  /** When the next sync is due, on the monotonic clock. */
   readonly atMs?: number | undefined;
-  /** Something failed and is retried with backoff. */
+  /** True if a step of the sync failed, so the sync is retried with backoff. */
   readonly hasFailed?: boolean;
 }
 

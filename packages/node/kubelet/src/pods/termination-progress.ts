@@ -7,7 +7,7 @@ import { graceMs, podKey } from '../pod-model/pod-state.js';
 
 export interface TerminatingPod {
   readonly pod: Pod;
-  /** Never rejects. */
+  /** Resolves when the attempt to stop the pod has ended, even if it failed. */
   readonly stopped: Promise<void>;
 }
 

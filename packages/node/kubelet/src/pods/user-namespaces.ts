@@ -25,7 +25,8 @@ export function allocateIdRange(podDir: string): IdRange {
 function firstIdOf(podDir: string): number | undefined {
   try {
     const id = Number(readFileSync(join(podDir, fileName), 'utf8'));
-    return id >= idsPerPod ? id : undefined; // a damaged file must not map to the host's root
+    // Reject IDs in the host's own range, so that a corrupt file cannot map a pod to the host's root user.
+    return id >= idsPerPod ? id : undefined;
   } catch {
     return undefined;
   }

@@ -13,12 +13,18 @@ export type WorkerState =
   | Halted
   | { readonly kind: 'removed' };
 
-/** No container starts any more. The pod keeps its phase and its resources until all have stopped. */
+/**
+ * The state while a pod's containers are being stopped. None starts, and the pod keeps its phase and
+ * resources until all have stopped.
+ */
 export interface Terminating {
   readonly kind: 'terminating';
   /** Undefined if this kubelet never held resources for the pod. */
   readonly run: PodRun | undefined;
-  /** The first cause wins. Undefined for a deletion, where the exit codes decide. */
+  /**
+   * The final phase and reason, from the first cause of termination. Undefined for a deletion, where the exit
+   * codes determine the phase.
+   */
   outcome: Finish | undefined;
   /** An upper bound on the pod's grace period. It only shrinks. */
   graceMaxMs: number;
@@ -33,9 +39,9 @@ export interface Terminated {
   readonly outcome: Finish | undefined;
   /** The pod's resources that remain on the node. */
   content: 'volumes and containers' | 'containers' | 'nothing';
-  /** Containers are kept for their logs, unless the pod was evicted or the disk is full. */
+  /** Whether exited containers are kept for their logs. False if the pod was evicted or the disk is full. */
   keepsContainers: boolean;
-  /** The final deletion was sent. Finalizers may still keep the pod in the API. */
+  /** Whether the kubelet has sent the final delete request. Finalizers may still keep the pod in the API. */
   isDeleted: boolean;
 }
 
@@ -43,7 +49,10 @@ export interface Terminated {
 interface Halted {
   readonly kind: 'halted';
   readonly run: PodRun | undefined;
-  /** Set once the containers of a pod that was already finishing have stopped. */
+  /**
+   * The final phase of a pod that was already terminating when the node began to stop. Set once its
+   * containers have stopped.
+   */
   readonly outcome: Finish | undefined;
 }
 

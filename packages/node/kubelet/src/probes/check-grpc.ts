@@ -1,7 +1,7 @@
 import { choice, GrpcClient, GrpcError, Message, text } from '@flotilla/protobuf/grpc';
 import type { Verdict } from './probe-result.js';
 
-/** `grpc.health.v1.Health/Check` */
+/** The definition of the gRPC method `grpc.health.v1.Health/Check`. */
 const healthCheck = {
   path: '/grpc.health.v1.Health/Check',
   request: new Message({ service: text(1) }),
