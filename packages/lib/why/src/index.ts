@@ -13,7 +13,7 @@ export { diagnose, diagnoseCluster, diagnoseConnection, diagnoseInfrastructure, 
 export const explainedKinds: readonly string[] = analysers.map(({ type }) => type.plural);
 
 /**
- * `diagnose` as text.
+ * Diagnoses an object and renders the report as text.
  * @throws StatusError or ConnectionError if the API server fails
  */
 export async function why(client: ApiClient, type: ResourceNames, object: Persisted<KubernetesObject>): Promise<Told> {

@@ -1,7 +1,10 @@
-/** Log lines quoted as evidence, and the bytes read for them. */
+/** The maximum number of lines and bytes of a container's log that are read as evidence for a finding. */
 export const logLinesMax = 5;
 export const logBytesMax = 16_384;
-/** Log reads, and port probes, per report: a cluster with thousands of broken pods must not be flooded. */
+/**
+ * The maximum number of log reads, and of port probes, per report, so that a cluster with thousands of broken
+ * pods is not flooded with requests.
+ */
 export const podRequestsMax = 50;
 /**
  * Timeout of a log read or port probe, after which the result is unknown. The node may be
@@ -23,5 +26,5 @@ export const openPortsMax = 10_000;
 export const diskTimeoutMs = 2_000;
 /** A disk is full when less than both of these is available. */
 export const fullDisk = { bytes: 256 * 1024 * 1024, fraction: 0.02 };
-/** When no store member passes its probe, one read of at most this long confirms that quorum is lost. */
+/** The timeout of the API read that confirms a loss of quorum after every store member has failed its health probe. */
 export const quorumReadTimeoutMs = 3_000;

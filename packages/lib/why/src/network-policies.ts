@@ -19,7 +19,7 @@ export interface Peer {
 export interface Port {
   readonly protocol: string;
   readonly number: number;
-  /** The names that the destination gives this port. */
+  /** The destination pod's container port names for this port, which a NetworkPolicy may use instead of the number. */
   readonly names: readonly string[];
 }
 

@@ -30,7 +30,7 @@ function findingLines({ cause, evidence, fix, chain, affected }: Finding): reado
   ];
 }
 
-/** Logs and events are written by workloads, and must not control the terminal. */
+/** Strips color codes and control characters, so that a workload's logs and events cannot manipulate the user's terminal. */
 function printable(line: string): string {
   return line.replace(/\p{Cc}\[[\d;]*m/gu, '').replace(/\p{Cc}+/gu, ' ');
 }

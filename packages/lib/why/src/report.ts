@@ -13,7 +13,7 @@ import type { View } from './view.js';
 
 /** What `flotilla why -o json` prints and the dashboard renders. */
 export interface Report extends Analysis {
-  /** Absent for a whole cluster or namespace. */
+  /** The diagnosed object. Absent in a report on a whole cluster or namespace. */
   readonly object?: ObjectRef;
   /** What could not be checked with the user's permissions. */
   readonly skipped: readonly string[];
@@ -42,7 +42,8 @@ export async function diagnose(
   const isWanted = options.placement === 'always' || (options.placement === 'unschedulable' && isRelevant);
   if (!isWanted || type.group !== '' || type.plural !== 'pods') return report;
   try {
-    return { ...report, placement: await placementOf(client, read as Persisted<Pod>) }; // the resource type was checked
+    // The cast is safe, because the resource type was checked to be pods.
+    return { ...report, placement: await placementOf(client, read as Persisted<Pod>) };
   } catch (error) {
     const reason = `scheduler scores, which need read access to nodes, pods and storage in all namespaces: ${errorMessage(error)}`;
     return { ...report, skipped: [...report.skipped, reason] };
@@ -74,7 +75,8 @@ async function clusterReport(
   analyse: (view: View) => readonly Finding[],
   namespace: string | undefined,
 ): Promise<Report> {
-  // Without quorum, the API server still reports the health of the store's members.
+  // Check the store's quorum first. Without it other reads fail, but the API server still reports the health
+  // of the store's members.
   const fatal = namespace === undefined ? await snapshot.settle(storeQuorumProblems) : [];
   if (fatal.length > 0 && !(await snapshot.canRead()))
     return { summary: 'Nothing else can be checked until the store has quorum.', findings: fatal, skipped: [] };

@@ -40,8 +40,9 @@ const metadataOnly: readonly string[] = ['secrets', 'configmaps'];
 const metadataAccept = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io,application/json';
 
 /**
- * The only I/O of an analysis. `settle` runs a pure function, loads what it asked for and did not get, and runs it again until nothing is
- * missing. Requests use the caller's client, so a report reveals nothing that the user may not read.
+ * Loads the cluster state for the analysers, which do no I/O themselves. `settle` runs an analyser, fetches
+ * the data that it requested but did not get, and repeats until nothing is missing. Requests use the caller's
+ * client, so a report reveals nothing that the user may not read.
  */
 export class Snapshot implements View {
   readonly nowMs: number;
@@ -70,7 +71,7 @@ export class Snapshot implements View {
     }
   }
 
-  /** Whether a read that needs the store succeeds soon. */
+  /** Checks that the store is readable by listing Namespaces with a short timeout. A Forbidden response counts as success. */
   canRead(): Promise<boolean> {
     const signal = AbortSignal.timeout(quorumReadTimeoutMs);
     return this.#client.request({ method: 'GET', path: '/api/v1/namespaces', query: { limit: 1 }, signal }).then(
@@ -82,7 +83,8 @@ export class Snapshot implements View {
   list<T extends KubernetesObject>(type: ResourceType<T>, namespace?: string): readonly Persisted<T>[] | undefined {
     const listed = this.#listed(type, namespace);
     const items = namespace === undefined || !type.namespaced ? listed?.all : listed && (listed.byNamespace.get(namespace) ?? []);
-    return items as readonly Persisted<T>[] | undefined; // listed under this type
+    // The cast is safe, because the objects come from a list of this resource type.
+    return items as readonly Persisted<T>[] | undefined;
   }
 
   get<T extends KubernetesObject>(
@@ -92,7 +94,8 @@ export class Snapshot implements View {
   ): Persisted<T> | null | undefined {
     const listed = this.#listed(type, namespace);
     const found = listed?.byName.get(`${type.namespaced ? namespace : ''}/${name}`);
-    return listed && ((found as Persisted<T> | undefined) ?? null); // listed under this type
+    // The cast is safe, because the object comes from a list of this resource type.
+    return listed && ((found as Persisted<T> | undefined) ?? null);
   }
 
   log({ metadata }: Persisted<Pod>, container: string, previous: boolean): readonly string[] | undefined {
@@ -101,7 +104,7 @@ export class Snapshot implements View {
       const path = `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}/log`;
       const query = { container, previous, tailLines: logLinesMax, limitBytes: logBytesMax };
       const signal = AbortSignal.timeout(podRequestTimeoutMs);
-      // Without the log, the finding is still valid and names the command that shows it.
+      // Ignore a failure to read the log: the finding is still valid, and suggests the command that shows the log.
       const text = await this.#client.requestText({ method: 'GET', path, query, signal }).catch(() => undefined);
       return text?.split(/\r?\n/).filter((line) => line.trim() !== '');
     });
@@ -128,8 +131,8 @@ export class Snapshot implements View {
     return this.#need(`disk ${metadata.name}`, async () => {
       if (this.#podRequests.disk++ >= podRequestsMax) return undefined;
       const path = `/api/v1/nodes/${metadata.name}/proxy/stats/summary`;
-      // The user may lack access to nodes/proxy. The node's DiskPressure condition is checked anyway.
-      // An unreachable kubelet is a finding of its own.
+      // Ignore errors. If the user may not access nodes/proxy, the node's DiskPressure condition is still
+      // checked, and an unreachable kubelet is reported separately.
       const summary = await this.#client
         .request<{ readonly node?: { readonly fs?: Disk } }>({ method: 'GET', path, signal: AbortSignal.timeout(diskTimeoutMs) })
         .catch(() => undefined);
@@ -139,7 +142,8 @@ export class Snapshot implements View {
 
   #need<T>(key: string, load: () => Promise<T | undefined>): T | undefined {
     if (!this.#loaded.has(key)) this.#missing.set(key, load);
-    return this.#loaded.get(key) as T | undefined; // `load` stored the value under this key
+    // The cast is safe, because the value under this key is the result of `load`.
+    return this.#loaded.get(key) as T | undefined;
   }
 
   #listed<T extends KubernetesObject>(type: ResourceType<T>, namespace: string | undefined): Listed | undefined {
@@ -150,7 +154,7 @@ export class Snapshot implements View {
         const { items } = await this.#client.request<{ readonly items: readonly Persisted[] }>({ method: 'GET', path, headers });
         return index(items.map((item) => ({ ...item, apiVersion: apiVersionOf(type), kind: type.kind })));
       } catch (error) {
-        if (hasReason(error, 'NotFound')) return index([]); // its CRD is not installed
+        if (hasReason(error, 'NotFound')) return index([]); // The resource's CRD is not installed, so there are no objects.
         if (!(error instanceof StatusError) || error.status.code !== 403) throw error;
         this.skipped.add(error.message);
         return undefined;
@@ -172,7 +176,10 @@ function index(all: readonly Persisted[]): Listed {
   return { all, byNamespace, byName };
 }
 
-/** Reads the error with which the API server's proxy failed. */
+/**
+ * Infers from a pod proxy error whether the port is open: true for a TLS error or a reset, false for a
+ * refused connection, and otherwise undefined.
+ */
 function portStateOf(error: unknown): boolean | undefined {
   if (!(error instanceof StatusError)) return undefined;
   if (/connection refused|ECONNREFUSED/i.test(error.message)) return false;

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { pick, seededRandom } from '@flotilla/base';
 import { flag, kubectl, kubectlOn } from './text.js';
 
-test('no command is suggested if a name would be a flag or has control characters', () => {
+test('no kubectl command is suggested if an object name starts with a dash or contains control characters', () => {
   for (const name of ['--kubeconfig=/tmp/x', '-A', 'a\nb', 'a\x1b[201~', 'a\u202eb']) {
     assert.equal(kubectl('shop', 'create', 'secret', 'generic', name), undefined, name);
     assert.equal(kubectl(name, 'get', 'pods'), undefined, name);

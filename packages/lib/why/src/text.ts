@@ -21,7 +21,7 @@ export interface Flag {
   readonly words: readonly string[];
 }
 
-/** `--name`, `--name=value` or `-n value` */
+/** Creates a flag for a suggested kubectl command: `--name`, `--name=value` or `-n value`. */
 export function flag(name: `-${string}`, value?: string): Flag {
   if (value === undefined) return { words: [name] };
   return { words: name.startsWith('--') ? [`${name}=${value}`] : [name, value] };
@@ -49,7 +49,7 @@ interface Named {
   readonly metadata: { readonly name: string; readonly namespace?: string };
 }
 
-/** `kubectl -n shop set image deployment/web …` */
+/** Builds a kubectl command that targets the object, such as `kubectl -n shop set image deployment/web …`. */
 export function kubectlOn<const T extends readonly (string | Flag)[]>(
   { kind = '', metadata }: Named,
   command: string,
@@ -66,11 +66,15 @@ function commandLine(namespace: string | undefined, args: readonly (string | Fla
   if ([namespace, ...args].some((arg) => typeof arg === 'string' && arg.startsWith('-'))) return undefined;
   const scope = namespace === undefined ? [] : ['-n', namespace];
   const words = ['kubectl', ...scope, ...args.flatMap((arg) => (typeof arg === 'string' ? [arg] : arg.words))];
-  // A terminal acts on control characters before the shell sees the quotes.
+  // Suggest no command that contains control characters. Quoting does not help, because the terminal
+  // interprets them before the shell does.
   return words.some((word) => /[\p{Cc}\p{Cf}]/u.test(word)) ? undefined : words.map(quote).join(' ');
 }
 
-/** Backslashes stay outside the quotes, because fish treats them as escapes inside. zsh expands a leading `=`. */
+/**
+ * Quotes a word for the shell if necessary, which includes a leading `=` that zsh would expand. Backslashes
+ * go outside the single quotes, because fish treats them as escapes inside.
+ */
 function quote(word: string): string {
   return /^[\w-][\w@%+=:,./-]*$/.test(word) ? word : `'${word.replace(/['\\]/g, (character) => `'\\${character}'`)}'`;
 }

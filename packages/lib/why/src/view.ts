@@ -14,7 +14,10 @@ import {
  */
 export interface View {
   readonly nowMs: number;
-  /** Without a namespace: all. Secrets and ConfigMaps have metadata only. */
+  /**
+   * Lists the objects in `namespace`, or in all namespaces if it is omitted. Secrets and ConfigMaps contain
+   * only their metadata.
+   */
   list<T extends KubernetesObject>(type: ResourceType<T>, namespace?: string): readonly Persisted<T>[] | undefined;
   /** @returns null if the object does not exist */
   get<T extends KubernetesObject>(
@@ -26,7 +29,7 @@ export interface View {
   log(pod: Persisted<Pod>, container: string, previous: boolean): readonly string[] | undefined;
   /** Whether the pod accepts TCP connections on the port. */
   listens(pod: Persisted<Pod>, port: number): boolean | undefined;
-  /** The file system of the kubelet's directory. */
+  /** Returns the capacity and free space of the node's file system that holds the kubelet's root directory. */
   disk(node: Persisted<Node>): Disk | undefined;
 }
 

@@ -28,7 +28,7 @@ function pod(name: string, status: object = {}, container: object = {}, metadata
 
 const causes = (view: View) => analyseCluster(view).map(({ cause }) => cause);
 
-test('replicas share one finding, whose command changes their Deployment', () => {
+test('OOM-killed replicas produce a single finding, whose suggested command targets their Deployment', () => {
   const status = { state: { terminated: { exitCode: 137, reason: 'OOMKilled' } } };
   const replicas = ['a', 'b'].map((name) =>
     pod(name, status, { resources: { limits: { memory: '60Mi' } } }, owner('ReplicaSet', 'web-1')),
@@ -132,7 +132,7 @@ test('a Secret that is optional or unreadable is not reported as missing', () =>
   assert.deepEqual(causes(viewOf([node, waiting(false)], { get: () => undefined })), []);
 });
 
-test('a log cannot control the terminal, and the error is preferred to its stack trace', () => {
+test('a crash report strips control characters from the log, and quotes the error line instead of the stack trace', () => {
   const crashed = pod('a', { state: { terminated: { exitCode: 1 } } });
   const view = viewOf([node, crashed], { log: () => ['\u001b[31mError:\u001b[0m no\u0007db', '  at main.js:1'] });
   const text = renderReport({ ...analyseObject(view, resourceTypes.pods, crashed), skipped: [] });
@@ -140,7 +140,7 @@ test('a log cannot control the terminal, and the error is preferred to its stack
   assert.doesNotMatch(text.join(''), /\p{Cc}/u);
 });
 
-test('arguments of commands are quoted, and only close names are suggested', () => {
+test('suggested commands are shell-quoted, and typo suggestions include only similar names', () => {
   assert.equal(kubectl('a', 'get', "x'; $(y)"), `kubectl -n a get 'x'\\''; $(y)'`);
   assert.deepEqual(
     [nearMiss('helo', ['web', 'hello']), nearMiss('db', ['da']), nearMiss('api', ['web'])],
@@ -148,7 +148,7 @@ test('arguments of commands are quoted, and only close names are suggested', () 
   );
 });
 
-test('policies follow the NetworkPolicy rules for peers and ports', () => {
+test('a connection is reported as blocked unless a NetworkPolicy rule matches its peer and port', () => {
   const isBlocked = (rule: object) => {
     const policy = make('NetworkPolicy', 'p', { spec: { podSelector: {}, policyTypes: ['Ingress'], ingress: [rule] } });
     const view = viewOf([policy, make('Namespace', 'other', {}, { labels: { team: 'a' } })]);
@@ -178,7 +178,7 @@ test('a report says what the user may not read', async () => {
   assert.match(skipped.join(), /no access/);
 });
 
-test('`why` returns lines, and the table of nodes for an unschedulable pod', async (t) => {
+test('`why` returns the report as lines of text, with a per-node table for an unschedulable pod', async (t) => {
   const cluster = await FakeCluster.start();
   t.after(() => cluster.stop());
   const { storage } = cluster;

@@ -28,21 +28,25 @@ export function workloadOf(view: View, object: Persisted): Persisted {
   const { replicaSets, deployments, statefulSets, daemonSets, jobs, cronJobs, replicationControllers } = resourceTypes;
   const types = [replicaSets, deployments, statefulSets, daemonSets, jobs, cronJobs, replicationControllers];
   let current = object;
-  // Pod, ReplicaSet, Deployment: bounded, because owner references can form a cycle.
+  // Follow at most two owner references, as from Pod to ReplicaSet to Deployment, because they can form a cycle.
   for (let depth = 0; depth < 2; depth++) {
     const owner = controllerOf(current);
-    const type = types.find(({ kind }) => kind === owner?.kind) as ResourceType | undefined; // only metadata is read
+    // The cast is safe, because only the owner's metadata is read.
+    const type = types.find(({ kind }) => kind === owner?.kind) as ResourceType | undefined;
     current = (type && owner && view.get(type, object.metadata.namespace, owner.name)) ?? current;
   }
   return current;
 }
 
-/** Identifies a cause that all replicas of a workload share. */
+/** Returns a key for the pod's workload and container, by which the findings of all its replicas are merged. */
 export function workloadScope(view: View, pod: Persisted<Pod>, container = ''): string {
   return `${refKey(refOf(workloadOf(view, pod)))} ${container}`.trim();
 }
 
-/** A command on the pod's workload. Bare pods and Jobs have none: their spec is immutable. */
+/**
+ * Builds a kubectl command that targets the pod's workload. Returns undefined for bare pods and Jobs, whose
+ * pod spec is immutable.
+ */
 export function workloadCommand<const T extends readonly (string | Flag)[]>(
   view: View,
   pod: Persisted<Pod>,

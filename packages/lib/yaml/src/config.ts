@@ -7,7 +7,7 @@ import { decodeText, type Source } from './yaml-text.js';
 export interface ConfigOptions {
   /** Whether the field at this path holds a string. The default knows Kubernetes' formats. */
   readonly isStringField?: (path: readonly string[]) => boolean;
-  /** The last of two equal keys wins, as in a kubeconfig. By default they are an error. */
+  /** If true, the last of duplicate keys wins, as in a kubeconfig. By default, duplicate keys are an error. */
   readonly allowsDuplicates?: boolean;
 }
 
@@ -28,9 +28,9 @@ function isKnownStringField(path: readonly string[]): boolean {
 }
 
 /**
- * Parses a configuration file with Kubernetes' rules, with one addition: where a string is wanted,
- * a word that only YAML 1.1 takes for a boolean or a number, such as `no`, stays a string.
- * Kubernetes rejects such a file, but earlier versions of Flotilla accepted and wrote them.
+ * Parses a configuration file with Kubernetes' rules, with one addition: in a string field, a word that only
+ * YAML 1.1 reads as a boolean or a number, such as `no`, stays a string. Kubernetes rejects such a file, but
+ * existing Flotilla configuration files may contain such words.
  * @returns the documents that are not empty
  * @throws YamlError
  */

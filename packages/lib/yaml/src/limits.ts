@@ -2,5 +2,8 @@
 export const depthMax = 512;
 /** Alias expansion may add this many bytes (the request size limit) plus the length of the input. */
 export const aliasBytesMax = 3 * 1024 * 1024;
-/** The cost of a node beside its text. It allows about 400,000 aliased nodes, as in Kubernetes. */
+/**
+ * The bytes that each YAML node counts towards the alias expansion limit, in addition to its text. This
+ * allows about 400,000 aliased nodes, as in Kubernetes.
+ */
 export const nodeBytes = 8;

@@ -16,7 +16,7 @@ export function parseManifestDocuments(source: Source, options: ReadOptions = {}
   if (json.objects.length > 1 && rest.trim() !== '') {
     throw new YamlError('want another JSON object', text, json.end + rest.search(/\S/));
   }
-  // The JSON is replaced by its line breaks, so that errors name the line of the file.
+  // Blank out the leading JSON but keep its line breaks, so that errors in the following YAML have the right line numbers.
   const yaml = text.slice(0, json.end).replace(/[^\n]+/g, '') + rest;
   const documents = [
     ...json.objects.flatMap((object) => parseDocuments(object)),
@@ -25,7 +25,7 @@ export function parseManifestDocuments(source: Source, options: ReadOptions = {}
   return documents.filter(({ value }) => value !== null);
 }
 
-/** kubectl splits at every line that starts with `---`, and allows only a comment after it. */
+/** Strips comments from `---` separator lines, and rejects any other text on them, as kubectl does. */
 function withPlainSeparators(text: string): string {
   return text.replace(/(?<=^|\n)---([^\r\n]*)/g, (_, after: string, offset: number) => {
     if (!/^\s*(?:#|$)/.test(after)) throw new YamlError(`invalid Yaml document separator: ${after.trim()}`, text, offset);
@@ -60,13 +60,16 @@ function jsonObjectAt(text: string, start: number): { readonly yaml: string; rea
     if (depth > depthMax) return undefined;
     if (depth > 0) continue;
     const json = text.slice(start, tokens.lastIndex);
-    // YAML wants a key's colon on the same line.
+    // Remove line breaks between a key and its colon, which JSON allows but YAML does not.
     return isJson(json) ? { yaml: json.replace(/"\s+:/g, keepInString), end: tokens.lastIndex } : undefined;
   }
   return undefined;
 }
 
-/** A JSON string cannot hold a line break, so a match with one is outside all strings. */
+/**
+ * Removes the white space between a quote and a colon only if it includes a line break. Without one, the
+ * match could be inside a JSON string.
+ */
 function keepInString(match: string): string {
   return /[\r\n]/.test(match) ? '":' : match;
 }
@@ -76,7 +79,7 @@ function isJson(text: string): boolean {
     JSON.parse(text);
     return true;
   } catch {
-    // Not JSON.
+    // The text is not valid JSON.
     return false;
   }
 }

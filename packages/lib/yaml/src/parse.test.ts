@@ -23,8 +23,8 @@ const values: readonly (readonly [behavior: string, text: string, value: unknown
     '{on: a, 0x10: b, 1.50: c, 1e7: d, "off": e}',
     { true: 'a', 16: 'b', 1.5: 'c', '1e+07': 'd', off: 'e' },
   ],
-  ['a key after a merge', 'a: &x {b: 1, c: 2}\nd: {<<: *x, c: 3}', { a: { b: 1, c: 2 }, d: { b: 1, c: 3 } }],
-  ['a merge after a key, which it overrides', '{c: 3, <<: {c: 2}}', { c: 2 }],
+  ['a key that overrides an earlier << merge', 'a: &x {b: 1, c: 2}\nd: {<<: *x, c: 3}', { a: { b: 1, c: 2 }, d: { b: 1, c: 3 } }],
+  ['a << merge that overrides an earlier key', '{c: 3, <<: {c: 2}}', { c: 2 }],
   ['a list of merges, of which the first wins', '<<: [{a: 1}, {a: 2, b: 2}]', { a: 1, b: 2 }],
   ['a quoted merge key as a string', '"<<": {a: 1}', { '<<': { a: 1 } }],
   ['aliases of scalars and keys', '- &k no\n- &s "no"\n- {*k : *s}', [false, 'no', { false: 'no' }]],
@@ -35,7 +35,8 @@ const values: readonly (readonly [behavior: string, text: string, value: unknown
   ['a flow sequence that ends without indentation', 'a:\n  b: [\n  1\n  ]', { a: { b: [1] } }],
   ['an empty document', '# nothing\n', null],
 ];
-for (const [behavior, text, value] of values) test(`reads ${behavior}`, () => assert.deepEqual(read(text), value));
+for (const [behavior, text, value] of values)
+  test(`the YAML parser reads ${behavior}`, () => assert.deepEqual(read(text), value));
 
 test('reads __proto__ as a key like any other', () => {
   assert.deepEqual(Object.keys(read('__proto__: {a: 1}\nconstructor: 2') as object), ['__proto__', 'constructor']);
@@ -61,13 +62,13 @@ const rejected: readonly (readonly [fault: string, text: string, message: RegExp
   ['deep nesting through aliases', `a: &x ${halfDeep('')}\nb: ${halfDeep('*x')}`, /max depth/],
   ['infinity', 'a: .inf', /JSON cannot hold \.inf/],
   ['a null key', '~: a', /invalid map key/],
-  ['an unrendered template', 'a: {{ b }}', /invalid map key/],
+  ['an unrendered {{ }} template expression', 'a: {{ b }}', /invalid map key/],
   ['a merge of a scalar', '<<: 1', /map merge requires map/],
   ['a value that contradicts its tag', '!!int x', /cannot decode "x" as a !!int/],
   ['UTF-16 without a byte order mark', 'a\0:\0', /save the file as UTF-8/],
 ];
 for (const [fault, text, message] of rejected) {
-  test(`rejects ${fault}`, () => assert.throws(() => read(text), { name: 'YamlError', message }));
+  test(`the YAML parser rejects a document with ${fault}`, () => assert.throws(() => read(text), { name: 'YamlError', message }));
 }
 
 test('reports duplicate keys with their lines, and keeps the last value', () => {
@@ -108,7 +109,7 @@ test('reads CRLF, byte order marks and UTF-16', () => {
   }
 });
 
-test('a configuration file keeps ambiguous words in string fields', () => {
+test('parseConfig keeps unquoted values such as no and 0400 as strings in string fields', () => {
   const text = 'failSwapOn: no\nmode: 0400\nname: no\nextraArgs: {on: off}\nfeatureGates: {LongNames: yes}\nargs: [0400, 1_0, 7]';
   assert.deepEqual(parseConfig(text), {
     failSwapOn: false,
@@ -120,7 +121,7 @@ test('a configuration file keeps ambiguous words in string fields', () => {
   });
 });
 
-test('a configuration file has one document and no duplicate keys', () => {
+test('parseConfig rejects multiple documents and duplicate keys', () => {
   assert.throws(() => parseConfig('a: 1\n---\nb: 2'), /line 2: the file has multiple documents/);
   assert.throws(() => parseConfig('a: 1\na: 2'), /line 2: key "a" already set/);
   assert.deepEqual(parseConfig('a: 1\na: 2', { allowsDuplicates: true }), { a: 2 });

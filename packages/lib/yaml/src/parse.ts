@@ -11,7 +11,7 @@ export function parseDocuments(text: string, options: ReadOptions = {}): readonl
   return parseTrees(text).map((tree) => reader.read(tree));
 }
 
-/** In YAML 1.1, U+0085 is a line break. */
+/** Replaces U+0085, which is a line break in YAML 1.1, with a line feed. */
 export function withLineFeeds(text: string): string {
   return text.replaceAll('\x85', '\n');
 }

@@ -9,7 +9,10 @@ const words: ReadonlyMap<string, ScalarValue> = new Map<string, ScalarValue>([
   ...['.nan', '.NaN', '.NAN'].map((text) => [text, Number.NaN] as const),
 ]);
 
-/** Lower case, capitalized and upper case. Other mixtures, such as `yEs`, are strings. */
+/**
+ * Maps the lower-case, capitalized and upper-case spellings of each YAML keyword to `value`. Other spellings,
+ * such as `yEs`, remain strings.
+ */
 function spellings(value: ScalarValue, ...texts: readonly string[]): (readonly [string, ScalarValue])[] {
   const capitalized = (text: string) => text.replace(/[a-z]/, (letter) => letter.toUpperCase());
   return texts.flatMap((text) => [text, capitalized(text), text.toUpperCase()]).map((text) => [text, value]);
@@ -19,7 +22,7 @@ const wordLengthMax = 5;
 const shortDecimal = /^[1-9]\d{0,14}$/;
 const integer = /^([-+]?)(0x[\da-f]+|0b[01]+|0o?[0-7]+|[1-9]\d*|0)$/i;
 const float = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?$/i;
-/** After a leading point, an underscore must stand between digits. */
+/** Matches an underscore that is not between two digits, which is invalid in a float that starts with a decimal point. */
 const strayUnderscore = /\D_|_(?!\d)/;
 
 /**
@@ -38,7 +41,7 @@ export function plainValue(text: string): ScalarValue {
   if (exact !== undefined) return wholeNumber(exact);
   const number = float.test(digits) ? Number(digits) : Number.NaN;
   if (!Number.isFinite(number)) return text;
-  // Kubernetes converts YAML to JSON, where a whole float becomes an integer.
+  // Treat a float without a fractional part as an integer, as Kubernetes' YAML-to-JSON conversion does.
   return Number.isInteger(number) && Math.abs(number) < 2 ** 63 ? wholeNumber(BigInt(String(number))) : number;
 }
 
@@ -50,7 +53,7 @@ export function isInteger(text: string): boolean {
 /** The length of a 64-bit integer in binary, with its prefix. */
 const integerLengthMax = 67;
 
-/** Returns undefined unless it is an int64, or a uint64 without a sign. */
+/** Parses an integer literal. Returns undefined unless the value fits an int64 or, if it has no sign, a uint64. */
 function exactInteger(text: string): bigint | undefined {
   const [, sign, digits] = integer.exec(text) ?? [];
   if (digits === undefined) return undefined;

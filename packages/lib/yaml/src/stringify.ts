@@ -21,7 +21,10 @@ const shortEscapes: Readonly<Record<string, string>> = {
   '\u2029': 'P',
 };
 
-/** Strings to Kubernetes, but timestamps and base-60 numbers to other YAML 1.1 parsers. */
+/**
+ * Strings that look like timestamps or base-60 numbers are quoted. Kubernetes reads them as strings, but
+ * other YAML 1.1 parsers do not.
+ */
 const timestamp = /^\d{4}-\d\d?-\d\d?(?:[Tt]\d\d?:\d\d?:\d\d?(?:[.,]\d+)?(?:Z|[-+]\d\d:\d\d)| +\d\d?:\d\d?:\d\d?(?:[.,]\d+)?)?$/;
 const base60 = /^[-+]?\d[\d_]*(?::[0-5]?\d)+(?:\.[\d_]*)?$/;
 /** Text that would be read as YAML syntax. */
@@ -43,7 +46,10 @@ function escapeOf(character: string): string {
   return code <= 0xffff ? `\\u${hex.padStart(4, '0')}` : `\\U${hex.padStart(8, '0')}`;
 }
 
-/** Whether it is written as a literal block, which cannot show a space at the end of a line. */
+/**
+ * Whether the string is written as a literal block scalar (`|`): it has a line break, no trailing spaces and
+ * no characters that need escapes.
+ */
 function isBlock(text: string): boolean {
   return text.includes('\n') && !/ (?:\n|$)/.test(text) && !special.test(text.replaceAll('\n', ''));
 }
@@ -59,7 +65,10 @@ function isInline(value: unknown): boolean {
   return value === null || ['number', 'bigint', 'boolean'].includes(typeof value);
 }
 
-/** The library lays out collections and blocks; its own choice of quotes differs from kubectl's. */
+/**
+ * A schema that formats inline scalars with `scalarText`, because js-yaml quotes them differently from
+ * kubectl. js-yaml still lays out collections and block scalars.
+ */
 const schema = new Schema({
   implicit: [new Type('!inline', { kind: 'scalar', resolve: () => false, predicate: isInline, represent: scalarText })],
 });

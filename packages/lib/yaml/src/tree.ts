@@ -6,7 +6,10 @@ import { aliasBytesMax, depthMax, nodeBytes } from './limits.js';
 import { YamlError } from './yaml-error.js';
 
 interface Extent {
-  /** Offsets in the text. An alias has its own, and otherwise equals its anchor's node. */
+  /**
+   * The node's start and end offsets in the source text. For an alias, they locate the alias itself, and all
+   * other fields are those of the anchored node.
+   */
   readonly start: number;
   readonly end: number;
   /** The estimated size with all aliases expanded. */
@@ -17,7 +20,7 @@ interface Extent {
 export interface ScalarNode extends Extent {
   readonly kind: 'scalar';
   readonly text: string;
-  /** `?` if it is unquoted, `!` if it is quoted or a block, or else its explicit tag. */
+  /** The scalar's explicit YAML tag. Without one, it is `?` for a plain scalar and `!` for a quoted or block scalar. */
   readonly tag: string;
 }
 
@@ -50,7 +53,7 @@ export function parseTrees(text: string): readonly YamlNode[] {
   } catch (error) {
     const marker = error instanceof YamlError && error.reason === 'unknown escape sequence' ? unusedCharacter(text) : undefined;
     if (marker === undefined) throw error;
-    // Kubernetes accepts \' in double quotes. Its backslash is hidden from the parser.
+    // Kubernetes accepts \' in double quotes but js-yaml does not, so parse again with a placeholder for the backslash.
     const hidden = text.replace(/\\[\\']/g, (pair) => (pair === "\\'" ? `${marker}'` : pair));
     return buildTrees(hidden, marker);
   }
@@ -66,7 +69,7 @@ function buildTrees(text: string, marker: string | undefined): readonly YamlNode
   const options: LoadOptions & { readonly maxDepth: number } = {
     schema: anyTag,
     json: true,
-    maxDepth: depthMax + 2, // the parser enters a scalar twice
+    maxDepth: depthMax + 2, // js-yaml counts a scalar as two more levels of nesting.
     listener: (event, state) => (event === 'open' ? builder.open(state.position) : builder.close(state as ParserState)),
   };
   try {
@@ -124,7 +127,8 @@ class TreeBuilder {
     let node: YamlNode;
     if (kind === null && result !== null && isLeaf) node = this.#alias(result, start);
     else if (typeof result === 'number') {
-      // The parser tried the node as a key first, and now passes it on with the outer properties.
+      // js-yaml reports a node twice if it first tried to parse it as a mapping key. Reuse the existing node,
+      // adding any tag from the second report.
       node = this.nodeOf(result, start);
       if (tag === null || node.kind !== 'scalar') return;
       node = { ...node, tag };
@@ -134,7 +138,10 @@ class TreeBuilder {
     if (anchor !== null) anchorMap[anchor] = this.#define(anchor, this.#nodes.length - 1, start);
   }
 
-  /** Returns the anchor's index. If it is redefined inside its own node, the inner definition wins. */
+  /**
+   * Records an anchor and returns the index of the node that it refers to. If the anchor is redefined inside
+   * its own node, the inner definition wins.
+   */
   #define(anchor: string, index: number, start: number): number {
     const last = this.#anchors.get(anchor);
     if (last !== undefined && last.start > start) return last.index;
@@ -142,7 +149,10 @@ class TreeBuilder {
     return index;
   }
 
-  /** @param offset stands for the position of a node that has no text */
+  /**
+   * Returns the tree node for a js-yaml result.
+   * @param offset the source position to use if the parser reported none, as for an empty value
+   */
   nodeOf(result: unknown, offset: number): YamlNode {
     const node = typeof result === 'number' ? this.#nodes[result] : undefined;
     if (node !== undefined) return node;
@@ -174,7 +184,7 @@ class TreeBuilder {
       const items = result.map((item) => child(item, start));
       return { kind: 'sequence', items, start, end, bytes, height };
     }
-    // The keys are indexes, which an object lists in ascending order: the order of the text.
+    // The entries are in source order, because the keys are node indexes and JavaScript lists integer keys in ascending order.
     const entries = Object.entries(result).map(([index, value]) => {
       const key = child(Number(index), start);
       return [key, child(value, key.end)] as const;

@@ -8,13 +8,13 @@ export interface ReadOptions {
    * @param path the keys from the root to the value, without list indexes
    */
   readonly keepsText?: (path: readonly string[], text: string) => boolean;
-  /** Keys keep their text: `on` does not become `true`. */
+  /** If true, mapping keys are taken literally, so `on` does not become `true`. */
   readonly textKeys?: boolean;
-  /** A mapping's own keys override merged ones. In Kubernetes, whichever comes later does. */
+  /** If true, a mapping's own keys override those merged with `<<`. Otherwise the later one wins, as in Kubernetes. */
   readonly ownKeysWin?: boolean;
   /** Rejects a scalar with any tag but `!!str`. Kubernetes ignores an unknown tag. */
   readonly rejectsTags?: boolean;
-  /** False: a block scalar that ends the text without a line break gets none. kubectl adds one. */
+  /** Whether a block scalar at the end of a file without a trailing newline gets one, as it does in kubectl. */
   readonly addsFinalBreak?: boolean;
 }
 
@@ -145,7 +145,10 @@ export class ValueReader {
     return target;
   }
 
-  /** In the order in which they are applied: the first of a list overrides the others. */
+  /**
+   * Returns the mappings of a `<<` merge key in the order in which to apply them, so that the first one
+   * listed overrides the others.
+   */
   #mergeSources(node: YamlNode): readonly Mapping[] {
     const sources = node.kind === 'sequence' ? node.items.toReversed() : [node];
     const mappings = sources.filter((source) => source.kind === 'mapping');

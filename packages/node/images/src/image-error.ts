@@ -14,7 +14,7 @@ export type ImageErrorCode =
 export class ImageError extends ConfigError {
   override readonly name = 'ImageError';
   readonly code: ImageErrorCode;
-  /** A retry may succeed, as after a broken connection or from an overloaded registry. */
+  /** True if a retry may succeed, as after a broken connection or an error from an overloaded registry. */
   readonly isTransient: boolean;
 
   constructor(code: ImageErrorCode, message: string, isTransient = false) {

@@ -1,6 +1,6 @@
 /** The execution parameters of an image: `config` in the OCI image configuration. */
 export interface ImageConfig {
-  /** `nginx`, `1000`, `1000:1000`. */
+  /** The default user and optional group of the container's process, such as `nginx`, `1000` or `1000:1000`. */
   readonly User?: string;
   readonly Env?: readonly string[];
   readonly Entrypoint?: readonly string[];
@@ -16,9 +16,9 @@ export interface ImageConfig {
 export interface StoredImage {
   /** `sha256:…` of the image's configuration, as Docker and containerd show it. */
   readonly id: string;
-  /** `docker.io/library/nginx:latest`. */
+  /** The image's references by tag, such as `docker.io/library/nginx:latest`. */
   readonly repoTags: readonly string[];
-  /** `docker.io/library/nginx@sha256:…`. */
+  /** The image's references by digest, such as `docker.io/library/nginx@sha256:…`. */
   readonly repoDigests: readonly string[];
   /** The total size of its files, including layers shared with other images. */
   readonly sizeBytes: number;

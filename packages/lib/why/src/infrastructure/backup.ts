@@ -3,7 +3,7 @@ import { type Finding, finding } from '../finding.js';
 import { kubectl } from '../text.js';
 import { secondsSince, type View } from '../view.js';
 
-/** Scheduled backups that failed or are overdue, and volumes that a restore has not delivered. */
+/** Reports scheduled backups that failed or are overdue, and PersistentVolumes whose data has yet to be restored. */
 export function backupProblems(view: View): readonly Finding[] {
   return [
     ...(view.list(resourceTypes.configMaps, 'kube-system') ?? []).flatMap((status) => scheduleProblems(view, status)),

@@ -4,7 +4,7 @@ import type { Persisted, PersistentVolumeClaim } from '@flotilla/api';
 import { ago, make, viewOf } from '../testing/objects.js';
 import { claimProblems } from './claim.js';
 
-test('names the scheduled pods that hold a deleted claim, including finished ones', () => {
+test('reports the scheduled pods that block the deletion of a claim, including finished ones', () => {
   const namespace = 'default';
   const claim = make('PersistentVolumeClaim', 'data', { spec: {} }, { namespace, deletionTimestamp: ago(60) });
   const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }];

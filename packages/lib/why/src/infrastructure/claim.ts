@@ -27,7 +27,7 @@ export function claimProblems(view: View, claim: Claim): readonly Finding[] {
   const { name, namespace, deletionTimestamp, creationTimestamp } = claim.metadata;
   const report = (parts: Parameters<typeof finding>[1]) => [finding(claim, parts)];
   if (deletionTimestamp !== undefined) {
-    // Every scheduled pod holds the claim, even a finished one.
+    // Every scheduled pod that uses the claim blocks its deletion, even a finished pod.
     const users = usersOf(view, claim, ({ spec }) => Boolean(spec.nodeName));
     if (users.length === 0) return [];
     const cause = `PersistentVolumeClaim ${name} cannot be deleted while pod ${listText(users)} uses it`;

@@ -16,18 +16,19 @@ function dnsService(view: View): Persisted<Service> | null | undefined {
   return named === null ? (view.list(resourceTypes.services, namespace)?.find(servesDns) ?? null) : named;
 }
 
-/** A cluster on loopback addresses has no DNS by design. */
+/** Whether the node has a non-loopback InternalIP. A cluster on loopback addresses runs without cluster DNS by design. */
 function hasOwnNetwork({ status }: Node): boolean {
   return status?.addresses?.some(({ type, address }) => type === 'InternalIP' && !address.startsWith('127.')) === true;
 }
 
-/** Why pods cannot resolve names, or not as configured. */
+/** Reports cluster DNS that is missing or down, or that rejected its custom configuration. */
 export function dnsProblems(view: View): readonly Finding[] {
   const service = dnsService(view);
   if (service === undefined) return [];
   if (service === null) {
     if (!view.list(resourceTypes.nodes)?.some(hasOwnNetwork)) return [];
-    const missing = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'kube-dns', namespace } } as Persisted; // only the name is needed
+    // The cast is safe, because the finding only needs a reference to the Service.
+    const missing = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'kube-dns', namespace } } as Persisted;
     return [
       finding(missing, {
         reason: 'MissingClusterDns',
@@ -43,8 +44,8 @@ export function dnsProblems(view: View): readonly Finding[] {
   const isBuiltIn = Object.keys(service.spec.selector ?? {}).length === 0;
   return [
     finding(service, {
-      // Uses the same reason as the generic Service finding in order to replace it: its advice to add a
-      // selector does not apply.
+      // Use the same reason as the generic finding for a Service without endpoints, so that this one replaces
+      // it. The generic advice to add a selector does not apply to cluster DNS.
       reason: 'NoEndpoints',
       cause: `Cluster DNS is down: Service ${name} has no ready endpoints`,
       evidence: ['Pods cannot resolve any name.'],

@@ -7,7 +7,7 @@ import { diagnoseCluster } from '../report.js';
 import { ago, make, ready, viewOf } from '../testing/objects.js';
 import type { View } from '../view.js';
 
-/** Each finding as its cause and evidence. */
+/** Diagnoses the objects, and returns the cause and evidence of each finding as text. */
 function report(objects: readonly Persisted[], overrides: Partial<View> = {}): string {
   return analyseCluster(viewOf(objects, overrides))
     .map(({ cause, evidence }) => [cause, ...evidence].join(' | '))
@@ -74,7 +74,7 @@ test('the finding for a lost node names the last remaining node', () => {
   assert.match(report([node('a', 'Unknown'), node('b')]), /1 of 2 worker nodes are Ready\. If b is lost too/);
 });
 
-test('names missing or unavailable cluster DNS once, and accepts a replacement', () => {
+test('reports missing or unavailable cluster DNS once, and accepts a DNS Service that is not named kube-dns', () => {
   const at = (address: string) =>
     make('Node', 'n', { status: { ...ready('True'), addresses: [{ type: 'InternalIP', address }] } });
   assert.match(report([at('192.0.2.1')]), /^Cluster DNS is missing: Service kube-dns/);
@@ -84,7 +84,7 @@ test('names missing or unavailable cluster DNS once, and accepts a replacement',
   assert.equal(report([at('192.0.2.1'), replacement, slice('coredns', 1)]), '');
 });
 
-test('names a rejected DNS snippet until a later version is applied', () => {
+test('reports a rejected coredns-custom ConfigMap until a later version is applied', () => {
   const objects = [
     dns,
     slice('kube-dns', 1),
@@ -95,7 +95,7 @@ test('names a rejected DNS snippet until a later version is applied', () => {
   assert.equal(report([...objects, event('coredns-custom', 'Applied', 10)]), '');
 });
 
-test('names a full disk without a DiskPressure condition', () => {
+test('reports a node’s full disk even without a DiskPressure condition', () => {
   const withAvailable = (availableBytes: number) =>
     report([node('n')], { disk: () => ({ availableBytes, capacityBytes: 2 ** 40 }) });
   assert.match(withAvailable(4_096), /^The disk of node n is full \| 0Mi of 1048576Mi/);

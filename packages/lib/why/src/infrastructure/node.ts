@@ -34,7 +34,10 @@ export function analyseNode(view: View, node: Persisted<Node>): Analysis {
   };
 }
 
-/** A local cluster evicts nothing for disk space and so has no DiskPressure; its usage is read directly. */
+/**
+ * Reports a node with DiskPressure or a full disk. Disk usage is also read directly, because a local cluster
+ * has no disk-based eviction and so never sets DiskPressure.
+ */
 function diskFull(view: View, node: Persisted<Node>): readonly Finding[] {
   const { name } = node.metadata;
   const pressure = conditionOf(node, 'DiskPressure', 'True');

@@ -7,7 +7,7 @@ import { readyAddresses } from './endpoints.js';
 
 interface Member {
   readonly status: Persisted<ComponentStatus>;
-  /** Such as `store-2 (10.0.0.12)`. */
+  /** The store member's name and address for messages, such as `store-2 (10.0.0.12)`. */
   readonly title: string;
   readonly address: string;
   /** Undefined if the member is healthy. */
@@ -25,7 +25,10 @@ function membersOf(view: View): readonly Member[] {
   });
 }
 
-/** The probe is a quorum read, so one healthy member proves that the store works. */
+/**
+ * Reports a loss of quorum if every store member fails its health probe. The probe is a quorum read, so one
+ * healthy member proves that there is a quorum.
+ */
 export function storeQuorumProblems(view: View): readonly Finding[] {
   const members = membersOf(view);
   const [first] = members;
@@ -41,7 +44,7 @@ export function storeQuorumProblems(view: View): readonly Finding[] {
   ];
 }
 
-/** Store members that are down, and API servers beside them. */
+/** Reports store members that are down and, in a stacked control plane, API servers that are down on the members' hosts. */
 export function storeProblems(view: View): readonly Finding[] {
   const probed = membersOf(view);
   if (probed.length < 2) return [];
@@ -72,7 +75,10 @@ export function storeProblems(view: View): readonly Finding[] {
   });
 }
 
-/** @returns undefined if the endpoints are not exactly the voting members, as behind a proxy */
+/**
+ * Describes how many more members the store can lose before it loses quorum.
+ * @returns undefined if the probed endpoints are not exactly the voting members, as behind a proxy
+ */
 function quorumCost(members: readonly Member[]): string | undefined {
   const voters = members[0]?.status.metadata.annotations?.['flotilla.local/store-voters'];
   if (voters !== undefined && Number(voters) !== members.length) return undefined;

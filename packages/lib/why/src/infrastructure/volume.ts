@@ -69,7 +69,7 @@ export function failingUnmount(view: View, pod: Persisted<Pod>): readonly Findin
 
 /** Volumes that stay mounted on a node although their pods are gone. */
 export function failingUnstages(view: View, node: Persisted<Node>): readonly Finding[] {
-  // Timestamps have whole seconds. Within one, the resolution is taken to follow the failure.
+  // Event timestamps have one-second resolution, so on a tie treat UnmountResolved as later than FailedUnmount.
   const rank = ({ lastTimestamp, reason }: Event) => Date.parse(lastTimestamp ?? '') + Number(reason === 'UnmountResolved');
   const events = eventsOf(view, node)
     .filter(({ reason }) => reason === 'FailedUnmount' || reason === 'UnmountResolved')

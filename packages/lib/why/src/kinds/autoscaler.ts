@@ -23,7 +23,8 @@ function problemsOf(view: View, autoscaler: Autoscaler): readonly Finding[] {
   const { kind, name, apiVersion } = spec.scaleTargetRef;
   const { deployments, statefulSets, replicaSets, replicationControllers } = resourceTypes;
   const types = [deployments, statefulSets, replicaSets, replicationControllers];
-  const type = types.find((one) => one.kind === kind) as ResourceType<Replicated> | undefined; // each has replicas and a template
+  // The cast is safe, because all of these kinds have replicas and a pod template.
+  const type = types.find((one) => one.kind === kind) as ResourceType<Replicated> | undefined;
   const target = type && view.get(type, metadata.namespace, name);
   if (type !== undefined && target === null) {
     const cause = `${kind} "${name}", the target of ${title}, does not exist${didYouMean(name, namesOf(view, type, metadata.namespace))}`;
@@ -42,7 +43,7 @@ function problemsOf(view: View, autoscaler: Autoscaler): readonly Finding[] {
     const bare = pod?.containers.find(
       ({ resources }) => (resources?.requests?.[resource.name] ?? resources?.limits?.[resource.name]) === undefined,
     );
-    // A LimitRange may supply the request.
+    // Do not report a request that the pod template lacks if the HPA is active anyway, because a LimitRange may supply it.
     if (bare === undefined || conditionOf(autoscaler, 'ScalingActive', 'True')) continue;
     return [
       finding(autoscaler, {

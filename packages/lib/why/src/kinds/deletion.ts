@@ -46,7 +46,7 @@ export function analyseNamespace(view: View, namespace: Persisted<Namespace>): A
 
 function typeOf(view: View, group: string, plural: string): ResourceType | undefined {
   const known = Object.values(resourceTypes).find((one) => one.group === group && one.plural === plural);
-  if (known !== undefined) return known as ResourceType; // only metadata is read
+  if (known !== undefined) return known as ResourceType; // The cast is safe, because callers read only the objects' metadata.
   const spec = view.get(resourceTypes.customResourceDefinitions, undefined, `${plural}.${group}`)?.spec;
   const version = spec?.versions.find(({ served }) => served)?.name;
   return spec && version !== undefined ? { group, version, plural, kind: spec.names.kind, namespaced: true } : undefined;

@@ -8,7 +8,7 @@ export function analyseQuota(_view: View, quota: Persisted<ResourceQuota>): Anal
   const usage = Object.entries(status?.hard ?? {}).map(([resource, hard]) => {
     const used = status?.used?.[resource] ?? '0';
     const limit = parseQuantity(hard);
-    // A limit of zero forbids a resource on purpose.
+    // A hard limit of zero is not reported as exhausted, because it forbids the resource on purpose.
     return { text: `${resource} ${used} of ${hard}`, isFull: limit.nano > 0n && compareQuantities(used, hard) >= 0 };
   });
   const full = usage.filter(({ isFull }) => isFull).map(({ text }) => text);

@@ -98,7 +98,7 @@ function noPods(view: View, service: Persisted<Service>): readonly Finding[] {
   ];
 }
 
-/** The pod whose labels come closest, and the selector that would match it. */
+/** Finds the pod whose labels are most similar to a Service's selector, and a corrected selector that would match it. */
 function nearestPod(selector: Readonly<Record<string, string>>, pods: readonly Persisted<Pod>[]) {
   const wanted = labelsText(selector).split(',');
   const candidates = pods.map((pod) => {
@@ -144,7 +144,7 @@ function wrongPort(
   const pod = pods.find(isReady);
   const number = pod === undefined || protocol !== 'TCP' ? undefined : targetPortOf(servicePort, pod);
   const isProven = isDeclared && pod?.spec.containers.some(({ readinessProbe }) => readinessProbe !== undefined);
-  // Prefers a connection test, because declaring ports is optional and a declared port may be closed.
+  // Test the target port by connecting to it, because declaring container ports is optional and a declared port may be closed.
   const listens = pod === undefined || number === undefined || isProven ? undefined : probe(view, pod, number);
   const isUnknownName = typeof targetPort === 'string' && !isDeclared;
   const isSuspect = listens === undefined && pod !== undefined && declared.length > 0 && !isDeclared;

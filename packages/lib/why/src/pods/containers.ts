@@ -15,7 +15,7 @@ interface Subject {
   readonly status: ContainerStatus;
   /** Whether the container is expected to exit with code 0. */
   readonly mayFinish: boolean;
-  /** `Container web of pod web-1` */
+  /** How messages refer to the container, such as `Container web of pod web-1`. */
   readonly title: string;
 }
 
@@ -29,7 +29,8 @@ export function containerProblems(view: View, pod: Persisted<Pod>): readonly Fin
     if (waiting !== undefined && imageReasons.includes(waiting.reason ?? '')) return imageProblem(view, pod, container, waiting);
     const isInit = initContainers.includes(container);
     const isSidecar = isInit && container.restartPolicy === 'Always';
-    if (isSidecar && pod.status?.phase === 'Failed') return []; // stopped with the pod
+    // A sidecar of a failed pod was stopped with the pod, so it is not the cause.
+    if (isSidecar && pod.status?.phase === 'Failed') return [];
     const title = `${isInit ? 'Init container' : 'Container'} ${container.name} of pod ${pod.metadata.name}`;
     const subject = {
       view,
@@ -120,7 +121,7 @@ function crashed(subject: Subject): Cause | undefined {
       fix,
     };
   }
-  // The last line of a stack trace says less than the error above it.
+  // Quote the last log line that mentions an error, because the very last line may be just a stack frame.
   const telling = lines.findLast((line) => /error|fatal|panic|exception/i.test(line)) ?? lines.at(-1) ?? exit.message;
   return {
     reason: 'ContainerFails',

@@ -42,7 +42,7 @@ export function imageProblem(
       command: 'flotilla image load FILE',
     });
   }
-  // Some kubelets name the error only in an event while they back off.
+  // Fall back to the pod's events, because during ImagePullBackOff some kubelets omit the pull error from the container status.
   const error =
     reason === 'ErrImagePull' || message.includes('ErrImagePull: ')
       ? message.replace(/^.*?ErrImagePull: /, '')

@@ -91,10 +91,11 @@ function noSelectedNode({ metadata, spec }: Persisted<Pod>, nodes: readonly Pers
 }
 
 function requestsOf({ spec }: Pod): readonly (readonly [resource: string, amount: string])[] {
-  return Object.entries(podAmounts(spec as Draft<PodSpec>, 'requests')); // podAmounts does not mutate the spec
+  // The cast is safe, because `podAmounts` does not modify the spec.
+  return Object.entries(podAmounts(spec as Draft<PodSpec>, 'requests'));
 }
 
-/** A request that would not fit even on an empty node. */
+/** Detects a resource request of the pod that exceeds the allocatable amount of every node. */
 function tooLarge(view: View, pod: Persisted<Pod>, nodes: readonly Persisted<Node>[]): Cause | undefined {
   for (const [resource, request] of requestsOf(pod)) {
     const largest = nodes

@@ -42,7 +42,10 @@ export async function dockerCredentials(
   return found;
 }
 
-/** The protocol of github.com/docker/docker-credential-helpers. */
+/**
+ * Gets a registry's credentials from a Docker credential helper, using the protocol of
+ * github.com/docker/docker-credential-helpers.
+ */
 async function fromHelper(program: string, server: string, env: NodeJS.ProcessEnv): Promise<Credentials[]> {
   const { stdout, failure } = await runCredentialProgram(program, ['get'], server, env);
   if (failure !== undefined && stdout.includes('credentials not found')) return [];

@@ -82,7 +82,10 @@ function placeOf(name: string): Place {
   return { hostParts: hostname.split('.'), port, path };
 }
 
-/** The ports must be equal and the path a prefix. Each host label may contain wildcards. */
+/**
+ * Whether a credential's registry pattern matches an image: the host labels match as globs, the ports are
+ * equal, and the pattern's path is a prefix of the image's.
+ */
 function covers(place: Place, image: Place): boolean {
   return (
     place.port === image.port &&
@@ -92,7 +95,7 @@ function covers(place: Place, image: Place): boolean {
   );
 }
 
-/** Go's `filepath.Match`: `*`, `?`, `[a-z]`, `[^a-z]`. */
+/** Converts a glob to a regular expression. It supports `*`, `?`, `[a-z]` and `[^a-z]`, like Go's `filepath.Match`. */
 function globPattern(glob: string): RegExp {
   const pattern = glob
     .replace(/[.+${}()|\\]/g, '\\$&')

@@ -29,7 +29,7 @@ export function runCredentialProgram(
   });
 }
 
-/** The errors of `JSON.parse` quote their input, which here is secret. */
+/** Parses JSON that contains secrets. It replaces the error from `JSON.parse`, which would quote the input. */
 export function parseSecretJson<T>(text: string, what: string): Partial<T> {
   try {
     return JSON.parse(text) ?? {};

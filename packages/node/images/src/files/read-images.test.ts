@@ -41,7 +41,7 @@ const copy = (to: string) =>
     'skopeo',
     ['--insecure-policy', `--tmpdir=${dir}`, 'copy', '--src-tls-verify=false', `docker://${registry.host}/app:1`, to],
     {
-      // skopeo's cache
+      // Keep skopeo's cache in the test's temporary directory.
       env: { ...process.env, _CONTAINERS_ROOTLESS_UID: '1000', XDG_DATA_HOME: dir },
     },
   );

@@ -32,7 +32,7 @@ const nameAnnotations = ['io.containerd.image.name', 'org.opencontainers.image.r
 export async function readImages(folder: string, unpacker: BlobUnpacker): Promise<NewImage[]> {
   const readDocument = documentReader(folder);
   if (existsSync(join(folder, 'manifest.json'))) {
-    // fields are checked on use
+    // The cast is safe, because the fields are checked where they are used.
     const images = JSON.parse(String(await readDocument('manifest.json'))) as SavedImage[];
     return inOrder(images, (image) => readSaved(folder, image, readDocument, unpacker));
   }
@@ -46,7 +46,10 @@ export async function readImages(folder: string, unpacker: BlobUnpacker): Promis
   return inOrder(list.manifests, (entry) => readLayout(folder, entry, readDocument, unpacker));
 }
 
-/** One at a time, so that a long list does not open all its documents at once. */
+/**
+ * Reads the images one at a time, so that a large archive does not have all its manifests and configurations
+ * open at once.
+ */
 async function inOrder<T>(entries: readonly T[], read: (entry: T) => Promise<NewImage>): Promise<NewImage[]> {
   const images: NewImage[] = [];
   for (const entry of entries) images.push(await read(entry));
@@ -55,7 +58,10 @@ async function inOrder<T>(entries: readonly T[], read: (entry: T) => Promise<New
 
 type ReadDocument = (path: string) => Promise<Buffer>;
 
-/** Limits the size of each manifest and configuration, and of all together. */
+/**
+ * Returns a function that reads an archive's manifests and image configurations, and limits both their
+ * individual and their total size.
+ */
 function documentReader(folder: string): ReadDocument {
   let totalBytes = 0;
   return async (path) => {
