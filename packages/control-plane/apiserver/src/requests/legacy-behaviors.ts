@@ -27,6 +27,11 @@ export const ambiguousIps: LegacyBehavior = {
   effect: 'IP addresses may have leading zeros or be IPv4-mapped, and CIDRs may have host bits',
 };
 
+export const loopbackEndpoints: LegacyBehavior = {
+  name: 'loopback-endpoints',
+  effect: 'Endpoints and EndpointSlices may have loopback addresses, which expose the local services of nodes',
+};
+
 export const nominateBoundPod: LegacyBehavior = {
   name: 'nominate-bound-pod',
   effect: 'status.nominatedNodeName may be set on a pod that is already bound',
@@ -66,6 +71,7 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   execWithGet,
   looseDateTimes,
   ambiguousIps,
+  loopbackEndpoints,
   nominateBoundPod,
   infeasibleResize,
   resizeAddsResources,

@@ -37,7 +37,7 @@ export function validateOrdinaryIp(field: string, text: string): FieldError[] {
 
 /**
  * Like `validateOrdinaryIp`, but allows loopback addresses, which are all that a single-machine
- * cluster has.
+ * cluster has. In other clusters, admission rejects them.
  */
 export function validateEndpointIp(field: string, text: string): FieldError[] {
   return validateOutside(field, text, linkLocal);

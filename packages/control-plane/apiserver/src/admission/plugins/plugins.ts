@@ -43,6 +43,7 @@ import { runtimeClass } from './runtime-class/index.js';
 import { serviceAccount } from './service-account/index.js';
 import { storageObjectInUseProtection } from './storage-object-in-use/index.js';
 import { strictAddresses } from './strict-addresses/index.js';
+import { loopbackEndpointPlugins } from './strict-addresses/loopback-endpoints.js';
 import { taintNodesByCondition } from './taint-nodes-by-condition/index.js';
 import { unsupportedFeatures } from './unsupported-features/index.js';
 import { persistentVolumeClaimResize } from './volume-resize/index.js';
@@ -58,6 +59,8 @@ export interface PluginOptions {
   readonly admissionConfig?: AdmissionConfig;
   /** From --allow-privileged. */
   readonly allowPrivileged: boolean;
+  /** From --advertise-address. */
+  readonly advertiseAddress?: string | undefined;
   /** The StrictIPCIDRValidation feature gate, if it was set. */
   readonly strictAddresses?: boolean | undefined;
   readonly webhooks: WebhookClient;
@@ -186,6 +189,7 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
     ...certificates,
     deviceTaintTimes(options.clock),
     strictAddresses(options.strictAddresses),
+    ...loopbackEndpointPlugins(options.advertiseAddress),
     boundPodNomination(),
     resizedResources(),
     ...chosen.filter((plugin) => !isQuota(plugin)),
