@@ -41,7 +41,7 @@ export class NodePorts {
     const before = portsOf(old);
     const spec = service.spec ?? {};
     if (spec.type === 'NodePort' || spec.type === 'LoadBalancer') await this.#choose(service, before, old === undefined);
-    if (needsHealthCheck(spec)) spec.healthCheckNodePort = await this.#health(service, before);
+    if (needsHealthCheck(spec)) spec.healthCheckNodePort = await this.#health(service, old);
     return this.#taken.exchange(before, portsOf(service), owner);
   }
 
@@ -76,15 +76,16 @@ export class NodePorts {
   /**
    * Picks or checks `healthCheckNodePort`, on which nodes report whether they have local endpoints.
    */
-  async #health(service: Draft<Service>, before: readonly string[]): Promise<number> {
+  async #health(service: Draft<Service>, old: Service | undefined): Promise<number> {
+    const before = portsOf(old);
     const wanted = service.spec?.healthCheckNodePort ?? 0;
     if (wanted === 0) return Number(await this.#free([...portsOf(service), ...before]));
-    if (before.includes(String(wanted))) return wanted;
     const field = 'spec.healthCheckNodePort';
-    if (service.spec?.ports?.some(({ nodePort }) => nodePort === wanted) === true) {
+    const isStoredConflict = old?.spec.healthCheckNodePort === wanted && hasNodePort(old, wanted);
+    if (hasNodePort(service, wanted) && !isStoredConflict) {
       throw refused(service, invalid(field, wanted, 'provided port is already allocated'));
     }
-    await this.#check(service, field, wanted);
+    if (!before.includes(String(wanted))) await this.#check(service, field, wanted);
     return wanted;
   }
 
@@ -130,6 +131,10 @@ function portsOf(service: Draft<Service> | Service | undefined): string[] {
   const numbers = [...ports.map(({ nodePort = 0 }) => nodePort), healthCheckNodePort].filter((port) => port !== 0);
   // Remove duplicates, because a Service may use one node port for several protocols.
   return [...new Set(numbers.map(String))];
+}
+
+function hasNodePort(service: Draft<Service> | Service | undefined, wanted: number): boolean {
+  return service?.spec?.ports?.some(({ nodePort }) => nodePort === wanted) === true;
 }
 
 function refused(service: Draft<Service>, error: FieldError): Error {

@@ -221,6 +221,14 @@ describe('Service cluster IPs and node ports', () => {
     );
   });
 
+  test('rejects an update that gives a port the healthCheckNodePort, unless that is already stored', async () => {
+    const ports = new NodePorts({ from: 30_000, to: 30_009 }, new Allocator(registries.store, '/health/', seededRandom(1)));
+    const spec = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 30_001 };
+    const on = (nodePort: number): Loose => service('a', { ...spec, ports: [{ port: 80, nodePort }] });
+    await assert.rejects(ports.complete(on(30_001), on(30_002), 'default/a'), /already allocated$/);
+    await assert.doesNotReject(ports.complete(on(30_001), on(30_001), 'default/a'));
+  });
+
   test('releases the node port when one update removes the last finalizer and changes the type to ClusterIP', async () => {
     const before = await taken();
     const metadata = { name: 'last', finalizers: ['example.com/keep'] };
