@@ -40,6 +40,8 @@ export interface PersistentSource {
 }
 
 const gidAnnotation = 'pv.beta.kubernetes.io/gid';
+/** The predecessor of `spec.mountOptions`. It takes precedence, and applies only to NFS among the supported types. */
+const mountOptionsAnnotation = 'volume.beta.kubernetes.io/mount-options';
 const localProvisioner = 'flotilla.local/folder';
 
 interface Resources {
@@ -130,7 +132,9 @@ export class ClaimedVolumes {
     const common = { name: volumeName, ...(/^\d+$/.test(gid) && Number(gid) < 2 ** 31 && { gid: Number(gid) }) };
     if (spec.csi !== undefined)
       return { ...common, isBlock, persistent: { name: volumeName, spec, namespace, claimName: name ?? '' } };
-    const { hostPath, nfs, mountOptions } = spec;
+    const { hostPath, nfs } = spec;
+    const annotated = nfs === undefined ? undefined : metadata.annotations?.[mountOptionsAnnotation];
+    const mountOptions = annotated?.split(',').filter((option) => option !== '') ?? spec.mountOptions;
     // Look for a volume of Flotilla's local provisioner under the kubelet's current root directory. After
     // that directory is moved or copied, the path in the PV is outdated or belongs to another cluster.
     const path = join(this.#resources.rootDir, 'volumes', volumeName);

@@ -196,18 +196,27 @@ test('rejects a generic ephemeral volume whose PVC the pod does not own', async 
   );
 });
 
-test("mounts an NFS volume with the PV's mount options", async (t) => {
-  const nfs = volume({ nfs: { server: 'files', path: '/a b', readOnly: true }, mountOptions: ['nfsvers=4.1'] });
-  const { dir, manager } = await open(t, { data: claim('disk'), disk: nfs }, true);
-  await writeFile(join(dir, 'mount'), `#!/bin/sh\nprintf '%s|' "$@" > ${dir}/called`, { mode: 0o755 });
-  const { PATH } = process.env;
-  process.env['PATH'] = `${dir}:${PATH}`;
-  t.after(() => {
-    process.env['PATH'] = PATH;
+const nfsCases: readonly (readonly [string, Record<string, string>, string])[] = [
+  ['mount options', {}, 'nfsvers=4.1'],
+  ['mount-options annotation', { 'volume.beta.kubernetes.io/mount-options': 'nosuid,,hard' }, 'nosuid,hard'],
+];
+for (const [source, annotations, options] of nfsCases) {
+  test(`mounts an NFS volume with the PV's ${source}`, async (t) => {
+    const nfs = {
+      ...volume({ nfs: { server: 'files', path: '/a b', readOnly: true }, mountOptions: ['nfsvers=4.1'] }),
+      metadata: { name: 'disk', annotations },
+    };
+    const { dir, manager } = await open(t, { data: claim('disk'), disk: nfs }, true);
+    await writeFile(join(dir, 'mount'), `#!/bin/sh\nprintf '%s|' "$@" > ${dir}/called`, { mode: 0o755 });
+    const { PATH } = process.env;
+    process.env['PATH'] = `${dir}:${PATH}`;
+    t.after(() => {
+      process.env['PATH'] = PATH;
+    });
+    const path = (await manager.prepare(user)).get('v');
+    assert.equal(await readFile(join(dir, 'called'), 'utf8'), `-t|nfs|-o|ro,${options}|files:/a b|${path}|`);
   });
-  const path = (await manager.prepare(user)).get('v');
-  assert.equal(await readFile(join(dir, 'called'), 'utf8'), `-t|nfs|-o|ro,nfsvers=4.1|files:/a b|${path}|`);
-});
+}
 
 const disk = ['/dev/loop0', '/dev/vda', '/dev/sda'].find((path) => existsSync(path));
 
