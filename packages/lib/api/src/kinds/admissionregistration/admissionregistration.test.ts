@@ -154,7 +154,7 @@ const cases: readonly [string, Definition, object, string][] = [
     'a multi-line message and an unsupported reason',
     kinds.validatingAdmissionPolicies,
     policy({ validations: [{ expression: 'true', message: 'a\nb', reason: 'Gone' }] }),
-    '[spec.validations[0].message: Invalid value: "a\\nb": message must not contain line breaks, spec.validations[0].reason: Unsupported value: "Gone": supported values: "Forbidden", "Invalid", "RequestEntityTooLarge"]',
+    '[spec.validations[0].message: Invalid value: "a\\nb": must not contain line breaks, spec.validations[0].reason: Unsupported value: "Gone": supported values: "Forbidden", "Invalid", "RequestEntityTooLarge"]',
   ],
   [
     'a paramKind without a version',

@@ -52,9 +52,9 @@ function validateValidation(validation: Draft<Validation>, at: string): FieldErr
     errors.push(invalid(`${at}.messageExpression`, messageExpression, 'must be non-empty if specified'));
   }
   if (message !== '' && message.trim() === '') {
-    errors.push(invalid(`${at}.message`, message, 'message must be non-empty if specified'));
+    errors.push(invalid(`${at}.message`, message, 'must be non-empty if specified'));
   } else if (/[\r\n]/.test(message.trim())) {
-    errors.push(invalid(`${at}.message`, message, 'message must not contain line breaks'));
+    errors.push(invalid(`${at}.message`, message, 'must not contain line breaks'));
   }
   if (reason !== undefined && !reasons.includes(reason)) errors.push(notSupported(`${at}.reason`, reason, reasons));
   return errors;

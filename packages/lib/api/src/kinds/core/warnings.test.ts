@@ -30,6 +30,18 @@ const cases: readonly [string, Definition, object, readonly string[]][] = [
     ['ResourceQuota cpu (2) should be less than limits.cpu (1)'],
   ],
   [
+    'a deprecated node label',
+    kinds.runtimeClasses,
+    { handler: 'h', scheduling: { nodeSelector: { 'beta.kubernetes.io/os': 'linux' } } },
+    ['scheduling.nodeSelector: deprecated since v1.14; use "kubernetes.io/os" instead'],
+  ],
+  [
+    'a deprecated node label',
+    kinds.csiStorageCapacities,
+    { storageClassName: 'c', nodeTopology: { matchLabels: { 'beta.kubernetes.io/os': 'linux' } } },
+    ['nodeTopology.matchLabels.beta.kubernetes.io/os: deprecated since v1.14; use "kubernetes.io/os" instead'],
+  ],
+  [
     'tokenRequests but no serviceAccountTokenInSecrets',
     kinds.csiDrivers,
     { spec: { tokenRequests: [{ audience: 'a' }] } },

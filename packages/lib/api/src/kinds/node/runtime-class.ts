@@ -9,6 +9,7 @@ import { problemsOf } from '../../validation/check.js';
 import { dns1123LabelProblems } from '../../validation/names.js';
 import { immutable, validateLabels } from '../../validation/object-meta.js';
 import { repeated } from '../../validation/repeated.js';
+import { warnOfLabel } from '../../warnings/deprecated-labels.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
@@ -33,6 +34,10 @@ export const runtimeClasses = define<RuntimeClass>({
       ),
     ];
   },
+  warnings: ({ scheduling }) =>
+    Object.keys(scheduling?.nodeSelector ?? {}).flatMap((key) =>
+      warnOfLabel(key, (message) => `scheduling.nodeSelector: ${message}`),
+    ),
   validateUpdate: ({ handler }, old) => immutable('handler', handler, old.handler),
 });
 

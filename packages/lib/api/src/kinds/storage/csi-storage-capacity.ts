@@ -6,6 +6,7 @@ import { validateLabelSelector } from '../../validation/label-selector.js';
 import { dns1123SubdomainProblems } from '../../validation/names.js';
 import { immutable } from '../../validation/object-meta.js';
 import { compareQuantities } from '../../values/quantity.js';
+import { warnOfLabel } from '../../warnings/deprecated-labels.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
@@ -18,6 +19,15 @@ export const csiStorageCapacities = define<CSIStorageCapacity>({
     ...validateLabelSelector(nodeTopology, 'nodeTopology'),
     ...problemsOf('storageClassName', storageClassName, dns1123SubdomainProblems(storageClassName)),
     ...notNegative('capacity', capacity),
+  ],
+
+  warnings: ({ nodeTopology }) => [
+    ...(nodeTopology?.matchExpressions ?? []).flatMap(({ key = '' }, index) =>
+      warnOfLabel(key, (message) => `nodeTopology.matchExpressions[${index}].key: ${key} is ${message}`),
+    ),
+    ...Object.keys(nodeTopology?.matchLabels ?? {}).flatMap((key) =>
+      warnOfLabel(key, (message) => `nodeTopology.matchLabels.${key}: ${message}`),
+    ),
   ],
 
   validateUpdate: (draft, old) =>
