@@ -145,6 +145,19 @@ test('emits Ingress events for a path conflict, an invalid certificate and a sel
   assert.deepEqual(await get('circle.test'), { code: 503, text: 'service "default/circle" points at itself\n' });
 });
 
+test("an ExternalName Service cannot expose the loopback ports of the gateway's host", async () => {
+  const port = await startPod((_request, response) => response.end('private'));
+  for (const [index, externalName] of ['localhost', 'a.localhost.', '127.0.0.1', '127.1', '0x7f000001', '0'].entries()) {
+    const name = `local-${index}`;
+    const spec = { type: 'ExternalName', externalName, ports: [{ port }] };
+    cluster.storage.create(kinds.services, 'default', { metadata: { name }, spec });
+    const backend = { service: { name, port: { number: port } } };
+    const rules = [{ host: `${name}.test`, http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }];
+    letIn(name, `${name}.test`, name, { rules });
+    await eventually(`${externalName} is rejected`, async () => /the gateway's own host/.test((await get(`${name}.test`)).text));
+  }
+});
+
 test('fails to start with an error that names the port in use', async () => {
   const other = new AbortController();
   gateway.stops.unshift(() => other.abort());

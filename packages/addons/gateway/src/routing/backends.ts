@@ -45,9 +45,12 @@ export class Backends {
     const named = found.spec.ports?.filter((one) => (name === undefined ? one.port === number : one.name === name)) ?? [];
     const port = named.find(({ protocol = 'TCP' }) => protocol === 'TCP') ?? named[0];
     if (port === undefined) return `service "${key}" has no port ${name === undefined ? number : JSON.stringify(name)}`;
-    if (found.spec.type === 'ExternalName' && isNameOf(found.spec.externalName, key)) return `service "${key}" points at itself`;
-    if (found.spec.type === 'ExternalName')
-      return { endpoints: [{ host: found.spec.externalName ?? '', port: port.port }], isHttp2: false, isExternal: true };
+    if (found.spec.type === 'ExternalName') {
+      const host = found.spec.externalName ?? '';
+      if (isNameOf(host, key)) return `service "${key}" points at itself`;
+      if (isLocalHost(host)) return `service "${key}" points at the gateway's own host; set externalName to another host`;
+      return { endpoints: [{ host, port: port.port }], isHttp2: false, isExternal: true };
+    }
     const slices = this.#slices.byIndex(serviceIndex, key);
     const endpoints = slices.flatMap((slice) => endpointsOf(slice, port.name ?? ''));
     const invalid = slices.find(hasInvalidPort)?.metadata.name;
@@ -65,9 +68,15 @@ export function hasInvalidPort({ ports }: EndpointSlice): boolean {
 }
 
 /** Whether `name` is the cluster DNS name of the Service `key`, in any cluster domain. */
-function isNameOf(name = '', key: string): boolean {
+function isNameOf(name: string, key: string): boolean {
   const [namespace, service] = key.split('/');
   return `${name.toLowerCase()}.`.startsWith(`${service}.${namespace}.svc.`);
+}
+
+/** Whether `host` is localhost, or a loopback or unspecified address in any notation that a URL accepts, such as `127.1`. */
+function isLocalHost(host: string): boolean {
+  const url = `http://${host}`;
+  return URL.canParse(url) && /^((.*\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0)$/.test(new URL(url).hostname);
 }
 
 /** The ready endpoints. A terminating pod is unready, and only finishes its current requests. */
