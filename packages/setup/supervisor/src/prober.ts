@@ -61,7 +61,7 @@ export class Prober {
   }
 
   /**
-   * Fetches a Service proxy's degraded features.
+   * Asks a node's Service proxy which of its features do not work on that host.
    * @returns an empty report if the proxy does not respond
    */
   async proxyReport(spec: ProcessSpec): Promise<ProxyReport> {

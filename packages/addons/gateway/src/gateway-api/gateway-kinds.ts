@@ -54,7 +54,7 @@ export class GatewayKinds {
   async synced(signal: AbortSignal): Promise<void> {
     const limit = AbortSignal.any([signal, AbortSignal.timeout(firstListsMs)]);
     // The CRD informers sync first, and then start the informers of their resources.
-    for (const _ of ['definitions', 'objects']) await this.#factory.synced(limit).catch(() => {}); // rejects only on abort
+    for (const _ of ['definitions', 'objects']) await this.#factory.synced(limit).catch(() => {}); // `synced` rejects only on abort
   }
 
   objects(): GatewayObjects {

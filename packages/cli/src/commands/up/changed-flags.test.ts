@@ -32,7 +32,7 @@ test('reports the original value of each topology flag that a later "up" omits o
   ]);
 });
 
-test('up may change ports and the node count, and renaming may change published addresses except with --hosts=loopback', () => {
+test('flotilla up accepts new ports and node counts, and new host addresses for a renamed cluster unless it has --hosts=loopback', () => {
   assert.deepEqual(changedFlags(clusterOf([]), clusterOf(['--nodes=5']), false), []);
   assert.deepEqual(changedFlags(clusterOf([]), clusterOf(['--api-port=7443']), false), []);
   assert.deepEqual(changedFlags(clusterOf([]), clusterOf([], 1), true), []);

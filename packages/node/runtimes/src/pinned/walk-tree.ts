@@ -24,8 +24,8 @@ export async function walkTree(root: PinnedPath, visitor: TreeVisitor): Promise<
 }
 
 /**
- * Takes ownership of `start`.
- * @returns the same directory, possibly under a new descriptor
+ * Visits the tree below `start`. In a deep tree, it closes and reopens `start` to limit the open file descriptors.
+ * @returns the handle that the caller must use instead of `start`
  */
 async function walk(start: PinnedPath, visitor: TreeVisitor, depth: number): Promise<PinnedPath> {
   let dir = start;

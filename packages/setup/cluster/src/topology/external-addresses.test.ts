@@ -27,7 +27,7 @@ test('processes use bridge addresses between hosts, and are published at loopbac
   assert.equal(new Set(specs.map(({ address }) => address)).size, specs.length);
 });
 
-test('every status address and health check endpoint has a forwarded port', () => {
+test('the port forwarder listens on the reported address and the health check address of every process', () => {
   const doors =
     spec('doors')
       ?.args.find((arg) => arg.startsWith('--doors='))

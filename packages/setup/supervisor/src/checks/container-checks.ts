@@ -8,7 +8,7 @@ import { isInstalled, isRoot } from '../system/unshare-flags.js';
 import type { Check, CheckContext } from './check.js';
 import { imageDirOf } from './oci-runtime.js';
 
-/** Explains why pods run as host processes instead of containers, and how to fix it. Several checks fail for this reason. */
+/** Explains why pods run as host processes instead of containers, and how to fix it. */
 export async function plainProcesses({ hosts, saved }: CheckContext): Promise<Problem> {
   if (hosts === 'machine')
     return { cause: 'this host uses the process:// runtime', fix: 'set --container-runtime-endpoint=builtin://' };

@@ -238,7 +238,7 @@ test('a value stays marked for re-encryption when an earlier revision of it is d
   assert.equal(stale.has('key', 7), true);
 });
 
-test('an encrypted object fails gets and lists, instead of being missing, if no provider is configured', async (t) => {
+test('without an encryption provider, get and list fail on an encrypted object instead of omitting it', async (t) => {
   const registries = new Registries();
   t.after(() => registries.close());
   await opened(registries.store, configText(oldKey)).store.put({ key, value: bytes(value) });

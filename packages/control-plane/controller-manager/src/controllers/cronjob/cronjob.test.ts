@@ -13,7 +13,7 @@ const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', ima
 const hourAgo = new Date(Date.now() - 3_600_000).toISOString().replace(/\.\d+/, '');
 const soon = 30 * 60_000;
 
-/** Starts with a CronJob last scheduled an hour ago, with running (`earlier`) and `ended` Jobs. */
+/** Starts with a CronJob last scheduled an hour ago. `earlier` names its running Jobs, and `ended` its finished ones. */
 async function run(spec: Partial<CronJobSpec>, earlier: readonly string[] = [], ended: readonly string[] = []) {
   const controllers = await startControllers([cronJobController], {
     prepare({ storage }) {

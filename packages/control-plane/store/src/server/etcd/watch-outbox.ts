@@ -21,7 +21,7 @@ export class WatchOutbox {
   readonly #options: WatchOutboxOptions;
   readonly #gathered = new Map<bigint, WatchRun>();
   readonly #fragmented = new Set<bigint>();
-  /** The most recently started batch of watch responses. Watches whose batch starts with the same response reuse it. */
+  /** Caches the latest single-response batch, so that all watches that receive that response share one batch. */
   #first: WatchRun | undefined;
   #bytes = 0;
   #full = false;

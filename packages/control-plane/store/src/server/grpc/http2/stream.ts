@@ -89,7 +89,7 @@ export class Stream {
     this.#host.streams.workEnded();
   }
 
-  // Methods that receive the request.
+  // Inbound: the connection calls the following methods as the frames of the request arrive.
 
   /** @throws StreamError */
   receive(body: Buffer, frameBytes: number): void {
