@@ -40,3 +40,13 @@ test('unmet expectations expire after five minutes', () => {
   clock.advance(1);
   assert.equal(expectations.satisfied('a', ''), true);
 });
+
+test('a confirmed creation does not expire while the cache is behind it', () => {
+  const clock = new ManualClock();
+  const expectations = new ControllerExpectations(clock);
+  expectations.expectCreations('a', ['p']);
+  expectations.creationAnswered('a', 'p', '100');
+  clock.advance(60 * 60_000);
+  assert.equal(expectations.satisfied('a', '99'), false);
+  assert.equal(expectations.satisfied('a', '100'), true);
+});

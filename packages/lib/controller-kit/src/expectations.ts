@@ -66,6 +66,8 @@ export class ControllerExpectations {
       if (version !== undefined && hasReached(version, cacheVersion)) expected.creations.delete(name);
     }
     if (expected.creations.size === 0 && expected.deletions.size === 0) return true;
+    // A confirmed creation never expires: the cache is known to be stale, and acting on it would create a duplicate.
+    if ([...expected.creations.values()].some((version) => version !== undefined)) return false;
     return this.#clock.monotonicMs() - expected.sinceMs > expectationTimeoutMs;
   }
 
