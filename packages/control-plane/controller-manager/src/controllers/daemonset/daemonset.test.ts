@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DaemonSet, type DaemonSetUpdateStrategy, kinds, type Persisted, type Pod, statusErrors } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
-import { runPods } from '../../testing/run-pods.js';
+import { ended, ready, runPods } from '../../testing/run-pods.js';
 import { startControllers } from '../../testing/running-controllers.js';
 import { daemonSetController } from './index.js';
 import { nodeOf } from './placement.js';
@@ -82,4 +82,39 @@ test('a pod that is rejected for one node does not block the other nodes', async
   await cluster.sleep(1_200_000);
   const pods = cluster.storage.list(kinds.pods, namespace) as readonly Persisted<Pod>[];
   assert.deepEqual(pods.map(nodeOf).sort(), ['b', 'c']);
+});
+
+test('a node whose surge pods keep failing does not block the update of the other nodes', async (t) => {
+  const { cluster, client, stop } = await startControllers([daemonSetController]);
+  t.after(stop);
+  const describe = (pod: Pod) => `${nodeOf(pod)}:${pod.spec.containers[0]?.image}`;
+  t.after(runPods(cluster, (pod) => (describe(pod) === 'a:two' ? ended(1) : ready)));
+  for (const name of ['a', 'b', 'c']) {
+    await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {} });
+  }
+  const sets = client.resource(kinds.daemonSets);
+  await sets.create(lamp('one', { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }));
+  await cluster.sleep(5_000);
+  await sets.patch('lamp', { spec: { template: lamp('two').spec.template } }, { namespace, type: 'merge' });
+  await cluster.sleep(100_000);
+  const pods = cluster.storage.list(kinds.pods, namespace) as readonly Persisted<Pod>[];
+  const running = pods.filter(({ status }) => status?.phase === 'Running');
+  assert.deepEqual(running.map(describe).sort(), ['a:one', 'b:two', 'c:two']);
+});
+
+test('failed pods are replaced after their own backoff while status writes fail', async (t) => {
+  const { cluster, client, stop } = await startControllers([daemonSetController]);
+  t.after(stop);
+  cluster.fault = (line) => (line.includes('/lamp/status') ? { code: 403, reason: 'Forbidden' } : undefined);
+  await client.resource(kinds.daemonSets).create(lamp('one'));
+  await cluster.sleep(100_000); // the retry backoff reaches its maximum
+  const failed = new Set<string>();
+  const endPods = runPods(cluster, ({ metadata }) => {
+    failed.add(metadata.uid);
+    return ended(1);
+  });
+  t.after(endPods);
+  await client.resource(kinds.nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'a' }, spec: {} });
+  await cluster.sleep(12_000);
+  assert.equal(failed.size, 5); // the first pod, and replacements after 0, 1, 2 and 4 s
 });

@@ -19,6 +19,14 @@ export class FailureBackoff {
     this.#clock = clock;
   }
 
+  /** Sorts items by their last failure: those without one first, and the most recent last. */
+  failedLast<T>(items: readonly T[], keyOf: (item: T) => string): readonly T[] {
+    return items
+      .map((item) => ({ item, atMs: this.#failures.get(keyOf(item))?.atMs ?? -1 }))
+      .sort((a, b) => a.atMs - b.atMs)
+      .map(({ item }) => item);
+  }
+
   /**
    * Checks whether the failed pod for this key may be replaced now. If so, records the failure and increases
    * the backoff.

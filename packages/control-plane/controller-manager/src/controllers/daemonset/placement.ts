@@ -40,10 +40,12 @@ function tolerationOf(name: string, effect: Taint['effect']): Toleration {
 function daemonSpec({ spec }: DaemonSet): PodSpec {
   const podSpec = spec.template.spec ?? { containers: [] };
   const added = podSpec.hostNetwork === true ? [...tolerations, ofHostNetwork] : tolerations;
-  const own = (podSpec.tolerations ?? []).filter(
-    (one) => !added.some(({ key, effect }) => key === one.key && effect === one.effect),
+  // Replace in place, because the first toleration that matches a taint decides when the pod is evicted.
+  const own = (podSpec.tolerations ?? []).map(
+    (one) =>
+      added.find(({ key, operator, effect }) => key === one.key && operator === one.operator && effect === one.effect) ?? one,
   );
-  return { ...podSpec, tolerations: [...own, ...added] };
+  return { ...podSpec, tolerations: [...own, ...added.filter((one) => !own.includes(one))] };
 }
 
 /** @returns a function that decides the placement for a node */

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DaemonSet, Node, Persisted, Pod, PodSpec, RollingUpdateDaemonSet, Taint } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
+import { testRandom } from '@flotilla/client/testing';
 import { FailureBackoff } from './failure-backoff.js';
-import { placementOf } from './placement.js';
+import { placementOf, podFor } from './placement.js';
 import { planNodes, surveyNodes } from './plan.js';
 import { planUpdate } from './rolling-update.js';
 import { observeDaemons } from './status.js';
@@ -183,4 +184,24 @@ test('requeues for the time when a pod on a tainted node becomes available and u
   const set = { ...setOf(), spec: { ...setOf().spec, minReadySeconds: 3_610 } };
   const { nodes: surveyed } = surveyNodes(set, [nodeOf('a', taint('gpu', 'NoSchedule'))], podsOf('a:new'));
   assert.equal(observeDaemons(set, surveyed, 'new', {}, nowMs).nextAvailableMs, 10_000);
+});
+
+for (const strategy of [{ maxUnavailable: '25%' }, { maxSurge: '25%', maxUnavailable: 0 }]) {
+  test(`a rolling update with ${JSON.stringify(strategy)} keeps available pods while no node accepts a new one`, () => {
+    const tainted = ['a', 'b'].map((name) => nodeOf(name, taint('gpu', 'NoSchedule')));
+    const surveyed = surveyNodes(setOf(strategy), tainted, podsOf('a:old b:old'));
+    assert.deepEqual(planUpdate(setOf(strategy), surveyed.nodes, 'new', nowMs), { create: [], delete: [] });
+  });
+}
+
+test("a daemon pod keeps the template's tolerations in order, and loses the time limit of a built-in one", () => {
+  const builtIn = { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute' } as const;
+  const others = [
+    { key: 'node.kubernetes.io/not-ready', operator: 'Equal', effect: 'NoExecute', tolerationSeconds: 20 },
+    { operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 40 },
+  ] as const;
+  const set = setOf({}, { tolerations: [{ ...builtIn, tolerationSeconds: 10 }, ...others] });
+  const { tolerations = [] } = podFor(set, 'a', 'new', testRandom).spec;
+  assert.deepEqual(tolerations.slice(0, 3), [builtIn, ...others]);
+  assert.equal(tolerations.length, 8);
 });

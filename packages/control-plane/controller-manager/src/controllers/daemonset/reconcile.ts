@@ -48,16 +48,16 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
     ...(observedGeneration !== undefined && { observedGeneration }),
   };
   const { status, nextAvailableMs } = observeDaemons(set, nodes, hash, counted, nowMs);
-  // Schedule the requeue before anything throws, so that the retry backoff does not delay reporting a pod as available.
+  // Schedule the requeues before anything throws, so that the retry backoff does not delay them.
   if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
+  if (outcome?.waitMs !== undefined) deps.queue.addAfter(key, Math.max(1, outcome.waitMs));
   await writeStatus(pods.owners.resource, set, status, signal);
   if (outcome?.error !== undefined) throw outcome.error;
 
   const live = new Set([hash, ...owned.map(({ metadata }) => metadata.labels?.[hashLabel])]);
   const isLive = ({ metadata }: { metadata: Pod['metadata'] }) => live.has(metadata.labels?.[hashLabel]);
   await trimHistory(all, isLive, set.spec.revisionHistoryLimit ?? 10, history.revisions.resource, signal);
-  const waits = [caughtUp ? undefined : recheckMs, outcome?.waitMs].filter((wait) => wait !== undefined);
-  return waits.length === 0 ? done : { requeueAfterMs: Math.min(...waits) };
+  return caughtUp ? done : { requeueAfterMs: recheckMs };
 }
 
 /**
@@ -78,11 +78,19 @@ async function applyPlan(
   const { replaced, waitMs } = selectTerminalPods(set, wanted.ended, deps);
   let plan: DaemonPlan = { create: wanted.create, delete: [...replaced, ...wanted.delete, ...lost] };
   const settled = plan.create.length + plan.delete.length === 0;
-  if (settled && set.spec.updateStrategy?.type !== 'OnDelete') plan = planUpdate(set, nodes, hash, nowMs);
+  if (settled && set.spec.updateStrategy?.type !== 'OnDelete') {
+    // A node whose surge pods keep failing must not take the surge budget every time.
+    const ordered = deps.backoff.failedLast(nodes, ({ name }) => backoffKey(set, name));
+    plan = planUpdate(set, ordered, hash, nowMs);
+  }
   const made = plan.create.slice(0, burstReplicas).map((node) => podFor(set, node, hash, random));
   const created = await pods.create(set, made, signal);
   const deleted = await pods.delete(set, plan.delete.slice(0, burstReplicas), signal);
   return { error: created ?? deleted, waitMs };
+}
+
+function backoffKey({ metadata, status }: Persisted<DaemonSet>, node: string): string {
+  return `${metadata.uid}/${status?.observedGeneration ?? 0}/${node}`;
 }
 
 /** Selects the terminal pods to replace and records events. Repeated failures back off. */
@@ -94,7 +102,7 @@ function selectTerminalPods(set: Persisted<DaemonSet>, ended: readonly Persisted
     if (pod.status?.phase === 'Succeeded') {
       recorder.normal(set, 'SucceededDaemonPod', `Found succeeded daemon pod ${where}, will try to delete it`);
     } else {
-      const delayMs = backoff.next(`${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${nodeOf(pod)}`);
+      const delayMs = backoff.next(backoffKey(set, nodeOf(pod)));
       if (delayMs > 0) {
         waitMs = Math.min(waitMs ?? delayMs, delayMs);
         continue;

@@ -9,13 +9,13 @@ export interface UpdateLimits {
   readonly maxUnavailable: number;
 }
 
-/** Percentages round up. If both limits are 0, `maxUnavailable` becomes 1. */
+/** Percentages round up. If both limits are 0, `maxUnavailable` becomes 1, unless no node would get a new pod. */
 export function updateLimits({ spec }: DaemonSet, desired: number): UpdateLimits {
   const { type, rollingUpdate } = spec.updateStrategy ?? {};
   if (type === 'OnDelete') return { maxSurge: 0, maxUnavailable: 0 };
   const maxSurge = scaledValue(rollingUpdate?.maxSurge ?? 0, desired, 'up');
   const maxUnavailable = scaledValue(rollingUpdate?.maxUnavailable ?? 1, desired, 'up');
-  return { maxSurge, maxUnavailable: maxSurge + maxUnavailable === 0 ? 1 : maxUnavailable };
+  return { maxSurge, maxUnavailable: desired > 0 && maxSurge + maxUnavailable === 0 ? 1 : maxUnavailable };
 }
 
 /** The old and the updated pod on one node. */
