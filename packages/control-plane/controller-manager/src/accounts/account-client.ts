@@ -21,7 +21,7 @@ export interface AccountConnections {
 
 /**
  * An API client that writes as a service account in kube-system, which it creates on first use. Reads use the
- * controller manager's own identity, as the shared informers do.
+ * controller manager's own identity, as the shared informers do, unless it is forbidden to read.
  */
 export class AccountClient extends ApiClient {
   readonly #account: string;
@@ -35,17 +35,24 @@ export class AccountClient extends ApiClient {
   }
 
   override async requestText(request: RawRequest): Promise<string> {
-    if (request.method === 'GET') return this.#connections.manager.requestText(request);
+    if (request.method === 'GET') {
+      try {
+        return await this.#connections.manager.requestText(request);
+      } catch (error) {
+        // Kubernetes' bootstrap roles grant `get` on most resources only to the service accounts.
+        if (!hasReason(error, 'Forbidden')) throw error;
+      }
+    }
     try {
-      return await this.#write(request);
+      return await this.#requestAsAccount(request);
     } catch (error) {
       if (!hasReason(error, 'Unauthorized')) throw error;
       this.#token = undefined; // Retry with a new token: the account was deleted, or the signing key was replaced.
-      return this.#write(request);
+      return this.#requestAsAccount(request);
     }
   }
 
-  async #write(request: RawRequest): Promise<string> {
+  async #requestAsAccount(request: RawRequest): Promise<string> {
     const nowMs = this.clock.monotonicMs();
     if (this.#token === undefined || nowMs - this.#token.requestedAtMs > tokenAgeMsMax)
       this.#token = { value: this.#requestToken(), requestedAtMs: nowMs };

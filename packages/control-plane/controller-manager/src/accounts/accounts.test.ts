@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { resourceTypes, statusErrors } from '@flotilla/api';
+import { resourceTypes, StatusError, statusErrors } from '@flotilla/api';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { ApiClient, type RawRequest } from '@flotilla/client';
 import { testRandom } from '@flotilla/client/testing';
@@ -56,4 +56,20 @@ test('a controller creates its service account and writes with a token of it, wh
   revoked = 'Bearer 2';
   await remove();
   assert.deepEqual(seen, [token, 'Bearer 2 DELETE /pods/a', token, 'Bearer 3 DELETE /pods/a']);
+});
+
+test("a read that the manager's role forbids is repeated as the controller's service account", async () => {
+  const clock = new ManualClock();
+  const options = { connection: { servers: ['http://127.0.0.1:1'] }, clock, random: testRandom, log: silentLogger };
+  class RestrictedClient extends ApiClient {
+    override async requestText({ path, headers }: RawRequest): Promise<string> {
+      if (path.endsWith('/node-controller/token')) return JSON.stringify({ status: { token: 't' } });
+      if (headers?.['authorization'] !== 'Bearer t') throw new StatusError(403, 'Forbidden', 'cannot get nodes');
+      return JSON.stringify({ metadata: { name: 'n' } });
+    }
+  }
+  const manager = new RestrictedClient(options);
+  const context = withAccounts(testContext(manager), { options, manager, anonymous: new RestrictedClient(options) });
+  const node = await context.forController?.('node-lifecycle-controller').client.resource(resourceTypes.nodes).get('n');
+  assert.equal(node?.metadata.name, 'n');
 });

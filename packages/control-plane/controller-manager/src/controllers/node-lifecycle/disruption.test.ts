@@ -84,3 +84,23 @@ test('pods of a lost node become not ready although writes to the node and to an
   await eventually('the second pod is not ready', () => !isReady('second'));
   assert.equal(isReady('first'), true);
 });
+
+test('marks a lost node Unknown although RBAC forbids reading its Lease', async (t) => {
+  const { cluster, taints } = await start(t, ['a'], { nodeMonitorGracePeriodMs: 1_000 });
+  cluster.fault = (line) => (/^GET .*\/leases\/a\b/.test(line) ? refused : undefined);
+  await cluster.sleep(2_000);
+  assert.deepEqual(taints('a'), ['unreachable:NoSchedule']);
+});
+
+test('a leftover Lease does not shorten the startup grace period of a new node', async (t) => {
+  const { cluster, get } = await start(t, [], { nodeStartupGracePeriodMs: 1_000 });
+  const { storage } = cluster;
+  storage.create(kinds.leases, 'kube-node-lease', { metadata: { name: 'n' }, spec: {} });
+  await cluster.sleep(5_000);
+  storage.create(kinds.nodes, '', { metadata: { name: 'n' }, spec: {} });
+  const ready = () => get('n').status?.conditions?.find(({ type }) => type === 'Ready')?.status;
+  await cluster.sleep(500);
+  assert.equal(ready(), undefined);
+  await cluster.sleep(1_000);
+  assert.equal(ready(), 'Unknown');
+});

@@ -31,6 +31,14 @@ export class Heartbeats {
     return this.#see(lease.metadata.name, { renewTime: lease.spec?.renewTime, heartbeat: old?.heartbeat });
   }
 
+  /** Starts a new node's grace period, even if a Lease of its name was seen earlier. */
+  register(node: Persisted<Node>): void {
+    const { name } = node.metadata;
+    const old = this.#seen.get(name);
+    if (old !== undefined) this.#seen.set(name, { ...old, atMs: this.#clock.monotonicMs() });
+    this.seeNode(node);
+  }
+
   seeNode(node: Persisted<Node>): boolean {
     const old = this.#seen.get(node.metadata.name);
     const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');

@@ -34,7 +34,7 @@ export const nodeLifecycleController: Controller = {
     nodes.addHandler({
       added(node) {
         record(node, 'RegisteredNode', `Registered Node ${node.metadata.name} in Controller`);
-        heartbeats.seeNode(node);
+        heartbeats.register(node);
         limiter.invalidate();
       },
       updated(before, node) {

@@ -76,7 +76,8 @@ async function hasLiveHeartbeat(node: Persisted<Node>, deps: NodeLifecycleDeps, 
     const lease = await deps.leaseClient.get(name, { namespace: nodeLeaseNamespace, signal });
     return deps.heartbeats.seeLease(lease) || nodeMoved;
   } catch (error) {
-    if (hasReason(error, 'NotFound')) return nodeMoved;
+    // Kubernetes' bootstrap roles allow watching node Leases, but not `get`: trust the watch then.
+    if (hasReason(error, 'NotFound', 'Forbidden')) return nodeMoved;
     throw error;
   }
 }
