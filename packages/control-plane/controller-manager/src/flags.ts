@@ -101,7 +101,7 @@ export function addFlags(command: Command, lease: string): void {
     'time after a pod starts in which readiness changes count as initial',
     '30s',
   );
-  integerFlag(command, 'terminated-pod-gc-threshold', 'number of terminated pods to keep; 0 keeps all', 12_500, { min: 0 });
+  integerFlag(command, 'terminated-pod-gc-threshold', 'number of terminated pods to keep; 0 or less keeps all', 12_500);
 }
 
 /** @throws ConfigError */
@@ -135,7 +135,7 @@ export function settingsOf(
     nodeMonitorGracePeriodMs: flags.nodeMonitorGracePeriod,
     nodeStartupGracePeriodMs: flags.nodeStartupGracePeriod,
     nodeEviction: nodeEvictionOf(flags),
-    terminatedPodsMax: flags.terminatedPodGcThreshold,
+    terminatedPodsMax: Math.max(0, flags.terminatedPodGcThreshold),
     rootCa,
     serviceAccountKey,
     autoscaling: autoscalingOf(flags),

@@ -27,3 +27,7 @@ test('rejects a node eviction rate flag that is not a number', () => {
     assert.throws(() => settingsWith(`--node-eviction-rate=${text}`), /--node-eviction-rate must be a number/);
   }
 });
+
+test('a negative --terminated-pod-gc-threshold keeps all terminated pods', () => {
+  assert.equal(settingsWith('--terminated-pod-gc-threshold=-1').terminatedPodsMax, 0);
+});

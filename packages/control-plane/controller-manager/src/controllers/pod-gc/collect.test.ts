@@ -21,3 +21,21 @@ test('a pod that cannot be deleted does not block the deletion of others', async
   const names = () => cluster.storage.list(kinds.pods, 'default').map(({ metadata }) => metadata.name);
   await eventually('b is deleted', () => assert.deepEqual(names(), ['a', 'c']));
 });
+
+test('deletes the pods of an out-of-service node concurrently', async (t) => {
+  const { cluster, stop } = await startControllers([podGcController], {
+    prepare({ storage }) {
+      const taints = [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }];
+      storage.create(kinds.nodes, '', { metadata: { name: 'n' }, spec: { taints } });
+      for (const name of ['a', 'b']) {
+        const spec = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] };
+        storage.create(kinds.pods, 'default', { metadata: { name, finalizers: ['example.com/hold'] }, spec });
+        storage.delete(kinds.pods, 'default', name, {});
+      }
+    },
+  });
+  t.after(stop);
+  await cluster.sleep(10_000);
+  const methods = cluster.requests.filter((line) => line.includes('/pods/')).map((line) => line.split(' ')[0]);
+  assert.deepEqual(methods, ['PATCH', 'PATCH', 'DELETE', 'DELETE']);
+});

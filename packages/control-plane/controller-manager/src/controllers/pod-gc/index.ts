@@ -9,6 +9,8 @@ import { planPodGc } from './plan.js';
 const periodMs = 20_000;
 /** The pods of a deleted node are kept this long, because the node may register again. */
 const quarantineMs = 40_000;
+/** Concurrent deletions, so that a slow admission webhook does not hold up a node's failover. */
+const workers = 8;
 
 /** Periodically deletes surplus terminated pods, and pods that no kubelet will terminate. */
 export const podGcController: Controller = {
@@ -26,7 +28,6 @@ export const podGcController: Controller = {
       const missing = new Set(plan.orphaned.map(({ spec }) => spec.nodeName ?? ''));
       for (const name of missingSince.keys()) if (!missing.has(name)) missingSince.delete(name);
       for (const name of missing) if (!missingSince.has(name)) missingSince.set(name, clock.monotonicMs());
-      const removeAll = (all: readonly Persisted<Pod>[]) => tryEach(all, signal, (pod) => remove(pod, [], clients.pods, signal));
       const removeOrphans = async (name: string) => {
         if (clock.monotonicMs() - (missingSince.get(name) ?? 0) < quarantineMs) return;
         if (await exists(name, clients.nodes, signal)) return;
@@ -38,9 +39,9 @@ export const podGcController: Controller = {
       };
       // Delete terminated pods last: there may be thousands, and they do not block the creation of replacement pods.
       const steps = [
-        () => removeAll(plan.abandoned),
+        () => removeAll(plan.abandoned, clients.pods, signal),
         () => tryEach(missing, signal, removeOrphans),
-        () => removeAll(plan.terminated),
+        () => removeAll(plan.terminated, clients.pods, signal),
       ];
       await tryEach(steps, signal, (step) => step());
     };
@@ -64,6 +65,14 @@ async function exists(nodeName: string, nodes: ResourceClient<Node>, signal: Abo
     if (hasReason(error, 'NotFound')) return false;
     throw error;
   }
+}
+
+/** @throws the first error, after all pods were tried */
+async function removeAll(all: readonly Persisted<Pod>[], pods: ResourceClient<Pod>, signal: AbortSignal): Promise<void> {
+  const remaining = all.values(); // shared by the workers
+  const running = Array.from({ length: workers }, () => tryEach(remaining, signal, (pod) => remove(pod, [], pods, signal)));
+  await Promise.allSettled(running);
+  await Promise.all(running);
 }
 
 /** Force-deletes a pod, because no kubelet will terminate it gracefully. */
