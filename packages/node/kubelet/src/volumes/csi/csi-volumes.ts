@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs';
 import { mkdir, rmdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { type CSIDriver, hasReason, type Pod } from '@flotilla/api';
 import { type Clock, errorMessage, ignoreCodes, type Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { attachedVolumeName, attachmentName } from '@flotilla/controller-kit';
+import { GrpcError } from '@flotilla/protobuf/grpc';
 import { KeyedLock } from '../../keyed-lock.js';
 import { podUid } from '../../pod-model/pod-state.js';
 import type { SourcedVolume } from '../claims.js';
@@ -123,13 +125,12 @@ export class CsiVolumes {
    * @throws VolumeError or GrpcError, in which case volumes may still be mounted
    */
   async tearDown(podDir: string): Promise<void> {
-    const { attachments, drivers, pluginsDir } = this.#options;
+    const { attachments, pluginsDir } = this.#options;
     // Tear down each volume independently, so that a driver that is down does not keep other drivers' volumes mounted.
     const removals = (await publishedIn(podDir)).map(({ data, targetPath }) =>
       this.#lock.run(uniqueNameOf(data), async () => {
-        const driver = drivers.get(data.driverName);
         const paths = driverPaths(pluginsDir, podDir, data);
-        await driver.call(node.unpublishVolume, { volumeId: data.volumeHandle, targetPath: driver.seen(paths.target) });
+        await this.#unpublish(data, paths.target);
         this.#published.delete(targetPath);
         if (data.volumeMode === 'Block') await removeDeviceFile(paths.target);
         if (!(await this.#hasOtherUsers(data, targetPath)))
@@ -192,7 +193,9 @@ export class CsiVolumes {
       ...(isAttached && { attachmentID: attachmentName(facts, nodeName) }),
     };
     const paths = driverPaths(pluginsDir, podDir, data);
-    const mayBeStaged = (await publishedIn(podDir)).some(({ targetPath }) => targetPath === path);
+    const earlier = (await publishedIn(podDir)).find(({ targetPath }) => targetPath === path);
+    const mayBeStaged = earlier !== undefined;
+    const mayBePublished = earlier !== undefined && earlier.data.neverPublished !== true;
     // Enforce ReadWriteOncePod here too, because a pod created with `nodeName` bypasses the scheduler's check.
     if (!mayBeStaged && facts.accessModes.includes('ReadWriteOncePod') && (await this.#hasOtherUsers(data, path)))
       throw new VolumeError('volume uses the ReadWriteOncePod access mode and is already in use by another pod');
@@ -201,7 +204,7 @@ export class CsiVolumes {
     if (!isAttached && !mayBeStaged) await attachments.release(path);
     await writeVolumeData(path, data);
     try {
-      await this.#stage(facts, paths.staging, driver, context, publishContext);
+      if (!this.#isStaged(paths.staging)) await this.#stage(facts, paths.staging, driver, context, publishContext);
     } catch (error) {
       // If staging has definitely failed, forget the volume so that teardown skips it. Nothing needs undoing,
       // and a driver that rejects the volume might also reject its teardown, which would block the pod's
@@ -210,10 +213,16 @@ export class CsiVolumes {
         await removeVolumeFolder(path);
         if (!(await this.#hasOtherUsers(data, path)))
           await removeStagingPath(data, paths.staging).catch(ignoreCodes('ENOTEMPTY', 'EBUSY'));
-      }
+      } else if (!mayBePublished) await writeVolumeData(path, { ...data, neverPublished: true });
       throw error;
     }
-    await this.#publish(facts, paths, driver, context, told, publishContext);
+    try {
+      await this.#publish(facts, paths, driver, context, told, publishContext);
+    } catch (error) {
+      const isUncertain = error instanceof GrpcError && !isFinalError(error);
+      if (!mayBePublished && !isUncertain) await writeVolumeData(path, { ...data, neverPublished: true });
+      throw error;
+    }
     if (!facts.isBlock) await this.#giveToGroup(facts, path, driver, context.pod, told);
     await expansion.expand(facts, paths, driver, context);
     return { paths, publishContext, again: told?.spec.requiresRepublish === true };
@@ -264,15 +273,35 @@ export class CsiVolumes {
     });
   }
 
+  /** A driver that refused to publish a volume may also refuse to unpublish it, which must not block the pod's deletion. */
+  async #unpublish(data: VolumeData, target: string): Promise<void> {
+    const { drivers, log } = this.#options;
+    try {
+      const driver = drivers.get(data.driverName);
+      await driver.call(node.unpublishVolume, { volumeId: data.volumeHandle, targetPath: driver.seen(target) });
+    } catch (error) {
+      if (data.neverPublished !== true) throw error;
+      log.warn({ path: target, error: errorMessage(error) }, 'failed to unpublish a volume that was never published');
+      // This fails if the driver left a mount behind, so the volume is not unstaged under it.
+      if (data.volumeMode !== 'Block') await rmdir(target).catch(ignoreCodes('ENOENT'));
+    }
+  }
+
+  /** Whether a pod still uses a volume that this process has published from the staging path. */
+  #isStaged(staging: string): boolean {
+    return [...this.#published].some(([path, { paths }]) => paths.staging === staging && existsSync(dirname(path)));
+  }
+
   async #hasOtherUsers(data: VolumeData, targetPath: string): Promise<boolean> {
     const users = await publishedOnNode(this.#options.podsDir);
     return users.some((user) => user.targetPath !== targetPath && uniqueNameOf(user.data) === uniqueNameOf(data));
   }
 
   async #unstage(data: VolumeData): Promise<void> {
+    if (data.volumeLifecycleMode === 'Ephemeral') return;
     const driver = this.#options.drivers.get(data.driverName);
     const staging = stagingPathOf(this.#options.pluginsDir, data);
-    if (data.volumeLifecycleMode === 'Ephemeral' || !(await driver.can('STAGE_UNSTAGE_VOLUME'))) return;
+    if (!(await driver.can('STAGE_UNSTAGE_VOLUME'))) return;
     await driver.call(node.unstageVolume, {
       volumeId: data.volumeHandle,
       stagingTargetPath: driver.seen(staging),

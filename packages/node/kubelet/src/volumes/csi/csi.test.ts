@@ -175,7 +175,7 @@ test("rejects a driver whose topology conflicts with the node's labels", async (
   assert.match(storage.driver.told[0] ?? '', /topology value collision/);
 });
 
-test('stages and publishes a volume for each pod, and unstages it after the last unpublish', async (t) => {
+test('stages a volume once, publishes it for each pod, and unstages it after the last unpublish', async (t) => {
   const storage = await Storage.start(t, {}, { attachRequired: false, podInfoOnMount: true });
   const csi = await storage.kubelet();
   const secret = (of: string) => ({ name: of, namespace: 'default' });
@@ -211,7 +211,7 @@ test('stages and publishes a volume for each pod, and unstages it after the last
   await csi.volumes.tearDown(storage.podDir(a));
   await csi.volumes.tearDown(storage.podDir(b));
   await csi.volumes.tearDown(storage.podDir(b)); // A repeated teardown must not call the driver again.
-  assert.deepEqual(storage.methods, ['stage', 'publish', 'stage', 'publish', 'unpublish', 'unpublish', 'unstage']);
+  assert.deepEqual(storage.methods, ['stage', 'publish', 'publish', 'unpublish', 'unpublish', 'unstage']);
   assert.deepEqual(await readdir(join(storage.podDir(b), 'volumes/kubernetes.io~csi')), []);
   assert.equal(await readFile(join(storage.rootDir, 'data/vol-data/file'), 'utf8'), 'written by a');
 });
@@ -512,4 +512,23 @@ test('mounts a ReadWriteOncePod volume for one pod at a time, also after a resta
   await storage.setUp(csi, podWith(volume, 'a'));
   await csi.volumes.tearDown(storage.podDir(podWith(volume, 'a')));
   await storage.setUp(csi, podWith(volume, 'b'));
+});
+
+test('a failed unpublish blocks teardown only if a publish may have succeeded, also after a restart', async (t) => {
+  const storage = await Storage.start(t);
+  const pod = podWith(await storage.claim('data'));
+  storage.driver.failures.set('unpublish', new GrpcError('NotFound', 'unknown volume'));
+  let csi = await storage.kubelet();
+  const tearDownAfter = async (...codes: GrpcError['code'][]) => {
+    for (const code of codes) {
+      storage.driver.failures.set('publish', new GrpcError(code, 'no disk'));
+      await assert.rejects(storage.setUp(csi, pod), /no disk/);
+    }
+    csi.close();
+    csi = await storage.kubelet();
+    await csi.volumes.tearDown(storage.podDir(pod));
+  };
+  await tearDownAfter('NotFound', 'NotFound');
+  assert.equal(storage.methods.at(-1), 'unstage');
+  await assert.rejects(tearDownAfter('NotFound', 'Unavailable', 'NotFound'), /unknown volume/);
 });

@@ -18,6 +18,8 @@ export interface VolumeData {
   readonly volumeMode?: 'Block';
   /** The name of the VolumeAttachment. Set only for attached volumes. */
   readonly attachmentID?: string;
+  /** Set if every attempt to publish the volume has definitely failed. It may still be staged. */
+  readonly neverPublished?: true;
 }
 
 const fileName = 'vol_data.json';
