@@ -127,6 +127,7 @@ export class Kubelet {
       claims: client.resource(resourceTypes.persistentVolumeClaims),
       volumes: client.resource(resourceTypes.persistentVolumes),
       rootDir: config.rootDir,
+      node: () => this.#node,
     });
     const countTerminations = terminationCounter(deps.metrics);
     this.#statuses = new StatusWriter({

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type PersistentVolume, type PersistentVolumeClaim, type Pod, statusErrors, type Volume } from '@flotilla/api';
+import { type Node, type PersistentVolume, type PersistentVolumeClaim, type Pod, statusErrors, type Volume } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import { unmountBelow } from '@flotilla/runtimes';
 import { PodLogs } from '../logs/pod-logs.js';
@@ -34,12 +34,14 @@ export async function open(
     if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'persistentvolumes' }, name);
     return found as never;
   };
+  const nodeLabels: Record<string, string> = {};
+  const node: Node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n', labels: nodeLabels }, spec: {} };
   const manager = new VolumeManager({
     podsDir: join(dir, 'pods'),
     logs: new PodLogs(dir),
     events: { record: (_pod, _type, _reason, message) => warnings.push(message) },
     clock,
-    claims: new ClaimedVolumes({ claims: { get }, volumes: { get }, rootDir: dir }),
+    claims: new ClaimedVolumes({ claims: { get }, volumes: { get }, rootDir: dir, node: () => node }),
     context: {
       hostIp: '127.1.0.1',
       config: {
@@ -56,5 +58,5 @@ export async function open(
     nodeAllocatable: () => ({ cpu: '4' }),
     forgetTokens: (pod) => tokensGone.push(pod),
   });
-  return { dir, manager, settings, clock, tokensGone, warnings };
+  return { dir, manager, settings, clock, tokensGone, warnings, nodeLabels };
 }

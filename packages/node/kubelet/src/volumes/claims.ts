@@ -5,13 +5,14 @@ import {
   claimNameOf,
   hasReason,
   type LocalVolumeSource,
+  type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type Pod,
   type Volume,
 } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
-import { controllerOf, volumeAnnotations } from '@flotilla/controller-kit';
+import { controllerOf, isReachableFrom, volumeAnnotations } from '@flotilla/controller-kit';
 import { podUid } from '../pod-model/pod-state.js';
 import { VolumeError } from './payload.js';
 
@@ -27,6 +28,8 @@ export interface SourcedVolume extends Volume {
   readonly gid?: number;
   /** The PVC through which the pod uses the volume. */
   readonly pvcRef?: { readonly name: string; readonly namespace: string };
+  /** The PersistentVolume, if its node affinity must be checked. */
+  readonly restricted?: PersistentVolume;
   /** Set for CSI PersistentVolumes. */
   readonly persistent?: PersistentSource;
 }
@@ -48,6 +51,8 @@ interface Resources {
   readonly claims: Pick<ResourceClient<PersistentVolumeClaim>, 'get'>;
   readonly volumes: Pick<ResourceClient<PersistentVolume>, 'get'>;
   readonly rootDir: string;
+  /** Returns this kubelet's Node. Without one, no volume with a node affinity is usable. */
+  node?(): Node | undefined;
 }
 
 /**
@@ -86,6 +91,20 @@ export class ClaimedVolumes {
     return found;
   }
 
+  /**
+   * A pod with `nodeName` bypasses the scheduler, and the path of a local volume may lead to another
+   * disk on this node.
+   * @throws VolumeError if the volume's node affinity excludes this node
+   */
+  checkNodeAffinity({ restricted }: SourcedVolume): void {
+    if (restricted === undefined) return;
+    const node = this.#resources.node?.();
+    const what = `the node affinity of PV ${restricted.metadata.name}`;
+    if (node === undefined) throw new VolumeError(`cannot check ${what}: this node is not registered`);
+    if (!isReachableFrom(restricted, node))
+      throw new VolumeError(`${what} does not match this node; run the pod on a matching node, or correct the node's labels`);
+  }
+
   /** Returns the volume with its PVC resolved, if `sourceOf` has cached that. Otherwise returns the volume unchanged. */
   known(pod: Pod, volume: Volume): SourcedVolume {
     return this.#found.get(podUid(pod))?.get(volume.name) ?? volume;
@@ -118,10 +137,8 @@ export class ClaimedVolumes {
     metadata: { namespace = '', name, uid },
     spec: { volumeName = '' },
   }: PersistentVolumeClaim): Promise<SourcedVolume> {
-    const { metadata, spec = {} } = await orMissing(
-      this.#resources.volumes.get(volumeName),
-      `persistentvolume "${volumeName}" not found`,
-    );
+    const volume = await orMissing(this.#resources.volumes.get(volumeName), `persistentvolume "${volumeName}" not found`);
+    const { metadata, spec = {} } = volume;
     if (spec.claimRef?.uid !== uid) throw new VolumeError(`PV ${volumeName} is not bound to claim ${name}`);
     if (metadata.annotations?.[backupAnnotations.restorePending] !== undefined)
       throw new VolumeError(`PV ${volumeName} is still being restored from a backup`);
@@ -130,8 +147,9 @@ export class ClaimedVolumes {
       throw new VolumeError(`PV ${volumeName} is a block device, which is supported only for local and CSI volumes`);
     const gid = metadata.annotations?.[gidAnnotation] ?? '';
     const common = { name: volumeName, ...(/^\d+$/.test(gid) && Number(gid) < 2 ** 31 && { gid: Number(gid) }) };
+    const affinity = spec.nodeAffinity && { restricted: volume };
     if (spec.csi !== undefined)
-      return { ...common, isBlock, persistent: { name: volumeName, spec, namespace, claimName: name ?? '' } };
+      return { ...common, ...affinity, isBlock, persistent: { name: volumeName, spec, namespace, claimName: name ?? '' } };
     const { hostPath, nfs } = spec;
     const annotated = nfs === undefined ? undefined : metadata.annotations?.[mountOptionsAnnotation];
     const mountOptions = annotated?.split(',').filter((option) => option !== '') ?? spec.mountOptions;
@@ -141,8 +159,15 @@ export class ClaimedVolumes {
     const isProvisioned = metadata.annotations?.[volumeAnnotations.provisionedBy] === localProvisioner && existsSync(path);
     const local = isProvisioned ? { ...spec.local, path } : spec.local;
     const sources = { ...(hostPath && { hostPath }), ...(local && { local }), ...(nfs && { nfs }) };
+    // A provisioned directory has a unique name, so its presence proves that this is the right node.
     if (Object.keys(sources).length > 0)
-      return { ...common, ...sources, ...(mountOptions && { mountOptions }), ...(isBlock && { isBlock }) };
+      return {
+        ...common,
+        ...sources,
+        ...(!isProvisioned && affinity),
+        ...(mountOptions && { mountOptions }),
+        ...(isBlock && { isBlock }),
+      };
     const others = ['accessModes', 'capacity', 'claimRef', 'nodeAffinity', 'persistentVolumeReclaimPolicy', 'storageClassName'];
     const kind = Object.keys(spec).find((key) => !others.includes(key) && !/^volume/.test(key)) ?? 'unknown';
     throw new VolumeError(`persistent volumes of type ${kind} are not supported`);

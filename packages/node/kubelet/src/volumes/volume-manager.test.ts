@@ -291,3 +291,18 @@ test('an emptyDir gets the fsGroup and the setgid bit, and keeps them on a repea
     assert.deepEqual([mode & 0o7777, gid], [0o2777, 2000]);
   }
 });
+
+for (const type of ['local', 'csi'] as const)
+  test(`the node affinity of a ${type} PV keeps a pod from starting, but does not affect a running pod`, async (t) => {
+    const storage: Record<string, PersistentVolume | PersistentVolumeClaim> = { data: claim('disk') };
+    const { dir, manager, nodeLabels } = await open(t, storage);
+    storage['disk'] = volume({
+      ...(type === 'local' ? { local: { path: dir } } : { csi: { driver: 'd', volumeHandle: 'h' } }),
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'rack', operator: 'In', values: ['a'] }] }] } },
+    });
+    await assert.rejects(manager.prepare(user), /node affinity of PV disk does not match this node/);
+    nodeLabels['rack'] = 'a';
+    assert.ok((await manager.prepare(user)).has('v'));
+    nodeLabels['rack'] = 'b';
+    assert.ok((await manager.prepare(user, { isRunning: true })).has('v'));
+  });

@@ -27,7 +27,7 @@ export interface VolumeManagerOptions {
   readonly logs: PodLogs;
   readonly events: EventSink;
   readonly clock: Clock;
-  readonly claims: Pick<ClaimedVolumes, 'sourceOf' | 'known' | 'forget'>;
+  readonly claims: Pick<ClaimedVolumes, 'sourceOf' | 'checkNodeAffinity' | 'known' | 'forget'>;
   readonly csi: Pick<CsiVolumes, 'setUp' | 'tearDown'>;
   readonly context: Pick<PayloadContext, 'hostIp' | 'config' | 'token'>;
   /** Whether this process may mount and change file ownership. */
@@ -70,7 +70,9 @@ export class VolumeManager {
     let pending: VolumePending | undefined;
     for (const volume of usedVolumes(pod, containers)) {
       try {
-        paths.set(volume.name, await this.#prepareOne(await this.#options.claims.sourceOf(pod, volume), context));
+        const source = await this.#options.claims.sourceOf(pod, volume);
+        if (!isRunning) this.#options.claims.checkNodeAffinity(source);
+        paths.set(volume.name, await this.#prepareOne(source, context));
       } catch (error) {
         if (error instanceof VolumePending) pending ??= error;
         else failures.push(setUpFailure(volume.name, error));
