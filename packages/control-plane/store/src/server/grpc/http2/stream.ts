@@ -131,7 +131,7 @@ export class Stream {
     this.#receiveWindow = bytes;
   }
 
-  // Methods that send the response.
+  // Outbound: the following methods write the frames of the response.
 
   /** Sends a complete response: headers, body, and the trailers that end the stream. */
   answer(headers: Buffer, body: Buffer, trailers: Buffer): void {
