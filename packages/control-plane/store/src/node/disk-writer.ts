@@ -13,10 +13,16 @@ export interface DiskWriterOptions {
 
 /**
  * The kind of write: `log` (WAL), `state` (applied state) or `asked` (a client waits for it). On a
- * full disk, `log` and `state` writes are retried, while `asked` writes fail. The WAL has first
+ * full disk, `log` and `state` writes wait for space, while `asked` writes fail. The WAL has first
  * claim on the reserve, because puts are rejected only once the NOSPACE alarm is in the log.
  */
 export type WriteKind = 'log' | 'state' | 'asked';
+
+/**
+ * Attempts of a write that a client waits for. After a background compaction runs out of space, LevelDB fails the next write
+ * even if there is room again. The retry reopens the database, which can start another such compaction.
+ */
+const askedAttemptsMax = 3;
 
 /** Runs disk writes, retries them while the disk is full, and logs slow WAL writes. */
 export class DiskWriter {
@@ -51,7 +57,8 @@ export class DiskWriter {
         return;
       } catch (error) {
         if (!isDiskFull(error) || this.#closed) throw error;
-        if (!(await this.#makeRoom(kind, attempt)) && kind === 'asked') throw storeErrors.noSpace();
+        await this.#makeRoom(kind, attempt);
+        if (kind === 'asked' && attempt === askedAttemptsMax) throw storeErrors.noSpace();
       }
     }
   }
@@ -90,9 +97,8 @@ export class DiskWriter {
   /**
    * Handles a full disk by deleting the reserve file, or else by waiting for the retry delay. A write that a
    * client is waiting for (`asked`) is not delayed.
-   * @returns true if the reserve file was deleted
    */
-  async #makeRoom(kind: WriteKind, attempt: number): Promise<boolean> {
+  async #makeRoom(kind: WriteKind, attempt: number): Promise<void> {
     const { reserve, log, onFull } = this.#options;
     if (!this.#full) {
       this.#full = true;
@@ -100,10 +106,9 @@ export class DiskWriter {
       onFull();
     }
     if (kind !== 'state' || attempt > 1) {
-      if (await reserve.release()) return true;
+      if (await reserve.release()) return;
     }
     if (kind !== 'asked') await this.#pause();
-    return false;
   }
 
   #pause(): Promise<void> {
