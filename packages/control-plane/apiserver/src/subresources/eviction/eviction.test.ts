@@ -122,6 +122,12 @@ describe('pods/eviction and disruption budgets', () => {
     assert.ok((await client.get(kinds.pods, 'picky')).metadata.deletionTimestamp);
   });
 
+  test('a budget without a spec blocks no eviction', async () => {
+    await running('unselected', 'unselected');
+    await client.create(kinds.podDisruptionBudgets, { metadata: { name: 'no-spec' } });
+    assert.equal((await evict('unselected')).status, 'Success');
+  });
+
   test('fails with 500 if two budgets match the pod', async () => {
     await running('torn', 'torn');
     await budget('torn', { observedGeneration: 1, disruptionsAllowed: 1 });

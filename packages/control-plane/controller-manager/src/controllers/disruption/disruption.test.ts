@@ -141,7 +141,7 @@ describe('the disruption controller', () => {
       'nobody knows how many jobs there are',
       async () => (await status())?.conditions?.[0]?.reason === 'SyncFailed',
     );
-    assert.equal((await status())?.conditions?.[0]?.message, 'batch/v1, Resource=jobs does not implement the scale subresource');
+    assert.equal((await status())?.conditions?.[0]?.message, 'jobs.batch does not implement the scale subresource');
     assert.equal(await allowed(), 0);
   });
 
@@ -166,6 +166,14 @@ describe('the disruption controller', () => {
     const metadata = { name: 'r', ownerReferences };
     const replicaSet = cluster.storage.create(kinds.replicaSets, namespace, { metadata, spec: { replicas: 1, ...scaled } });
     await pod('a', owner('apps/v1', replicaSet));
+    await budget({ maxUnavailable: 1 });
+    await eventually('one eviction is allowed', async () => (await allowed()) === 1);
+  });
+
+  test('finds a ReplicaSet through an owner reference of the extensions group', async () => {
+    const metadata = { name: 'r' };
+    const replicaSet = cluster.storage.create(kinds.replicaSets, namespace, { metadata, spec: { replicas: 1, ...scaled } });
+    await pod('a', owner('extensions/v1beta1', replicaSet));
     await budget({ maxUnavailable: 1 });
     await eventually('one eviction is allowed', async () => (await allowed()) === 1);
   });

@@ -1,4 +1,5 @@
 import {
+  groupResourceText,
   hasReason,
   type KubernetesObject,
   type OwnerReference,
@@ -67,7 +68,9 @@ export function scaleFinder(
     } catch (error) {
       if (isAbsence(error, reference.name)) return undefined;
       if (hasReason(error, 'NotFound'))
-        throw new Error(`${reference.apiVersion}, Resource=${type.plural} does not implement the scale subresource`);
+        throw new Error(
+          `${groupResourceText({ group: type.group, resource: type.plural })} does not implement the scale subresource`,
+        );
       throw error;
     }
   };
@@ -83,7 +86,9 @@ export function scaleFinder(
         continue;
       }
       if (scales.has(reference.uid)) continue;
-      const find = finders[`${reference.kind}.${parseApiVersion(reference.apiVersion).group}`] ?? byScale;
+      const { group } = parseApiVersion(reference.apiVersion);
+      // Pods restored from an old cluster may name their ReplicaSet by its former API group.
+      const find = finders[`${reference.kind}.${group === 'extensions' ? 'apps' : group}`] ?? byScale;
       const scale = await find(reference, namespace, signal);
       if (scale === undefined) throw new Error(`found no controllers for pod "${name}"`);
       scales.set(scale.uid, scale.replicas);

@@ -1,6 +1,7 @@
 import type { V2HorizontalPodAutoscalerSpec, V2HPAScalingRules } from '@flotilla/api';
 
 interface HistoryEntry {
+  /** Monotonic time, so that a step of the wall clock does not end a window early. */
   readonly atMs: number;
   /** For a recommendation, the replica count. For a scale event, the change in replicas (negative for a scale-down). */
   readonly pods: number;
@@ -23,8 +24,14 @@ export interface LimitedChange {
   readonly limited: ReasonAndMessage & { readonly status: 'True' | 'False' };
 }
 
-/** The longest possible stabilization window or policy period. */
-export const historyMs = 3_600_000;
+/** The longest stabilization window or policy period that `spec.behavior` can set. */
+const behaviorWindowMaxMs = 3_600_000;
+
+/** Appends an entry, and drops those that are older than any window. The cluster-wide window has no upper limit. */
+export function withEntry(entries: readonly HistoryEntry[], entry: HistoryEntry, clusterWindowMs = 0): readonly HistoryEntry[] {
+  const cutoffMs = entry.atMs - Math.max(behaviorWindowMaxMs, clusterWindowMs);
+  return [...entries.filter(({ atMs }) => atMs > cutoffMs), entry];
+}
 
 const settled: ReasonAndMessage = { reason: 'ReadyForNewScale', message: 'recommended size matches current size' };
 const stabilizedMessage = (which: string, other: string) =>

@@ -16,7 +16,7 @@ import type { Sample } from './replicas.js';
 interface PodMetrics extends KubernetesObject {
   readonly timestamp: string;
   readonly window: string;
-  readonly containers: readonly { readonly name: string; readonly usage: Readonly<Record<string, string>> }[] | null;
+  readonly containers: readonly { readonly name: string; readonly usage: Readonly<Record<string, string>> | null }[] | null;
 }
 
 interface MetricValue {
@@ -26,7 +26,12 @@ interface MetricValue {
   readonly value: string;
 }
 
+interface MetricValueList {
+  readonly items: readonly MetricValue[] | null;
+}
+
 interface ServedGroup {
+  readonly preferredVersion?: { readonly version: string };
   readonly versions: readonly { readonly version: string }[];
 }
 
@@ -68,7 +73,7 @@ export class MetricsReader {
     return new Map(
       items.flatMap(({ metadata, timestamp, window, containers }): [string, Sample][] => {
         const counted = (containers ?? []).filter(({ name }) => container === undefined || name === container);
-        const usages = counted.map(({ usage }) => usage[resource]).filter((usage) => usage !== undefined);
+        const usages = counted.map(({ usage }) => usage?.[resource]).filter((usage) => usage !== undefined);
         if (counted.length === 0 || usages.length < counted.length) return []; // skip a pod with incomplete metrics
         const milli = usages.reduce((sum, usage) => sum + quantityMilliValue(usage), 0);
         return [[metadata.name, { milli, atMs: Date.parse(timestamp), windowMs: parseGoDuration(window) }]];
@@ -109,7 +114,9 @@ export class MetricsReader {
     // An autoscaler may read only its own namespace, whichever Namespace object it names.
     const where = `namespaces/${namespace}/${resource === 'namespaces' ? 'metrics' : `${resource}/${encodeURIComponent(object.name)}`}`;
     const query = { metricLabelSelector: textOf(selector) };
-    const [item] = await this.#readCustom(where, name, query, signal);
+    const items = await this.#readCustom(where, name, query, signal);
+    if (items.length > 1) throw new Error(`the custom metrics API returned ${items.length} values for one object`);
+    const [item] = items;
     if (item === undefined) throw new Error('no metrics returned from custom metrics API');
     return quantityMilliValue(item.value);
   }
@@ -128,10 +135,10 @@ export class MetricsReader {
     const read = async () => {
       this.#customVersion ??= await this.#discoverCustomVersion(signal);
       const path = `/apis/${customGroup}/${this.#customVersion}/${objects}/${encodeURIComponent(metric)}`;
-      return this.#client.request<{ readonly items: readonly MetricValue[] }>({ method: 'GET', path, query, signal });
+      return this.#client.request<MetricValueList>({ method: 'GET', path, query, signal });
     };
     try {
-      return (await withFetchError(read(), 'custom metrics API', `${metric}.${customGroup}`)).items;
+      return (await withFetchError(read(), 'custom metrics API', `${metric}.${customGroup}`)).items ?? [];
     } catch (error) {
       this.#customVersion = undefined; // rediscover the API version, in case the metrics adapter was replaced
       throw error;
@@ -141,18 +148,30 @@ export class MetricsReader {
   async #discoverCustomVersion(signal: AbortSignal): Promise<string> {
     const group = await unlessGone(this.#client.request<ServedGroup>({ method: 'GET', path: `/apis/${customGroup}`, signal }));
     if (group === undefined) throw new Error(`no custom metrics API (${customGroup}) registered`);
-    const found = customVersions.find((known) => group.versions.some(({ version }) => version === known));
+    const preferred = customVersions.find((known) => known === group.preferredVersion?.version);
+    const found = preferred ?? customVersions.find((known) => group.versions.some(({ version }) => version === known));
     if (found === undefined) throw new Error(`${customGroup} serves neither ${customVersions.join(' nor ')}`);
     return found;
   }
 
   /** @returns the sum of all series of an external metric, in milli-units */
   async ofExternal({ name, selector }: V2MetricIdentifier, namespace: string, signal: AbortSignal): Promise<number> {
-    const path = `${external}/namespaces/${namespace}/${encodeURIComponent(name)}`;
     const query = { labelSelector: textOf(selector) };
-    const request = this.#client.request<{ readonly items: readonly MetricValue[] }>({ method: 'GET', path, query, signal });
+    const read = (metric: string) => {
+      const path = `${external}/namespaces/${namespace}/${encodeURIComponent(metric)}`;
+      return this.#client.request<MetricValueList>({ method: 'GET', path, query, signal });
+    };
+    // Kubernetes requests the name in lower case, so adapters may know only that spelling.
+    const lowerCase = name.toLowerCase();
+    const request = read(name).then(
+      (list) => (name === lowerCase || (list.items ?? []).length > 0 ? list : read(lowerCase)),
+      (error: unknown) => {
+        if (name === lowerCase || signal.aborted) throw error;
+        return read(lowerCase);
+      },
+    );
     const { items } = await withFetchError(request, 'external metrics API', `${name}.external.metrics.k8s.io`);
-    if (items.length === 0) throw new Error('no metrics returned from external metrics API');
+    if (items === null || items.length === 0) throw new Error('no metrics returned from external metrics API');
     return items.reduce((sum, { value }) => sum + quantityMilliValue(value), 0);
   }
 }

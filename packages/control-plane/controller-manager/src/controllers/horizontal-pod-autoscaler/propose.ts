@@ -218,8 +218,8 @@ function ofAverage(
 function ofTotal(total: number, name: string, { type, value, averageValue }: V2MetricTarget, scaled: Scaled): Found {
   const { specReplicas, statusReplicas, pods } = scaled;
   if (value !== undefined && (type === 'Value' || averageValue === undefined)) {
-    if (specReplicas !== 0) requirePods(pods);
     const replicas = replicasForRatio(specReplicas, total / quantityMilliValue(value), pods, scaled.tolerance);
+    if (specReplicas !== 0 && replicas !== specReplicas) requirePods(pods);
     return { replicas, name, current: { value: milliText(total) } };
   }
   const replicas = replicasForShare(statusReplicas, total, quantityMilliValue(averageValue ?? '0'), scaled.tolerance);

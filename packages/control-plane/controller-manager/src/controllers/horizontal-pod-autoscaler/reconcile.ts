@@ -16,7 +16,7 @@ import { type ApiClient, type Informer, namespaceIndex, type ResourceClient, spl
 import { done, type EventRecorder, type ReconcileResult, timestamp, withCondition } from '@flotilla/controller-kit';
 import type { ServedResources } from '../../shared/served-resources.js';
 import { writeStatus } from '../../shared/write-status.js';
-import { historyMs, limitChange, type ScalingHistory } from './limit-change.js';
+import { limitChange, type ScalingHistory, withEntry } from './limit-change.js';
 import type { MetricsReader } from './metrics.js';
 import { MetricError, type Proposal, propose } from './propose.js';
 import { toleranceOf } from './replicas.js';
@@ -27,9 +27,12 @@ type Autoscaler = V2HorizontalPodAutoscaler;
 type Condition = V2HorizontalPodAutoscalerCondition;
 
 /** An autoscaler's in-memory state, which is not persisted. */
-interface Memory extends ScalingHistory {
-  /** The label selector of the target's pods. */
-  readonly selector: string;
+interface Memory {
+  readonly namespace: string;
+  recommendations: ScalingHistory['recommendations'];
+  changes: ScalingHistory['changes'];
+  /** The selector of the target's pods. It is kept parsed, because every other autoscaler in the namespace evaluates it. */
+  requirements?: ReturnType<typeof parseLabelSelector>;
 }
 
 export interface AutoscalerDeps {
@@ -63,7 +66,7 @@ class Conditions {
 export async function reconcile(key: string, deps: AutoscalerDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { autoscalers, memories, clock, settings } = deps;
   const autoscaler = autoscalers.get(key);
-  if (autoscaler === undefined || autoscaler.metadata.deletionTimestamp !== undefined) {
+  if (autoscaler === undefined) {
     memories.delete(key);
     return done;
   }
@@ -104,6 +107,7 @@ async function rescale(
   }
   conditions.set('AbleToScale', 'True', 'SucceededGetScale', "the HPA controller was able to get the target's current scale");
   const current = scale.spec.replicas ?? 0;
+  const memory = memoryOf(key, current, deps);
   let desired = current;
   let reason = '';
   let metrics: Partial<V2HorizontalPodAutoscalerStatus> = { currentMetrics: [] };
@@ -122,7 +126,7 @@ async function rescale(
     metrics = { currentMetrics: asked.statuses };
     if (asked.replicas === undefined) return { ...metrics, currentReplicas: current };
     reason = asked.replicas > current ? `${asked.name} above target` : 'All metrics below target';
-    desired = settle(key, autoscaler, current, asked.replicas, conditions, deps);
+    desired = settle(memory, autoscaler, current, asked.replicas, conditions, deps);
   }
   if (desired === current) return { ...metrics, currentReplicas: current, desiredReplicas: current };
   try {
@@ -139,7 +143,7 @@ async function rescale(
   recorder.normal(autoscaler, 'SuccessfulRescale', `New size: ${desired}; reason: ${reason}`);
   // As in Kubernetes, add the change to the history for scaling policies only while `spec.behavior` is set.
   if (autoscaler.spec.behavior !== undefined)
-    remember(key, deps, (memory) => ({ changes: [...memory.changes, { atMs: clock.wallMs(), pods: desired - current }] }));
+    memory.changes = withEntry(memory.changes, { atMs: clock.monotonicMs(), pods: desired - current });
   return { ...metrics, currentReplicas: current, desiredReplicas: desired, lastScaleTime: timestamp(clock.wallMs()) };
 }
 
@@ -188,13 +192,15 @@ async function evaluateMetrics(
   } catch (error) {
     const text = `the HPA target's scale has an invalid selector: ${errorMessage(error)}`;
     recorder.warning(autoscaler, 'InvalidSelector', text);
+    recorder.warning(autoscaler, 'FailedComputeMetricsReplicas', text);
     conditions.set('ScalingActive', 'False', 'InvalidSelector', text);
     return { statuses: [] };
   }
   const pods = deps.pods
     .byIndex(namespaceIndex, namespace)
     .filter(({ metadata }) => matchesRequirements(requirements, metadata.labels ?? {}));
-  remember(key, deps, () => ({ selector }));
+  const specReplicas = scale.spec.replicas ?? 0;
+  memoryOf(key, specReplicas, deps).requirements = requirements;
   const rivals = overlappingAutoscalers(key, pods, deps);
   if (rivals.length > 0) {
     const text = `pods by selector ${selector} are controlled by multiple HPAs: [${[key, ...rivals].sort().join(' ')}]`;
@@ -203,7 +209,6 @@ async function evaluateMetrics(
     conditions.set('ScalingActive', 'False', 'AmbiguousSelector', text);
     return { statuses: [] };
   }
-  const specReplicas = scale.spec.replicas ?? 0;
   const scaled = {
     namespace,
     selector,
@@ -252,44 +257,42 @@ async function evaluateMetrics(
 
 /** Other autoscalers that scale some of the same pods. */
 function overlappingAutoscalers(key: string, pods: readonly Pod[], { memories }: AutoscalerDeps): readonly string[] {
-  return [...memories].flatMap(([other, { selector }]) => {
-    if (other === key || selector === '' || splitKey(other).namespace !== splitKey(key).namespace) return [];
-    const requirements = parseLabelSelector(selector);
-    return pods.some(({ metadata }) => matchesRequirements(requirements, metadata.labels ?? {})) ? [other] : [];
-  });
+  const own = splitKey(key).namespace;
+  const overlapping: string[] = [];
+  for (const [other, { namespace, requirements }] of memories) {
+    if (namespace !== own || other === key || requirements === undefined) continue;
+    if (pods.some(({ metadata }) => matchesRequirements(requirements, metadata.labels ?? {}))) overlapping.push(other);
+  }
+  return overlapping;
 }
 
 function settle(
-  key: string,
+  memory: Memory,
   { spec }: Autoscaler,
   current: number,
   proposed: number,
   conditions: Conditions,
   deps: AutoscalerDeps,
 ): number {
-  const nowMs = deps.clock.wallMs();
-  // Seed the history with the current replicas, so that a controller restart does not cause an
-  // immediate scale-down.
-  remember(key, deps, ({ recommendations }) =>
-    recommendations.length > 0 ? {} : { recommendations: [{ atMs: nowMs, pods: current }] },
-  );
-  const history = deps.memories.get(key) ?? { recommendations: [], changes: [] };
-  const change = limitChange(spec, current, proposed, history, deps.settings.downscaleStabilizationMs, nowMs);
-  remember(key, deps, ({ recommendations }) => ({
-    recommendations: [...recommendations, { atMs: nowMs, pods: proposed }],
-  }));
+  const nowMs = deps.clock.monotonicMs();
+  const windowMs = deps.settings.downscaleStabilizationMs;
+  const change = limitChange(spec, current, proposed, memory, windowMs, nowMs);
+  memory.recommendations = withEntry(memory.recommendations, { atMs: nowMs, pods: proposed }, windowMs);
   conditions.set('AbleToScale', 'True', change.ableToScale.reason, change.ableToScale.message);
   conditions.set('ScalingLimited', change.limited.status, change.limited.reason, change.limited.message);
   return change.replicas;
 }
 
-function remember(key: string, { memories, clock }: AutoscalerDeps, change: (memory: Memory) => Partial<Memory>): void {
-  const old = memories.get(key) ?? { recommendations: [], changes: [], selector: '' };
-  const memory = { ...old, ...change(old) };
-  const isRecent = ({ atMs }: { readonly atMs: number }) => atMs > clock.wallMs() - historyMs;
-  memories.set(key, {
-    ...memory,
-    recommendations: memory.recommendations.filter(isRecent),
-    changes: memory.changes.filter(isRecent),
-  });
+/**
+ * Returns the autoscaler's state. New state starts with the current replicas as a recommendation,
+ * so that a controller restart does not cause an immediate scale-down.
+ */
+function memoryOf(key: string, current: number, { memories, clock }: AutoscalerDeps): Memory {
+  const memory: Memory = memories.get(key) ?? {
+    namespace: splitKey(key).namespace,
+    recommendations: [{ atMs: clock.monotonicMs(), pods: current }],
+    changes: [],
+  };
+  memories.set(key, memory);
+  return memory;
 }
