@@ -124,9 +124,11 @@ test('the database recovers from a compaction whose unfinished output filled the
   await database.compact();
   writeFileSync(join(disk, 'filler'), Buffer.alloc(freeBytes(disk) - 15_000_000));
   // These keys overlap every table, so the compaction rewrites 20 MB.
-  await database.write([key(0), key(19)].map((key) => ({ type: 'del', key })));
-  await assert.rejects(database.compact(), /No space left/);
+  const touchEnds = () => database.write([key(0), key(19)].map((key) => ({ type: 'del', key })));
+  await touchEnds();
+  await database.compact();
   assert.equal(freeBytes(disk), 0);
+  await assert.rejects(touchEnds(), /No space left/);
 
   await database.write(values.flatMap((_, index) => (index === 7 ? [] : [{ type: 'del', key: key(index) }])));
   assert.deepEqual(Buffer.from(database.getSync(key(7))!), values[7]);

@@ -19,9 +19,6 @@ type ClassicLevel = Level<Bytes, Bytes> & {
   getProperty(name: string): string;
 };
 
-/** A key that is never stored, and sorts after all stored keys. */
-const keyAfterAll = Uint8Array.of(0xff);
-
 interface LevelIterator {
   nextv(size: number): Promise<[Bytes, Bytes][]>;
   close(): Promise<void>;
@@ -175,9 +172,7 @@ class LevelDatabase implements Database {
 
   async compact(): Promise<void> {
     await this.#reopenAfterFailure();
-    await (this.#level as ClassicLevel).compactRange(Uint8Array.of(0), keyAfterAll);
-    // `compactRange` reports no errors, but a failed compaction fails the next write.
-    await this.write([{ type: 'del', key: keyAfterAll }]);
+    await (this.#level as ClassicLevel).compactRange(Uint8Array.of(0), Uint8Array.of(0xff));
   }
 
   async sizeBytes(): Promise<number> {
