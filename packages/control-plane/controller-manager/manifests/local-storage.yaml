@@ -23,6 +23,9 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [create, delete]
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

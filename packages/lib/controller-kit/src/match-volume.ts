@@ -55,7 +55,7 @@ export function findVolume(claim: Claim, volumes: readonly Volume[], delayed: bo
     status?.phase === 'Available' &&
     (selector === undefined || matchesLabelSelector(selector, metadata.labels));
   const free = volumes.filter((volume) => isFree(volume) && suits(volume));
-  const modesOf = ({ spec }: Volume) => spec?.accessModes?.length ?? 0;
+  const modesOf = ({ spec }: Volume) => new Set(spec?.accessModes).size;
   const sizeOf = ({ spec }: Volume) => spec?.capacity?.['storage'] ?? '0';
   return free.sort((a, b) => modesOf(a) - modesOf(b) || compareQuantities(sizeOf(a), sizeOf(b)))[0];
 }

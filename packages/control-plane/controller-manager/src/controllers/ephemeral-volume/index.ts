@@ -1,17 +1,10 @@
-import {
-  claimNameOf,
-  claimNamesOf,
-  hasReason,
-  type Persisted,
-  type PersistentVolumeClaim,
-  type Pod,
-  resourceTypes,
-} from '@flotilla/api';
+import { claimNameOf, hasReason, type Persisted, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { joinKey, keyOf, namespaceIndex } from '@flotilla/client';
+import { joinKey, keyOf } from '@flotilla/client';
 import { controllerReference, done, isControlledBy, matching, only, podIsTerminal } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { createOnce } from '../../shared/create-once.js';
+import { byClaim, claimIndex } from '../../shared/pods/claim-index.js';
 
 const name = 'ephemeral-volume-controller';
 
@@ -50,11 +43,8 @@ export const ephemeralVolumeController: Controller = {
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
     const events = recorder('ephemeral_volume');
     const hasEphemeralVolume = ({ spec }: Pod) => spec.volumes?.some(({ ephemeral }) => ephemeral !== undefined) === true;
-    const podsOfClaim = ({ metadata }: Persisted) =>
-      pods
-        .byIndex(namespaceIndex, metadata.namespace ?? '')
-        .filter((pod) => hasEphemeralVolume(pod) && claimNamesOf(pod).includes(metadata.name))
-        .map(keyOf);
+    pods.addIndex(claimIndex, byClaim);
+    const podsOfClaim = (claim: Persisted) => pods.byIndex(claimIndex, keyOf(claim)).filter(hasEphemeralVolume).map(keyOf);
 
     const ensureClaim = async (pod: Persisted<Pod>, claim: PersistentVolumeClaim, signal: AbortSignal) => {
       const existing = claims.get(joinKey(pod.metadata.namespace, claim.metadata.name ?? ''));

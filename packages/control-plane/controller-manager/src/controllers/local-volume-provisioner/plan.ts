@@ -19,6 +19,10 @@ export function needsDeletion({ metadata, spec, status }: PersistentVolume): boo
 /** Why a node-local directory cannot satisfy the claim, or undefined if it can. */
 export function refusalOf({ spec }: PersistentVolumeClaim): string | undefined {
   if (spec.volumeMode === 'Block') return 'volumeMode Block is not supported; use Filesystem';
+  if (spec.dataSource !== undefined || spec.dataSourceRef !== undefined) {
+    return 'a node-local directory cannot be filled from a dataSource; use the StorageClass of a CSI driver';
+  }
+  if (spec.volumeAttributesClassName) return 'volumeAttributesClassName is not supported; recreate the claim without it';
   const others = (spec.accessModes ?? []).filter((mode) => !singleNodeAccessModes.includes(mode));
   return others.length === 0
     ? undefined
@@ -35,7 +39,7 @@ export function volumeName({ metadata }: Persisted<PersistentVolumeClaim>): stri
  */
 export function planVolume(
   claim: Persisted<PersistentVolumeClaim>,
-  { metadata: storageClass, reclaimPolicy = 'Delete' }: StorageClass,
+  { metadata: storageClass, reclaimPolicy = 'Delete', mountOptions }: StorageClass,
   node: Node,
   path: string,
 ): PersistentVolume {
@@ -53,6 +57,7 @@ export function planVolume(
       storageClassName: storageClass.name ?? '',
       volumeMode: 'Filesystem',
       local: { path },
+      ...(mountOptions !== undefined && { mountOptions }),
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [here] }] } },
     },
   };

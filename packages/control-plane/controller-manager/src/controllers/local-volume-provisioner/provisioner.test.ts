@@ -31,6 +31,7 @@ beforeEach(async () => {
       storage.create(kinds.storageClasses, '', {
         metadata: { name: 'standard' },
         provisioner: 'flotilla.local/folder',
+        mountOptions: ['noexec'],
         volumeBindingMode: 'WaitForFirstConsumer',
       });
     },
@@ -43,12 +44,17 @@ beforeEach(async () => {
 });
 afterEach(() => running.stop());
 
-function create(name: string, accessModes: Required<PersistentVolumeClaimSpec>['accessModes'], node?: string): Promise<unknown> {
+function create(
+  name: string,
+  accessModes: Required<PersistentVolumeClaimSpec>['accessModes'],
+  node?: string,
+  more: PersistentVolumeClaimSpec = {},
+): Promise<unknown> {
   return running.client.resource(kinds.persistentVolumeClaims).create({
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: { name, namespace, ...(node !== undefined && { annotations: { [selectedNode]: node } }) },
-    spec: { storageClassName: 'standard', accessModes, resources: { requests: { storage: '1Gi' } } },
+    spec: { storageClassName: 'standard', accessModes, resources: { requests: { storage: '1Gi' } }, ...more },
   });
 }
 
@@ -56,6 +62,7 @@ test('provisions a directory on the selected node, and deletes it with the claim
   await create('data', ['ReadWriteOnce'], 'node-1');
   await eventually('it is bound', () => claims()[0]?.status?.phase === 'Bound');
   const [volume] = volumes();
+  assert.deepEqual(volume?.spec?.mountOptions, ['noexec']);
   assert.equal(volume?.spec?.local?.path, '/data/folder');
   assert.deepEqual(volume?.spec?.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions?.[0]?.values, ['host-1']);
   await running.client.resource(kinds.persistentVolumeClaims).delete('data', { namespace });
@@ -76,4 +83,33 @@ test('reports an unsupported access mode, and clears a selected node that no lon
     claims().some(({ metadata }) => metadata.name === 'lost' && metadata.annotations?.[selectedNode] === undefined),
   );
   assert.equal(volumes().length, 0);
+});
+
+test('provisions no volume for a claim with a data source or a VolumeAttributesClass', async () => {
+  await create('clone', ['ReadWriteOnce'], 'node-1', { dataSource: { kind: 'PersistentVolumeClaim', name: 'data' } });
+  await create('tuned', ['ReadWriteOnce'], 'node-1', { volumeAttributesClassName: 'fast' });
+  for (const field of ['dataSource', 'volumeAttributesClassName']) {
+    await eventually(`it reports ${field}`, () => messages().some((message) => message.includes(field)));
+  }
+  assert.deepEqual(asked, []);
+});
+
+test('clears the selected node if its kubelet cannot create the directory', async () => {
+  running.cluster.proxied = () => undefined;
+  running.cluster.fault = (line) => (line.includes('/proxy/') ? { code: 500, reason: 'InternalError' } : undefined);
+  await create('data', ['ReadWriteOnce'], 'node-1');
+  await eventually('the node is cleared', () => claims()[0]?.metadata.annotations?.[selectedNode] === undefined);
+});
+
+test('keeps the directory of a volume whose change to Retain is not in the cache yet', async () => {
+  await create('data', ['ReadWriteOnce'], 'node-1');
+  await eventually('it is bound', () => claims()[0]?.status?.phase === 'Bound');
+  running.cluster.proxied = (line) =>
+    /^GET .*persistentvolumes.*fieldSelector/.test(line)
+      ? { metadata: {}, items: [{ ...volumes()[0], spec: { persistentVolumeReclaimPolicy: 'Retain' } }] }
+      : undefined;
+  await running.client.resource(kinds.persistentVolumeClaims).delete('data', { namespace });
+  await running.cluster.sleep(1_000);
+  assert.equal(volumes()[0]?.status?.phase, 'Released');
+  assert.ok(!running.cluster.requests.some((line) => /^DELETE .*localVolumes/.test(line)));
 });

@@ -1,6 +1,7 @@
 import {
   hasReason,
   type Node,
+  type Persisted,
   type PersistentVolume,
   type PersistentVolumeClaim,
   type StorageClass,
@@ -41,6 +42,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
       `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${why}`,
     );
   const nodeName = claim.metadata.annotations?.[volumeAnnotations.selectedNode];
+  if (nodeName === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return done;
   const refusal = refusalOf(claim) ?? (nodeName === undefined ? 'its volumeBindingMode must be WaitForFirstConsumer' : undefined);
   if (refusal !== undefined || nodeName === undefined) {
     failed(refusal ?? '');
@@ -49,23 +51,35 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   const node = nodes.get(nodeName);
   if (node === undefined) {
     failed(`the selected node "${nodeName}" no longer exists`);
-    const { [volumeAnnotations.selectedNode]: _gone, ...annotations } = claim.metadata.annotations ?? {};
-    // Removing the selected-node annotation makes the scheduler choose another node for the pod.
-    await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations } }, { signal });
+    await reschedule(claim, deps, signal);
     return done;
   }
   const name = volumeName(claim);
   if (volumes.get(name) !== undefined) return done;
+  let path: string | undefined;
   try {
-    const { path } = await askKubelet(nodeName, 'PUT', name, signal);
+    path = (await askKubelet(nodeName, 'PUT', name, signal)).path;
     await volumes.resource.create(planVolume(claim, storageClass, node, path), { signal });
   } catch (error) {
     if (hasReason(error, 'AlreadyExists')) return done;
-    if (!signal.aborted) failed(errorMessage(error));
-    throw error;
+    signal.throwIfAborted();
+    failed(errorMessage(error));
+    if (path !== undefined) throw error;
+    await reschedule(claim, deps, signal);
+    return done;
   }
   recorder.normal(claim, 'ProvisioningSucceeded', `Successfully provisioned volume ${name}`);
   return done;
+}
+
+/** Removes the claim's selected node, which makes the scheduler choose a node for its pod again. */
+async function reschedule(
+  claim: Persisted<PersistentVolumeClaim>,
+  { claims }: ProvisionerDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  const { [volumeAnnotations.selectedNode]: _node, ...annotations } = claim.metadata.annotations ?? {};
+  await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations } }, { signal });
 }
 
 /**
@@ -76,6 +90,9 @@ export async function remove(key: string, deps: ProvisionerDeps, signal: AbortSi
   const { volumes, nodes, recorder, askKubelet } = deps;
   const volume = volumes.get(key);
   if (volume === undefined || !needsDeletion(volume)) return done;
+  // The cache may not show yet that the volume was retained or bound again. The role allows list, but not get.
+  const [live] = (await volumes.resource.list({ fieldSelector: `metadata.name=${key}`, signal })).items;
+  if (live !== undefined && !needsDeletion(live)) return done;
   const [here] = volume.spec?.nodeAffinity?.required?.nodeSelectorTerms?.[0]?.matchExpressions ?? [];
   const node = nodes.list().find(({ metadata }) => here?.values?.includes(metadata.labels?.[here.key] ?? metadata.name));
   try {
@@ -84,6 +101,6 @@ export async function remove(key: string, deps: ProvisionerDeps, signal: AbortSi
     if (!signal.aborted) recorder.warning(volume, 'VolumeFailedDelete', errorMessage(error));
     throw error;
   }
-  await unlessGone(volumes.resource.delete(volume.metadata.name, { signal }));
+  await unlessGone(volumes.resource.delete(volume.metadata.name, { preconditions: { uid: volume.metadata.uid }, signal }));
   return done;
 }

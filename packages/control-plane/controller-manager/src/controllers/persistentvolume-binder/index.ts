@@ -1,15 +1,9 @@
-import {
-  claimNamesOf,
-  type Persisted,
-  type PersistentVolume,
-  type PersistentVolumeClaim,
-  type Pod,
-  resourceTypes,
-} from '@flotilla/api';
+import { type Persisted, type PersistentVolume, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
 import { joinKey, keyOf } from '@flotilla/client';
 import { only, together } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { type BinderDeps, reconcileClaim, reconcileVolume } from './reconcile.js';
+import { byClaim, claimIndex } from '../../shared/pods/claim-index.js';
+import { type BinderDeps, reconcileClaim, reconcileVolume, requestProvisioning } from './reconcile.js';
 
 const name = 'persistentvolume-binder-controller';
 const volumeNameIndex = 'volumeName';
@@ -25,6 +19,7 @@ export const persistentVolumeBinderController: Controller = {
     const classes = informers.informer(resourceTypes.storageClasses);
     const pods = informers.informer(resourceTypes.pods);
     claims.addIndex(volumeNameIndex, ({ spec }) => [spec.volumeName ?? '']);
+    pods.addIndex(claimIndex, byClaim);
     volumes.addIndex(claimRefIndex, referencedClaim);
 
     const isUnbound = (key: string) => claims.get(key) !== undefined && !claims.get(key)?.spec.volumeName;
@@ -36,13 +31,21 @@ export const persistentVolumeBinderController: Controller = {
       return [...claimsNaming(volume.metadata.name), ...(isFree ? unboundClaims() : referencedClaim(volume))];
     };
     const volumesOfClaim = (claim: Persisted<PersistentVolumeClaim>) => volumes.byIndex(claimRefIndex, keyOf(claim)).map(keyOf);
-    const claimsOfPod = (pod: Persisted<Pod>) =>
-      claimNamesOf(pod)
-        .map((claim) => joinKey(pod.metadata.namespace, claim))
-        .filter(isUnbound);
+    const claimsOfPod = (pod: Persisted<Pod>) => byClaim(pod).filter(isUnbound);
 
-    const deps: BinderDeps = { claims, volumes, classes, pods, recorder: recorder('persistentvolume-controller') };
+    // Binding is serial. Provisioning has its own workers, so that slow admission of new claims does not delay it.
+    const provisioning = newController(`${name}-provisioning`, { workers: 10 });
+    const deps: BinderDeps = {
+      claims,
+      volumes,
+      classes,
+      pods,
+      recorder: recorder('persistentvolume-controller'),
+      assumed: new WeakMap(),
+      enqueueProvisioning: (key) => provisioning.queue.add(key),
+    };
     return together(
+      provisioning.complete((key, signal) => requestProvisioning(key, deps, signal)),
       newController(`${name}-claims`)
         .for(claims)
         .watches(volumes, { create: claimsOfVolume, update: (_before, volume) => claimsOfVolume(volume), delete: claimsOfVolume })

@@ -148,3 +148,34 @@ test('binds a pending WaitForFirstConsumer claim once its StorageClass is delete
   storage().delete(kinds.storageClasses, '', 'late', {});
   await eventually('it is bound', () => claim().status?.phase === 'Bound');
 });
+
+test('reports a claim that cannot be annotated with its provisioner, and binds other claims', async () => {
+  storage().create(kinds.storageClasses, '', { metadata: { name: 'fast' }, provisioner: 'p' });
+  running.cluster.fault = (line) => (/^PUT .*claims\/data(?!\/)/.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
+  createClaim({ storageClassName: 'fast' });
+  await eventually('it reports the rejection', () => hasEvent(/^Error saving claim/));
+  await probe();
+});
+
+test('binds claims to different volumes while the volume cache is behind', async () => {
+  await running.stop();
+  const names = ['a', 'b', 'c'];
+  running = await startControllers([persistentVolumeBinderController], {
+    prepare(cluster) {
+      cluster.fault = (line) => (/persistentvolumes\?.*watch/.test(line) ? { code: 429, reason: 'TooManyRequests' } : undefined);
+      const spec: PersistentVolumeSpec = { accessModes: ['ReadWriteOnce'], capacity: { storage: '1Gi' } };
+      for (const name of names) {
+        cluster.storage.put(kinds.persistentVolumes, {
+          apiVersion: 'v1',
+          kind: 'PersistentVolume',
+          metadata: { name },
+          spec,
+          status: { phase: 'Available' },
+        });
+      }
+    },
+  });
+  for (const name of names) createClaim({}, name);
+  await eventually('all are bound', () => names.every((name) => claim(name).status?.phase === 'Bound'));
+  assert.equal(running.cluster.requests.filter((line) => /^PUT .*persistentvolumes\/.(?!\/)/.test(line)).length, names.length);
+});

@@ -1,6 +1,6 @@
 import {
   canonicalQuantity,
-  claimNamesOf,
+  hasReason,
   type Persisted,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -8,7 +8,8 @@ import {
   type Pod,
   type StorageClass,
 } from '@flotilla/api';
-import { type Informer, joinKey, keyOf, namespaceIndex, type ObjectReader } from '@flotilla/client';
+import { errorMessage } from '@flotilla/base';
+import { type Informer, joinKey, keyOf, type ObjectReader } from '@flotilla/client';
 import {
   claimReference,
   done,
@@ -19,9 +20,10 @@ import {
   volumeAnnotations,
 } from '@flotilla/controller-kit';
 import { isAbsence } from '../../shared/not-found.js';
+import { claimIndex } from '../../shared/pods/claim-index.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { hasObsoleteFinalizer, inTreeFinalizer } from './in-tree-plugins.js';
-import { planClaim } from './plan-claim.js';
+import { type ClaimPlan, planClaim } from './plan-claim.js';
 import { planVolume, type VolumePlan } from './plan-volume.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
@@ -33,6 +35,9 @@ export interface BinderDeps {
   readonly classes: ObjectReader<StorageClass>;
   readonly pods: ObjectReader<Pod>;
   readonly recorder: EventRecorder;
+  /** Maps a cached volume to the result of binding it, so that other claims skip it while the cache is behind. */
+  readonly assumed: WeakMap<Volume, Volume>;
+  enqueueProvisioning(key: string): void;
 }
 
 const { bindCompleted, boundByController } = volumeAnnotations;
@@ -51,40 +56,61 @@ const provisionerAnnotations = ['volume.beta.kubernetes.io/storage-provisioner',
 
 /** Binds a claim to a volume, or records an event that explains why it is not bound. */
 export async function reconcileClaim(key: string, deps: BinderDeps, signal: AbortSignal): Promise<ReconcileResult> {
-  const { claims, volumes, classes, pods, recorder } = deps;
+  const { claims, recorder } = deps;
   const claim = claims.get(key);
   if (claim === undefined) return done;
-  const { name, namespace = '' } = claim.metadata;
-  const users = pods.byIndex(namespaceIndex, namespace).filter((pod) => claimNamesOf(pod).includes(name) && !podIsTerminal(pod));
-  const plan = planClaim(claim, { volumes: volumes.list(), classes: classes.list(), pods: users });
+  const plan = planFromCache(claim, deps);
   if (plan.do === 'bind') {
     await bind(claim, plan.volume, deps, signal);
   } else if (plan.do === 'classify') {
     await claims.resource.update({ ...claim, spec: { ...claim.spec, storageClassName: plan.storageClassName } }, { signal });
   } else {
+    const { accessModes: _modes, capacity: _size, currentVolumeAttributesClassName: _class, ...status } = claim.status ?? {};
+    await writeStatus(claims.resource, claim, { ...status, phase: plan.do === 'lose' ? 'Lost' : 'Pending' }, signal);
     const { type, reason, message } = plan.claimEvent;
     if (type === 'Normal') recorder.normal(claim, reason, message);
     else if (claim.status?.phase !== 'Lost') recorder.warning(claim, reason, message);
-    const provisioner = plan.do === 'wait' ? plan.provisioner : undefined;
-    const asked = provisioner === undefined ? claim : await annotate(claim, provisioner, deps, signal);
-    const { accessModes: _modes, capacity: _size, currentVolumeAttributesClassName: _class, ...status } = asked.status ?? {};
-    await writeStatus(claims.resource, asked, { ...status, phase: plan.do === 'lose' ? 'Lost' : 'Pending' }, signal);
+    if (plan.do === 'wait' && plan.provisioner !== undefined) deps.enqueueProvisioning(key);
   }
   return plan.do === 'wait' ? { requeueAfterMs: pendingResyncMs } : done;
 }
 
-function annotate(claim: Claim, provisioner: string, { claims }: BinderDeps, signal: AbortSignal): Promise<Claim> {
+function planFromCache(claim: Claim, { volumes, classes, pods, assumed }: BinderDeps): ClaimPlan {
+  const { volumeName } = claim.spec;
+  const candidates: readonly (Volume | undefined)[] = volumeName ? [volumes.get(volumeName)] : volumes.list();
+  return planClaim(claim, {
+    volumes: candidates.flatMap((volume) => (volume === undefined ? [] : [assumed.get(volume) ?? volume])),
+    classes: classes.list(),
+    pods: pods.byIndex(claimIndex, keyOf(claim)).filter((pod) => !podIsTerminal(pod)),
+  });
+}
+
+/** Annotates a claim with its provisioner, if it still needs a new volume. */
+export async function requestProvisioning(key: string, deps: BinderDeps, signal: AbortSignal): Promise<ReconcileResult> {
+  const { claims, recorder } = deps;
+  const claim = claims.get(key);
+  if (claim === undefined) return done;
+  const plan = planFromCache(claim, deps);
+  const provisioner = plan.do === 'wait' ? plan.provisioner : undefined;
   const { annotations = {} } = claim.metadata;
-  if (provisionerAnnotations.every((name) => annotations[name] === provisioner)) return Promise.resolve(claim);
-  const asked = { ...annotations, ...Object.fromEntries(provisionerAnnotations.map((name) => [name, provisioner])) };
-  return claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations: asked } }, { signal });
+  if (provisioner === undefined || provisionerAnnotations.every((name) => annotations[name] === provisioner)) return done;
+  const wanted = { ...annotations, ...Object.fromEntries(provisionerAnnotations.map((name) => [name, provisioner])) };
+  try {
+    await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations: wanted } }, { signal });
+  } catch (error) {
+    if (!signal.aborted && !hasReason(error, 'Conflict', 'NotFound')) {
+      recorder.warning(claim, 'ProvisioningFailed', `Error saving claim: ${errorMessage(error)}`);
+    }
+    throw error;
+  }
+  return done;
 }
 
 /**
  * Writes the volume's `claimRef` first, with compare-and-swap, so that only one of two competing
  * claims wins. Completed steps are skipped, so that an interrupted binding can be resumed.
  */
-async function bind(claim: Claim, volume: Volume, { claims, volumes }: BinderDeps, signal: AbortSignal): Promise<void> {
+async function bind(claim: Claim, volume: Volume, { claims, volumes, assumed }: BinderDeps, signal: AbortSignal): Promise<void> {
   const { claimRef } = volume.spec ?? {};
   let taken = volume;
   if (claimRef?.uid !== claim.metadata.uid || !isMeantFor(volume, claim)) {
@@ -94,6 +120,7 @@ async function bind(claim: Claim, volume: Volume, { claims, volumes }: BinderDep
       { ...volume, metadata, spec: { ...volume.spec, claimRef: claimReference(claim) } },
       { signal },
     );
+    assumed.set(volume, taken);
   }
   await writePhase(volumes, taken, { phase: 'Bound' }, signal);
 
