@@ -84,6 +84,23 @@ describe('resource quota and storage protection controllers', () => {
     assert.equal(await usedAfter(1_000), '0');
   });
 
+  test('objects are counted once while discovery of their preferred version fails', async () => {
+    const widgets = { ...kinds.configMaps, group: 'example.com', plural: 'widgets', kind: 'Widget', storagePath: 'widgets' };
+    const beta = { ...widgets, version: 'v1beta1' };
+    cluster.definitions.add(widgets).add(beta);
+    cluster.storage.create(widgets, namespace, { metadata: { name: 'one' } });
+    assert.equal(cluster.storage.list(beta, namespace).length, 1);
+    await cluster.sleep(31_000);
+    cluster.fault = (line) => (line === 'GET /apis/example.com/v1' ? { code: 403, reason: 'Forbidden' } : undefined);
+    await cluster.sleep(31_000);
+    assert.ok(cluster.requests.some((line) => line.includes('/v1beta1/widgets')));
+    const quotas = client.resource(kinds.resourceQuotas);
+    const hard = { 'count/widgets.example.com': '1' };
+    await quotas.create({ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'q', namespace }, spec: { hard } });
+    await cluster.sleep(1_000);
+    assert.deepEqual((await quotas.get('q', { namespace })).status?.used, hard);
+  });
+
   test('quotas count a custom resource of kind Event, but not built-in Events', () => {
     const groups = ['', 'events.k8s.io', 'example.com'];
     const counted = groups.filter((group) => isCounted({ group, kind: 'Event', namespaced: true, verbs: ['list', 'watch'] }));

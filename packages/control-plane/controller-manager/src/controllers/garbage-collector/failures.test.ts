@@ -190,3 +190,55 @@ test('a foreground deletion ends if its last dependent was deleted between two w
   await cluster.sleep(31_000);
   assert.equal(find('owner'), undefined);
 });
+
+const widgets = { ...kinds.configMaps, group: 'example.com', plural: 'widgets', kind: 'Widget', storagePath: 'widgets' };
+
+for (const [what, reason, finalizers, isKept] of [
+  ['is deleted', 'InstanceDeletionInProgress', [], false],
+  ['is kept if the cleanup failed', 'InstanceDeletionFailed', [], true],
+  ['is kept if the owner has a finalizer', 'InstanceDeletionInProgress', ['example.com/hold'], true],
+] as const) {
+  test(`when a CRD is removed before an owner's deletion is observed, the dependent ${what}`, async (t) => {
+    const { cluster, storage, create, find } = await start(t);
+    cluster.definitions.add(widgets);
+    const owner = storage.create(widgets, namespace, { metadata: { name: 'owner', finalizers } });
+    create('dependent', [{ ...referenceTo(owner), apiVersion: 'example.com/v1', kind: 'Widget' }]);
+    const crd = {
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: 'widgets.example.com', deletionTimestamp: '2026-01-01T00:00:00Z' },
+      spec: { group: 'example.com', names: { plural: 'widgets', kind: 'Widget' }, scope: 'Namespaced', versions: [] },
+      status: { conditions: [{ type: 'Terminating', status: 'True', reason }] },
+    } as const;
+    storage.put(kinds.customResourceDefinitions, crd);
+    await cluster.sleep(31_000);
+    assert.ok(find('dependent'));
+    cluster.definitions.delete(widgets);
+    await cluster.sleep(31_000);
+    assert.equal(find('dependent') !== undefined, isKept);
+  });
+}
+
+test('a background deletion does not wait for a resource that cannot be listed', async (t) => {
+  const { cluster, storage, find } = await startWithSecretOwner(t);
+  const isList = (line: string) => line.includes('/widgets');
+  cluster.fault = (line) => (isList(line) ? refused : undefined);
+  cluster.definitions.add(widgets);
+  await cluster.sleep(20_000);
+  assert.ok(cluster.requests.some(isList));
+  storage.delete(kinds.secrets, namespace, 'owner', {});
+  await cluster.sleep(1_000);
+  assert.equal(find('dependent'), undefined);
+});
+
+test('an owner that is updated before every patch still loses its finalizer', async (t) => {
+  const { cluster, storage, create, find, update } = await start(t);
+  create('busy');
+  let updates = 0;
+  cluster.fault = (line) => {
+    if (line.startsWith('PATCH') && find('busy')) update('busy', { labels: { update: String(++updates) } });
+    return undefined;
+  };
+  storage.delete(kinds.configMaps, namespace, 'busy', { propagationPolicy: 'Foreground' });
+  await eventually('it is deleted', () => find('busy') === undefined);
+});

@@ -1,6 +1,7 @@
-import { equalJson, type KubernetesObject, type Persisted } from '@flotilla/api';
+import { equalJson, type KubernetesObject, type Persisted, resourceTypes } from '@flotilla/api';
 import type { ServedResource } from '@flotilla/client';
 import type { Controller } from '../../controller.js';
+import { CrdCleanups } from './crd-cleanups.js';
 import { OwnerSet } from './owner-set.js';
 import { isDeletingInForeground, isOrphaning } from './plan.js';
 import { reconcile } from './reconcile.js';
@@ -17,7 +18,8 @@ export const garbageCollector: Controller = {
     const controller = newController(name, { workers });
     const { queue } = controller;
     const resources = new GarbageResources(clock);
-    const deleted = new OwnerSet();
+    const deleted = new OwnerSet((uid) => resources.dependentsOf(uid).length > 0);
+    const cleanups = new CrdCleanups(informers.informer(resourceTypes.customResourceDefinitions));
     const keyOf = ({ resource, object }: Located) => resources.keyOf(idOf(resource, object));
     const dependentsOf = ({ metadata }: Persisted) => resources.dependentsOf(metadata.uid).map(keyOf);
     // Look up owners by UID alone: a reference with the wrong kind, name or namespace blocks a
@@ -37,25 +39,28 @@ export const garbageCollector: Controller = {
         const owned = (object.metadata.ownerReferences?.length ?? 0) > 0;
         return owned || isDeletingInForeground(object) || isOrphaning(object) ? [keyOf({ resource, object })] : [];
       };
+      const onDelete = (object: Persisted) => {
+        const dependents = dependentsOf(object);
+        if (dependents.length > 0) deleted.add(idOf(resource, object));
+        return [...dependents, ...waitingOwnersOf(object)];
+      };
       const stopWatch = controller.watch(informer, {
         create: itself,
         update: (before, object) =>
           equalJson(before.metadata.ownerReferences, object.metadata.ownerReferences)
             ? itself(object)
             : [...itself(object), ...waitingOwnersOf(before)],
-        delete(object) {
-          const dependents = dependentsOf(object);
-          if (dependents.length > 0) deleted.add(idOf(resource, object));
-          return [...dependents, ...waitingOwnersOf(object)];
-        },
+        delete: onDelete,
       });
       const remove = () => {
+        const cached = stopped.aborted ? [] : informer.list();
         // Arrange to requeue the dependents and waiting owners of these objects if the kind is served again,
         // as in another version. Deletions in the meantime produce no watch event.
-        for (const object of stopped.aborted ? [] : informer.list()) {
+        for (const object of cached) {
           for (const key of [...dependentsOf(object), ...waitingOwnersOf(object)]) resources.awaitKind(resource, key);
         }
         resources.remove(resource);
+        for (const key of cleanups.takeDeleted(resource, cached).flatMap(onDelete)) queue.add(key);
         stopWatch();
         informers.release(informer);
       };

@@ -52,3 +52,11 @@ test('a dependent is checked again while its owner exists but is not in the cach
   assert.equal((await run()).requeueAfterMs, undefined);
   assert.deepEqual(storage.list(kinds.configMaps, 'default'), []);
 });
+
+test('a deleted owner is remembered while it is needed, however many others are deleted', () => {
+  const resource = { group: '', version: 'v1', plural: 'pods', kind: 'Pod', namespaced: true, verbs: [] };
+  const owners = new OwnerSet((uid) => uid === '0');
+  for (let index = 0; index < 3_000; index++) owners.add({ resource, namespace: 'default', name: 'a', uid: String(index) });
+  const remembered = ['0', '1'].filter((uid) => owners.has({ apiVersion: 'v1', kind: 'pod', name: 'a', uid }, 'default'));
+  assert.deepEqual(remembered, ['0']);
+});

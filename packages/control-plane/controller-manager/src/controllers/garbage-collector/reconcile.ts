@@ -24,8 +24,8 @@ export interface GarbageDeps {
   /** Owners that a read from the API server confirmed do not exist. */
   readonly absent: OwnerSet;
   /**
-   * Owners whose deletion was observed. Used only if their kind is no longer served, as after a CRD
-   * is deleted.
+   * Owners whose deletion was observed. A read still confirms it, unless their kind is no longer
+   * served, as after a CRD is deleted.
    */
   readonly deleted: OwnerSet;
   /** Caches, by UID, the actual namespace of owners that were not found in their dependent's namespace. */
@@ -41,6 +41,9 @@ const rememberedMax = 1_000;
 /** How often to check an owner that exists but is not in the cache, which may never report its deletion. */
 const uncachedOwnerMs = 30_000;
 
+/** The number of an owner's dependents that are orphaned concurrently. */
+const orphanConcurrency = 16;
+
 /** How soon to check again whether all caches have synced. */
 const recheckMs = 100;
 
@@ -49,7 +52,7 @@ export async function reconcile(key: string, deps: GarbageDeps, signal: AbortSig
   const id = deps.resources.parseKey(key);
   const cached = id === undefined ? undefined : deps.resources.get(id);
   if (id === undefined || cached === undefined) return done;
-  if (!deps.resources.complete) return { requeueAfterMs: recheckMs };
+  if (!deps.resources.complete && !hasOnlyDeletedOwners(cached, deps)) return { requeueAfterMs: recheckMs };
   if (isOrphaning(cached)) return orphanDependents(id, cached, deps, signal);
   if (isDeletingInForeground(cached)) return deleteDependents(id, cached, deps, signal);
   if (cached.metadata.deletionTimestamp !== undefined) return done;
@@ -59,6 +62,12 @@ export async function reconcile(key: string, deps: GarbageDeps, signal: AbortSig
   if (owners.every((owner) => stateInCache(owner, id, deps) === 'present')) return done;
   const isKept = await collect(id, deps, signal);
   return isKept ? { requeueAfterMs: uncachedOwnerMs } : done;
+}
+
+/** Whether the object is due for a background deletion, which need not wait for other caches to sync. */
+function hasOnlyDeletedOwners({ metadata }: Persisted, { deleted }: GarbageDeps): boolean {
+  const { deletionTimestamp, namespace = '', ownerReferences = [] } = metadata;
+  return deletionTimestamp === undefined && ownerReferences.every((owner) => deleted.has(owner, namespace));
 }
 
 /**
@@ -131,9 +140,11 @@ function stateWithoutResource(owner: OwnerReference, dependent: ObjectId, deps: 
 function warnInvalidNamespace(
   owner: OwnerReference,
   dependent: Persisted,
-  { places, strays, resources, recorder }: GarbageDeps,
+  { deleted, places, strays, resources, recorder }: GarbageDeps,
 ): void {
   const { namespace = '', uid } = dependent.metadata;
+  // Skip the scan for an owner that was deleted normally. It would make a mass deletion quadratic.
+  if (deleted.has(owner, namespace)) return;
   for (const known of [places, strays]) if (known.size >= rememberedMax) known.clear();
   if (!places.has(owner.uid)) places.set(owner.uid, resources.namespaceOf(owner));
   const where = places.get(owner.uid);
@@ -185,9 +196,12 @@ async function orphanDependents(
   deps: GarbageDeps,
   signal: AbortSignal,
 ): Promise<ReconcileResult> {
-  await tryEach(deps.resources.dependentsOf(id.uid), signal, (dependent) =>
-    disown(dependent.resource, dependent.object, [id.uid], deps, signal),
-  );
+  // The workers share one iterator, so each dependent is patched once.
+  const pending = deps.resources.dependentsOf(id.uid).values();
+  const work = () =>
+    tryEach(pending, signal, (dependent) => disown(dependent.resource, dependent.object, [id.uid], deps, signal));
+  const results = await Promise.allSettled(Array.from({ length: orphanConcurrency }, work));
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
   await removeFinalizer(id.resource, object, orphanFinalizer, deps, signal);
   return done;
 }

@@ -23,26 +23,36 @@ export function disown(
  * Replaces the object's owner references.
  * @throws StatusError Conflict if the object was replaced or its owners have changed
  */
-export async function setOwners(
+export function setOwners(
   resource: ServedResource,
-  { metadata }: Persisted,
+  object: Persisted,
   ownerReferences: readonly OwnerReference[],
   deps: Deps,
   signal: AbortSignal,
 ): Promise<void> {
+  return replaceList(resource, object, { field: 'ownerReferences', value: ownerReferences }, deps, signal);
+}
+
+async function replaceList(
+  resource: ServedResource,
+  { metadata }: Persisted,
+  { field, value }: { readonly field: 'ownerReferences' | 'finalizers'; readonly value: readonly unknown[] },
+  deps: Deps,
+  signal: AbortSignal,
+): Promise<void> {
   const { name, namespace, uid, resourceVersion } = metadata;
-  const patch = { metadata: { uid, resourceVersion, ownerReferences } };
+  const patch = { metadata: { uid, resourceVersion, [field]: value } };
   const objects = deps.client.resource(resource);
   try {
     await ignoringAbsence(objects.patch(name, patch, { namespace, type: 'merge', signal }), name);
   } catch (conflict) {
     if (!hasReason(conflict, 'Conflict')) throw conflict;
-    // Retry with a JSON patch that tests only the UID and owners. A constantly updated object would
+    // Retry with a JSON patch that tests only the UID and the list. A constantly updated object would
     // otherwise always conflict.
     const operations = [
       { op: 'test', path: '/metadata/uid', value: uid },
-      { op: 'test', path: '/metadata/ownerReferences', value: metadata.ownerReferences },
-      { op: 'replace', path: '/metadata/ownerReferences', value: ownerReferences },
+      { op: 'test', path: `/metadata/${field}`, value: metadata[field] },
+      { op: 'replace', path: `/metadata/${field}`, value },
     ];
     await ignoringAbsence(objects.patch(name, operations, { namespace, type: 'json', signal }), name).catch((error: unknown) => {
       throw hasReason(error, 'Invalid') ? conflict : error; // a failed JSON patch `test` is reported as Invalid
@@ -50,17 +60,15 @@ export async function setOwners(
   }
 }
 
-export async function removeFinalizer(
+export function removeFinalizer(
   resource: ServedResource,
-  { metadata }: Persisted,
+  object: Persisted,
   finalizer: string,
   deps: Deps,
   signal: AbortSignal,
 ): Promise<void> {
-  const { name, namespace, uid, resourceVersion } = metadata;
-  const finalizers = metadata.finalizers?.filter((one) => one !== finalizer) ?? [];
-  const patch = { metadata: { uid, resourceVersion, finalizers } };
-  await ignoringAbsence(deps.client.resource(resource).patch(name, patch, { namespace, type: 'merge', signal }), name);
+  const value = object.metadata.finalizers?.filter((one) => one !== finalizer) ?? [];
+  return replaceList(resource, object, { field: 'finalizers', value }, deps, signal);
 }
 
 /**

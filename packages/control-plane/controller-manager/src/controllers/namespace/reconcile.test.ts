@@ -100,3 +100,13 @@ for (const [what, isRecreated, expected] of [
     assert.equal(attempts, expected);
   });
 }
+
+test('a failure to list the API groups is reported in a condition, and prevents finalization', async (t) => {
+  const { cluster, run, settle, isFinalized } = await start(t);
+  cluster.fault = (line) => (line === 'GET /apis' ? { code: 403, reason: 'Forbidden' } : undefined);
+  settle();
+  await assert.rejects(run());
+  const { status } = cluster.storage.get(kinds.namespaces, '', name) as Persisted<Namespace>;
+  assert.ok(status?.conditions?.some(({ reason }) => reason === 'DiscoveryFailed'));
+  assert.equal(isFinalized(), false);
+});

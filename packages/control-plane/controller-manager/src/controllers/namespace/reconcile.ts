@@ -1,5 +1,6 @@
 import { equalJson, hasReason, type Namespace, type Persisted, resourceTypes, StatusError } from '@flotilla/api';
-import type { ApiClient, ObjectReader } from '@flotilla/client';
+import { AssertionError } from '@flotilla/base';
+import type { ApiClient, Discovery, ObjectReader } from '@flotilla/client';
 import { done, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
 import { unlessGone } from '../../shared/not-found.js';
 import type { ServedResources } from '../../shared/served-resources.js';
@@ -38,7 +39,7 @@ export async function reconcile(key: string, deps: NamespaceDeps, signal: AbortS
   const sinceMs = deps.terminatingSince.get(cached.metadata.uid) ?? nowMs;
   deps.terminatingSince.set(cached.metadata.uid, sinceMs);
   // Refresh discovery: the namespace may hold objects of a CRD that was just created.
-  const discovery = await deps.served.refresh(signal);
+  const discovery = await refreshDiscovery(deps, signal);
   // Confirm the namespace's UID with the API server. Contents are deleted by namespace name, so acting on a
   // stale cache could empty a namespace that has been recreated.
   const namespace = await unlessGone(deps.client.resource(resourceTypes.namespaces).get(key, { signal }));
@@ -51,6 +52,16 @@ export async function reconcile(key: string, deps: NamespaceDeps, signal: AbortS
   if (nowMs < sinceMs + settleMs) return { requeueAfterMs: sinceMs + settleMs - deps.client.clock.monotonicMs() };
   if (updated !== undefined) await finalize(updated, deps, signal);
   return done;
+}
+
+/** Returns a failure to list the API groups as a discovery result, so that a condition reports it. */
+async function refreshDiscovery({ served }: NamespaceDeps, signal: AbortSignal): Promise<Discovery> {
+  try {
+    return await served.refresh(signal);
+  } catch (error) {
+    if (signal.aborted || error instanceof AssertionError || !(error instanceof Error)) throw error;
+    return { resources: [], failed: new Map([['all groups', error]]) };
+  }
 }
 
 function needsEmptying({ metadata, spec }: Namespace): boolean {

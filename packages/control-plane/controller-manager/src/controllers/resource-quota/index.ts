@@ -1,6 +1,7 @@
 import {
   equalJson,
   type GroupResource,
+  groupResourceText,
   inQuotaScopes,
   type KubernetesObject,
   type Persisted,
@@ -117,7 +118,9 @@ export const resourceQuotaController: Controller = {
       const { namespace = '' } = quota.metadata;
       // Resources whose cache has not synced keep their current usage.
       const filled = [...counted].filter(({ informer }) => informer.hasSynced);
-      const objects = filled.map(({ resource, informer }) => ({
+      // A resource is watched in two versions while discovery of its preferred version fails. Count it once.
+      const distinct = new Map(filled.map((one) => [groupResourceText(one.resource), one]));
+      const objects = [...distinct.values()].map(({ resource, informer }) => ({
         resource,
         objects: informer.byIndex(namespaceIndex, namespace),
       }));
