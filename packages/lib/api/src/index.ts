@@ -174,6 +174,7 @@ export { pruneObject } from './structural/prune.js';
 export { ruleErrorPath } from './structural/rule-path.js';
 export { additionalSchema, type StructuralSchema } from './structural/structural-schema.js';
 export { validateDomainPrefixedPath } from './validation/domain-prefixed-path.js';
+export { equalSpecs } from './validation/equal-specs.js';
 export { fieldManagerBytesMax, isPrintable, validateFieldManager } from './validation/field-manager.js';
 export { validateLabelRequirement, validateOperator } from './validation/label-selector.js';
 export {

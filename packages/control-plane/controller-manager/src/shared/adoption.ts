@@ -1,5 +1,5 @@
 import type { GroupVersionKind, KubernetesObject, LabelSelector, Persisted } from '@flotilla/api';
-import { matchesLabelSelector } from '@flotilla/api';
+import { hasReason, matchesLabelSelector } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
 import { controllerOf, controllerReference } from '@flotilla/controller-kit';
 import { unlessGone } from './not-found.js';
@@ -64,16 +64,13 @@ export async function applyClaims<T extends KubernetesObject>(
   const reference = controllerReference(owner, ownerType);
   const owned = [...claims.owned];
   const errors: unknown[] = [];
-  const patch = (object: Persisted, lists: OwnerLists) =>
-    unlessGone(patchMeta(clients.objects, object, lists, signal)).catch((error: unknown) => {
-      errors.push(error);
-      return undefined;
-    });
+  const patch = (object: Persisted, lists: OwnerLists) => unlessGone(patchMeta(clients.objects, object, lists, signal));
+  const recordError = (error: unknown): undefined => void errors.push(error);
   const otherOwners = ({ metadata }: Persisted) => metadata.ownerReferences?.filter(({ uid }) => uid !== reference.uid) ?? [];
   for (const object of claims.adopt) {
     const { finalizers = [] } = object.metadata;
     const added = finalizer === undefined || finalizers.includes(finalizer) ? {} : { finalizers: [...finalizers, finalizer] };
-    const adopted = await patch(object, { ownerReferences: [...otherOwners(object), reference], ...added });
+    const adopted = await patch(object, { ownerReferences: [...otherOwners(object), reference], ...added }).catch(recordError);
     if (adopted !== undefined) owned.push(adopted);
   }
   for (const object of claims.release) {
@@ -82,7 +79,10 @@ export async function applyClaims<T extends KubernetesObject>(
       finalizer !== undefined && finalizers.includes(finalizer)
         ? { finalizers: finalizers.filter((one) => one !== finalizer) }
         : {};
-    await patch(object, { ownerReferences: otherOwners(object), ...removed });
+    await patch(object, { ownerReferences: otherOwners(object), ...removed }).catch((error: unknown) => {
+      // An object that validation or an admission policy rejects must not keep its owner from replacing it.
+      if (!hasReason(error, 'Invalid')) recordError(error);
+    });
   }
   if (errors.length > 0) throw errors[0];
   return owned;

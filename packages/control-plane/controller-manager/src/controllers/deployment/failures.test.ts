@@ -90,3 +90,30 @@ test('a pod that was copied to another namespace is not counted as a replica, an
   await eventually('the rollout', () => images().join() === 'two,two,two');
   assert.equal(storage.list(kinds.pods, 'other').length, 1);
 });
+
+test('a relabelled pod is replaced although its release is rejected as invalid', async (t) => {
+  const { cluster, storage, create, images } = await start(t);
+  create('web');
+  await eventually('the first pod', () => images().length === 1);
+  const [pod] = storage.list(kinds.pods, namespace);
+  assert.ok(pod !== undefined);
+  cluster.fault = (line) => (/^PATCH .*pods/.test(line) ? { code: 422, reason: 'Invalid' } : undefined);
+  const relabelled = { ...pod, metadata: { ...pod.metadata, labels: { app: 'debug' } } };
+  storage.update(kinds.pods, namespace, pod.metadata.name, relabelled, false);
+  await eventually('the replacement', () => images().length === 2);
+});
+
+test('changing only the notation of a memory limit starts no rollout', async (t) => {
+  const { cluster, storage, create, patch, images } = await start(t);
+  const limited = (memory: string) => ({
+    metadata: { labels },
+    spec: { containers: [{ name: 'c', image: 'one', resources: { limits: { memory } } }] },
+  });
+  create('web', { template: limited('2Mi') });
+  await eventually('the first pod', () => images().length === 1);
+  await patch({ template: limited('2097152') });
+  await cluster.sleep(10_000);
+  assert.equal(storage.list(kinds.replicaSets, namespace).length, 1);
+  await patch({ template: limited('3Mi') });
+  await eventually('a rollout', () => storage.list(kinds.replicaSets, namespace).length === 2);
+});

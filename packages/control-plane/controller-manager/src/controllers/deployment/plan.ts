@@ -3,7 +3,7 @@ import { podIsTerminal } from '@flotilla/controller-kit';
 import { newestAnnotations, revisionOf, sizeAnnotations } from './annotations.js';
 import { desiredReplicas, isRolling, rolloutLimits } from './rollout-limits.js';
 import { allOf, type Family, isScaling, newestSize, noSizes, replicasOf, rescale, type Sizes, shrinkOld } from './sizes.js';
-import { sameTemplate } from './template.js';
+import { equivalentTemplate, sameTemplate } from './template.js';
 
 /** One step of a rollout: creating or updating ReplicaSets. The watch event for that write triggers the next step. */
 export type Step =
@@ -26,7 +26,11 @@ export function familyOf(deployment: Deployment, replicaSets: readonly Persisted
     (a, b) =>
       a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp) || a.metadata.name.localeCompare(b.metadata.name),
   );
-  const newest = ordered.find((replicaSet) => sameTemplate(replicaSet.spec?.template, deployment.spec.template));
+  const { template } = deployment.spec;
+  // Prefer an exact match, so that an idle ReplicaSet with an equivalent template does not replace the running one.
+  const newest =
+    ordered.find(({ spec }) => sameTemplate(spec?.template, template)) ??
+    ordered.find(({ spec }) => equivalentTemplate(spec?.template, template));
   return { newest, old: ordered.filter((replicaSet) => replicaSet !== newest) };
 }
 

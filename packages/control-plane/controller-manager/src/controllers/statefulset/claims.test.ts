@@ -35,6 +35,13 @@ for (const [what, policy, ordinal, before, after] of [
     [owner('StatefulSet', 'web', 'web', false)],
     [set],
   ],
+  [
+    'a reference with an older apiVersion is not duplicated',
+    ['Retain', 'Delete'],
+    0,
+    [{ ...set, apiVersion: 'apps/v1beta2', controller: false }],
+    [set],
+  ],
   ['a pod within replicas is removed as owner', ['Delete', 'Retain'], 0, [kept], []],
   ['whenScaled Delete makes a scaled-down pod the owner', ['Delete', 'Delete'], 1, [set], [gone]],
   ['a claim with another controller is unchanged', ['Delete', 'Delete'], 0, [others], undefined],

@@ -32,6 +32,11 @@ export function claimsCaughtUp(key: string, { claims, written }: ClaimDeps): boo
   return !written.has(key);
 }
 
+/** Keeps the highest resourceVersion, because responses to concurrent writes arrive in any order. */
+function recordWrite(written: Map<string, string>, key: string, resourceVersion: string): void {
+  if (!hasReached(resourceVersion, written.get(key) ?? '')) written.set(key, resourceVersion);
+}
+
 /**
  * Derives a claim's owner from the retention policy: the StatefulSet for `whenDeleted: Delete`, a
  * scaled-down pod for `whenScaled: Delete`, and otherwise none. Neither owns a claim that has
@@ -49,7 +54,8 @@ export function claimOwners(
   const { name = '', uid: podUid = '' } = pod.metadata;
   const podReference = { ...setReference, apiVersion: 'v1', kind: resourceTypes.pods.kind, name, uid: podUid };
   const names = (reference: OwnerReference) => (owner: OwnerReference) =>
-    owner.kind === reference.kind && owner.name === reference.name && owner.apiVersion === reference.apiVersion;
+    owner.uid === reference.uid ||
+    (owner.kind === reference.kind && owner.name === reference.name && owner.apiVersion === reference.apiVersion);
   const ours = old.filter((owner) => names(setReference)(owner) || names(podReference)(owner));
   // A stale reference to an earlier StatefulSet or pod is left to the garbage collector.
   if (ours.some(({ uid }) => uid !== set.metadata.uid && uid !== pod.metadata.uid)) return undefined;
@@ -108,7 +114,7 @@ export async function createClaims(
     const owners = goesWithSet && controllerOf(claim) === undefined ? { ownerReferences } : {};
     try {
       const created = await claimClient.create({ ...claim, metadata: { ...claim.metadata, ...owners } }, { signal });
-      written.set(keyOf(set), created.metadata.resourceVersion);
+      recordWrite(written, keyOf(set), created.metadata.resourceVersion);
       recorder.normal(set, 'SuccessfulCreate', `${what}Pod ${pod} in StatefulSet ${set.metadata.name} success`);
     } catch (error) {
       if (hasReason(error, 'AlreadyExists')) throw error;
@@ -142,7 +148,7 @@ export async function ownClaims(
     const ownerReferences = existing === undefined ? undefined : claimOwners(existing, set, pod);
     if (existing === undefined || ownerReferences === undefined) continue;
     const updated = await claimClient.update({ ...existing, metadata: { ...existing.metadata, ownerReferences } }, { signal });
-    written.set(keyOf(set), updated.metadata.resourceVersion);
+    recordWrite(written, keyOf(set), updated.metadata.resourceVersion);
     isChanged = true;
   }
   return isChanged;

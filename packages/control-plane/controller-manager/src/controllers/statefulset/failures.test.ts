@@ -17,7 +17,8 @@ const claim = (name: string): PersistentVolumeClaim => ({
 
 async function start(t: TestContext) {
   const { cluster, client, stop } = await startControllers([statefulSetController]);
-  t.after(runPods(cluster));
+  const stopPods = runPods(cluster);
+  t.after(stopPods);
   t.after(stop);
   await cluster.sleep(2_000);
   const sets = client.resource(kinds.statefulSets);
@@ -26,6 +27,7 @@ async function start(t: TestContext) {
     cluster,
     sets,
     settle,
+    stopPods,
     pods: () => cluster.storage.list(kinds.pods, namespace),
     claims: () => cluster.storage.list(kinds.persistentVolumeClaims, namespace),
     async create(more: Partial<StatefulSetSpec> = {}) {
@@ -183,4 +185,36 @@ test('the current revision is recorded although the template changes during the 
     pods().map(({ spec }) => spec.containers[0]?.image),
     ['one', 'one', 'two'],
   );
+});
+
+test('the last of two claim templates with the same name is used', async (t) => {
+  const { create, claims, pods } = await start(t);
+  await create({ volumeClaimTemplates: [claim('data'), { ...claim('data'), metadata: { name: 'data', labels: { last: '' } } }] });
+  assert.equal(pods()[0]?.spec.volumes?.length, 1);
+  assert.deepEqual(claims()[0]?.metadata.labels, { app: 'db', last: '' });
+});
+
+test('a parallel set creates and updates the claims of different pods concurrently', async (t) => {
+  const { create, change, claims } = await start(t);
+  const versionOf = (name: string) => Number(claims().find(({ metadata }) => metadata.name === name)?.metadata.resourceVersion);
+  const overlap = () => versionOf('a-db-2') < versionOf('d-db-1') && versionOf('a-db-1') < versionOf('d-db-2');
+  await create({ replicas: 3, podManagementPolicy: 'Parallel', volumeClaimTemplates: ['a', 'b', 'c', 'd'].map(claim) });
+  assert.ok(overlap());
+  await change({ persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } });
+  assert.ok(overlap());
+});
+
+test('a pod is reported as available after minReadySeconds while another pod is rejected', async (t) => {
+  const { cluster, create, reject, sets, settle, stopPods, pods } = await start(t);
+  stopPods();
+  reject(/^Pod\/db-1$/);
+  await create({ replicas: 2, podManagementPolicy: 'Parallel', minReadySeconds: 3 });
+  await cluster.sleep(120_000); // The retry backoff reaches its maximum.
+  for (const pod of pods()) {
+    const lastTransitionTime = new Date(sets.client.clock.wallMs()).toISOString();
+    const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True', lastTransitionTime }] };
+    cluster.storage.update(kinds.pods, namespace, pod.metadata.name, { ...pod, status }, true);
+  }
+  await settle();
+  assert.equal((await sets.get('db', { namespace })).status?.availableReplicas, 1);
 });

@@ -76,7 +76,9 @@ export function claimsAt(
   ordinal: number,
 ): readonly { readonly template: string; readonly claim: PersistentVolumeClaim }[] {
   const { namespace } = set.metadata;
-  return (set.spec.volumeClaimTemplates ?? []).map(({ metadata, spec }) => {
+  // Validation allows templates with the same name. The last one wins, because a pod's volume names must be unique.
+  const byName = new Map((set.spec.volumeClaimTemplates ?? []).map((one) => [one.metadata.name, one] as const));
+  return [...byName.values()].map(({ metadata, spec }) => {
     const template = metadata.name ?? '';
     const { annotations, finalizers, ownerReferences } = metadata;
     const labels = { ...metadata.labels, ...set.spec.selector.matchLabels };

@@ -29,8 +29,10 @@ export const statefulSetController: Controller = {
     revisions.addIndex(orphanIndex, byOrphanNamespace);
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
 
+    const controller = newController(name, { workers });
     const deps = {
       pods,
+      queue: controller.queue,
       history: {
         type: resourceTypes.statefulSets,
         hashLabel: 'controller.kubernetes.io/hash',
@@ -41,7 +43,7 @@ export const statefulSetController: Controller = {
       podClient: client.resource(resourceTypes.pods),
       clock,
     };
-    return newController(name, { workers })
+    return controller
       .for(pods.owners)
       .owns(pods.informer, ownership.selectorOf)
       .complete((key, signal) => reconcile(key, deps, signal));

@@ -9,9 +9,10 @@ import {
 } from '@flotilla/api';
 import { type Clock, defined, errorMessage } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
-import { done, podIsActive, podIsTerminal, type ReconcileResult } from '@flotilla/controller-kit';
+import { done, podIsActive, podIsTerminal, type ReconcileResult, type WorkQueue } from '@flotilla/controller-kit';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
 import { type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
+import { slowStart } from '../../shared/slow-start.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { type ClaimDeps, claimsCaughtUp, createClaims, hasStaleClaim, ownClaims } from './claims.js';
 import { identityLabels, isWanted, ordinalOf, ordinalsOf, podAt, revisionOf } from './identity.js';
@@ -23,6 +24,7 @@ export interface StatefulSetDeps {
   readonly history: RevisionDeps<StatefulSet>;
   readonly claims: ClaimDeps;
   readonly podClient: ResourceClient<Pod>;
+  readonly queue: WorkQueue;
   readonly clock: Clock;
 }
 
@@ -47,11 +49,12 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
   const error = managed ? await applyPlan(set, { ...plan, create }, pods, revisions.all, deps, signal) : undefined;
 
   const { status, nextAvailableMs } = observeSet(set, pods, names, revisions.collisionCount, nowMs);
+  // Schedule the requeue before anything throws, so that the retry backoff does not delay reporting a pod as available.
+  if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
   await recordStatus(deps.pods.owners.resource, set, status, signal);
   await trim(set, pods, revisions.all, [names.current, names.update], deps, signal);
   if (error !== undefined) throw error;
-  if (waits) return { requeueAfterMs: recheckMs };
-  return nextAvailableMs === undefined ? done : { requeueAfterMs: nextAvailableMs };
+  return waits ? { requeueAfterMs: recheckMs } : done;
 }
 
 /**
@@ -91,12 +94,14 @@ async function applyPlan(
   const attempt = (work: Promise<unknown>) => work.catch((error: unknown) => void errors.push(error));
   const isReplica = (pod: Pod) => isWanted(set, ordinalOf(set, pod) ?? -1);
   const restored = new Set<Pod>();
-  for (const pod of pods) {
+  const unchecked = [...pods];
+  await slowStart(pods.length, async () => {
+    const pod = defined(unchecked.shift(), 'there is a pod for every call');
     if (pod.status?.phase === 'Pending' && podIsActive(pod) && isReplica(pod)) {
       await attempt(createClaims(set, ordinalOf(set, pod) ?? -1, claims, signal));
     }
     await attempt(restore(set, pod, claims, podClient, signal).then(() => void restored.add(pod)));
-  }
+  });
   const errorsBefore = errors.length;
   let isRejected = false;
   const createPod = async (pod: Pod) => {
@@ -110,13 +115,12 @@ async function applyPlan(
   };
   // Create claims batch by batch with their pods, so that a rejected pod also stops volume provisioning for later batches.
   for (const planned of batchesOf(set, plan.create)) {
-    const batch: Pod[] = [];
-    for (const { ordinal, revision } of planned) {
+    const creations = planned.map(async ({ ordinal, revision }) => {
       const found = revisions.find(({ metadata }) => metadata.name === revision);
       const pod = podAt(set, ordinal, defined(found, 'the plan refers to existing revisions'));
-      await attempt(createClaims(set, ordinal, claims, signal).then(() => void batch.push(pod)));
-    }
-    await Promise.all(batch.map(createPod));
+      await attempt(createClaims(set, ordinal, claims, signal).then(() => createPod(pod)));
+    });
+    await Promise.all(creations);
     if (isRejected) break;
   }
   const lacksPods = errors.length > errorsBefore;
