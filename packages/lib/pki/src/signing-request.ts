@@ -20,12 +20,13 @@ export class SigningRequest {
    * @throws RangeError if the CSR is malformed or its signature does not match its public key
    */
   static async parse(pem: string): Promise<SigningRequest> {
-    const body = /-----BEGIN CERTIFICATE REQUEST-----[^-]+-----END CERTIFICATE REQUEST-----/.exec(pem)?.[0];
+    const body = /-----BEGIN CERTIFICATE REQUEST-----([^-]+)-----END CERTIFICATE REQUEST-----/.exec(pem)?.[1];
     if (body === undefined) throw new RangeError('PEM block type must be CERTIFICATE REQUEST');
     let parsed: x509.Pkcs10CertificateRequest;
     let holdsKey: boolean;
     try {
-      parsed = new x509.Pkcs10CertificateRequest(body);
+      // Decode as admission does. The library skips PEM headers, and so could find another subject.
+      parsed = new x509.Pkcs10CertificateRequest(new Uint8Array(Buffer.from(body, 'base64')));
       holdsKey = await parsed.verify();
     } catch (error) {
       throw new RangeError(errorMessage(error));

@@ -27,6 +27,11 @@ export const ambiguousIps: LegacyBehavior = {
   effect: 'IP addresses may have leading zeros or be IPv4-mapped, and CIDRs may have host bits',
 };
 
+export const ambiguousCsrs: LegacyBehavior = {
+  name: 'ambiguous-csrs',
+  effect: 'a CSR may have PEM headers or several requests, so an external signer may read a subject that admission did not check',
+};
+
 export const loopbackEndpoints: LegacyBehavior = {
   name: 'loopback-endpoints',
   effect: 'Endpoints and EndpointSlices may have loopback addresses, which expose the local services of nodes',
@@ -71,6 +76,7 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   execWithGet,
   looseDateTimes,
   ambiguousIps,
+  ambiguousCsrs,
   loopbackEndpoints,
   nominateBoundPod,
   infeasibleResize,

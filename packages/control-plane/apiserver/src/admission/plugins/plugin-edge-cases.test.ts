@@ -6,10 +6,13 @@ import { type Loose, pod } from '../../testing/registries.js';
 import type { AdmissionPlugin } from '../admission.js';
 import { alwaysPullImages } from './always-pull-images/index.js';
 import { certificateSigning } from './certificates/signing.js';
+import { denyServiceExternalIps } from './deny-external-ips/index.js';
 import { limitRanger } from './limit-ranger/index.js';
 import { namespaceLifecycle } from './namespace-lifecycle/index.js';
 import { admissionPlugins } from './plugins.js';
+import { parseLabels } from './pod-node-selector/config.js';
 import { podSecurity } from './pod-security/index.js';
+import { priority } from './priority/index.js';
 import { runtimeClass } from './runtime-class/index.js';
 import { serviceAccount } from './service-account/index.js';
 
@@ -135,4 +138,46 @@ test('PodSecurity rejects new containers, but not other updates, if the namespac
   await admit(podSecurity(), { ...update, object: pod('p') }, reads);
   const object = pod('p', { spec: { ephemeralContainers: [{ name: 'debug', image: 'i' }] } });
   await assert.rejects(admit(podSecurity(), { ...update, object }, reads), /namespaces "ns" not found/);
+});
+
+test('RuntimeClass reads each toleration a bounded number of times', async () => {
+  let reads = 0;
+  const tolerations = Array.from({ length: 200 }, (_, index) => ({
+    effect: index === 0 ? 'NoExecute' : 'NoSchedule',
+    get key() {
+      reads++;
+      return `key-${index}`;
+    },
+  }));
+  const wildcard = { operator: 'Exists', effect: 'NoSchedule' };
+  const object = { spec: { runtimeClassName: 'r', tolerations } };
+  await admit(runtimeClass(), { object }, cacheOf([{ scheduling: { tolerations: [wildcard] } }]));
+  assert.ok(reads < 1_000, `${reads} reads`);
+  assert.deepEqual(object.spec.tolerations, [tolerations[0], wildcard]);
+});
+
+test('PodNodeSelector rejects a malformed annotation with a long run of spaces', () => {
+  assert.equal(parseLabels(`a=${' '.repeat(250_000)}!`), undefined);
+});
+
+test('AlwaysPullImages keeps the policy of an image volume when an image changes', async () => {
+  const podWith = (image: string, pullPolicy: string) => ({
+    spec: { containers: [{ name: 'app', image }], volumes: [{ name: 'v', image: { pullPolicy } }] },
+  });
+  const object = podWith('app:2', 'IfNotPresent');
+  await admit(alwaysPullImages(), { operation: 'UPDATE', object, old: podWith('app:1', 'Always') }, {});
+  assert.equal(object.spec.volumes[0]?.image.pullPolicy, 'Always');
+});
+
+test('Priority allows updates of the effective default among two default classes', async () => {
+  const classes = [2, 1].map((value) => ({ metadata: { name: `c${value}` }, value, globalDefault: true }));
+  const update = { operation: 'UPDATE', definition: kinds.priorityClasses };
+  await admit(priority(), { ...update, object: classes[1] }, cacheOf(classes));
+  await assert.rejects(admit(priority(), { ...update, object: classes[0] }, cacheOf(classes)), /c1 is already/);
+});
+
+test('DenyServiceExternalIPs allows only addresses that the Service already has', async () => {
+  const object = { spec: { externalIPs: ['192.0.2.1'] } };
+  await admit(denyServiceExternalIps(), { object, old: object }, {});
+  await assert.rejects(admit(denyServiceExternalIps(), { object }, {}), /external IPs is denied/);
 });

@@ -22,6 +22,7 @@ import { certificateSubjectRestriction } from './certificates/subject-restrictio
 import { defaultIngressClass } from './default-ingress-class/index.js';
 import { defaultStorageClass } from './default-storage-class/index.js';
 import { defaultTolerationSeconds } from './default-toleration-seconds/index.js';
+import { denyServiceExternalIps } from './deny-external-ips/index.js';
 import { deviceAdminAccess } from './devices/admin-access.js';
 import { claimStatusAccess } from './devices/claim-status-access.js';
 import { deviceSelectors } from './devices/selectors.js';
@@ -98,6 +99,7 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
     certificateSigning(access),
     certificateSubjectRestriction(),
     defaultIngressClass(),
+    denyServiceExternalIps(),
     podTopologyLabels(),
     nodeDeclaredFeatureValidator(),
     podResizeValidator(),
@@ -151,7 +153,7 @@ export const inactive = [
 
 /** Kubernetes plugins that are not implemented. They can be disabled, but not enabled. */
 export const missing = [
-  ...['AlwaysDeny', 'DenyServiceExternalIPs', 'EventRateLimit', 'ExtendedResourceToleration', 'ImagePolicyWebhook'],
+  ...['AlwaysDeny', 'EventRateLimit', 'ExtendedResourceToleration', 'ImagePolicyWebhook'],
   ...['LimitPodHardAntiAffinityTopology', 'NamespaceAutoProvision', 'NamespaceExists', 'PodTolerationRestriction'],
 ];
 

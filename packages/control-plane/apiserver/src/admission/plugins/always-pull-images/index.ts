@@ -42,18 +42,26 @@ function governed({ object, old }: AdmissionRequest) {
   return containersOf(object).filter(({ container }) => !before.has(container.image));
 }
 
-/** The policy is immutable, so a manifest with a new image must not revert it in other containers. */
+/** The policy is immutable, so a manifest with a new image must not revert it in other containers or volumes. */
 function keepStoredPolicies({ object, old }: AdmissionRequest): void {
   const stored = new Map(containersOf(old).map(({ container }) => [container.name, container.imagePullPolicy]));
   for (const { container } of containersOf(object)) {
     if (stored.get(container.name) === 'Always') container.imagePullPolicy = 'Always';
   }
+  const volumes = new Map(volumesOf(old).map(({ name, image }) => [name, image?.pullPolicy]));
+  for (const { name, image } of volumesOf(object)) {
+    if (image !== undefined && volumes.get(name) === 'Always') image.pullPolicy = 'Always';
+  }
+}
+
+function volumesOf(pod: object | undefined) {
+  // The cast is safe, because this plugin handles only pods.
+  return (pod as Draft<Pod> | undefined)?.spec?.volumes ?? [];
 }
 
 /** Returns the image volumes on create, and none on update because volumes are immutable. */
 function imageVolumes({ object, old }: AdmissionRequest) {
-  // The cast is safe, because this plugin handles only pods.
-  const volumes = old === undefined ? ((object as Draft<Pod>).spec?.volumes ?? []) : [];
+  const volumes = old === undefined ? volumesOf(object) : [];
   return volumes.flatMap(({ image }, i) => (image === undefined ? [] : [{ image, path: `spec.volumes[${i}].image` }]));
 }
 

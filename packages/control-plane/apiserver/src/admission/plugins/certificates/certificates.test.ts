@@ -4,9 +4,11 @@ import { fileRequires, program, until } from '@flotilla/testing';
 import { certificateBlocks } from '../../../http/certificate-blocks.js';
 import { type Call, TestServer } from '../../../testing/api-servers.js';
 import { serverPair } from '../../../testing/certificates.js';
+import type { Loose } from '../../../testing/registries.js';
 import { patchOf, WebhookServer } from '../../../testing/webhook-server.js';
 import { certificatesProblem } from './issued-certificate.js';
 import { parsePkcs10 } from './pkcs10.js';
+import { certificateSignedRequest } from './signed-request.js';
 
 const { after, before, test } = fileRequires(program('openssl'));
 
@@ -247,5 +249,22 @@ test('a reinvoked mutating webhook cannot change the spec.username of a CSR', as
   } finally {
     await server.call(`${configurations}/rename`, { method: 'DELETE' });
     await hook.close();
+  }
+});
+
+test('rejects a CSR with several requests or PEM headers, except in an upgraded cluster', async () => {
+  const valid = pem('/CN=zoe');
+  for (const text of [valid + valid, valid.replace('-----END', '=: x\n-----END')]) {
+    const request: Loose = {
+      definition: { group: 'certificates.k8s.io', kind: 'CertificateSigningRequest' },
+      name: 'zoe',
+      object: { spec: { request: Buffer.from(text).toString('base64') } },
+    };
+    const validate = async (annotations: object) => {
+      const reads: Loose = { cached: () => ({ get: () => ({ metadata: { annotations } }) }) };
+      await certificateSignedRequest().validate?.(request, reads);
+    };
+    await assert.rejects(validate({}), /exactly one CERTIFICATE REQUEST/);
+    await validate({ 'legacy.flotilla.local/ambiguous-csrs': 'true' });
   }
 });

@@ -12,11 +12,11 @@ export function certificateConditionTimes(clock: Clock): AdmissionPlugin {
     name: 'CertificateConditionTimes',
     on: ['UPDATE approval', 'UPDATE status'],
     mutate({ object: draft, old }) {
-      const before = old.status?.conditions ?? [];
+      const before = new Map((old.status?.conditions ?? []).map((stored) => [`${stored.type} ${stored.status}`, stored]));
       const now = timeText(clock.wallMs());
       for (const condition of draft.status?.conditions ?? []) {
         condition.lastUpdateTime ??= now;
-        const same = before.find(({ type, status }) => type === condition.type && status === condition.status);
+        const same = before.get(`${condition.type} ${condition.status}`);
         condition.lastTransitionTime ??= same?.lastTransitionTime ?? now;
       }
     },

@@ -1,5 +1,7 @@
 import { invalid, resourceTypes, statusErrors } from '@flotilla/api';
+import { ambiguousCsrs } from '../../../requests/legacy-behaviors.js';
 import type { AdmissionPlugin } from '../../admission.js';
+import { allowsLegacy } from '../allows-legacy.js';
 import { forKind } from '../for-kind.js';
 import { parsePkcs10 } from './pkcs10.js';
 
@@ -11,13 +13,24 @@ export function certificateSignedRequest(): AdmissionPlugin {
   return forKind(resourceTypes.certificateSigningRequests, {
     name: 'CertificateSignedRequest',
     on: ['CREATE'],
-    validate({ object, definition, name }) {
+    async validate(attributes, reads) {
+      const { object, definition, name } = attributes;
       const { request } = object.spec;
-      const problem = problemOf(Buffer.from(request, 'base64').toString('latin1'));
+      const pem = Buffer.from(request, 'base64').toString('latin1');
+      let problem = problemOf(pem);
+      if (problem === undefined && isAmbiguous(pem) && !(await allowsLegacy(attributes, reads, ambiguousCsrs))) {
+        problem = 'must contain exactly one CERTIFICATE REQUEST block, without PEM headers';
+      }
       if (problem === undefined) return;
       throw statusErrors.invalid(definition, name, [invalid('spec.request', request, problem)]);
     },
   });
+}
+
+/** Whether a signer's PEM parser could select another request than the one that admission checks. */
+function isAmbiguous(pem: string): boolean {
+  const blocks = pem.split('-----BEGIN CERTIFICATE REQUEST-----').slice(1);
+  return blocks.length > 1 || blocks.some((block) => /^[^-]*:/.test(block));
 }
 
 function problemOf(pem: string): string | undefined {

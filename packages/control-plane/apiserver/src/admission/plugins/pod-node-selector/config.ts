@@ -10,7 +10,7 @@ export type NodeSelectorConfig = ReadonlyMap<string, Labels>;
  * @returns undefined if the text is malformed
  */
 export function parseLabels(text: string): Labels | undefined {
-  const pairs = text.trim() === '' ? [] : text.split(',').map((pair) => /^\s*([\w./-]+)\s*=\s*([\w.-]*)\s*$/.exec(pair));
+  const pairs = text.trim() === '' ? [] : text.split(',').map((pair) => /^([\w./-]+)\s*=\s*([\w.-]*)$/.exec(pair.trim()));
   return pairs.includes(null) ? undefined : new Map(pairs.map((pair) => [pair?.[1] ?? '', pair?.[2] ?? '']));
 }
 

@@ -31,8 +31,8 @@ export function resizedResources(): AdmissionPlugin {
 function indexesWithAdditions(now: readonly Container[] = [], before: readonly Container[] = []): number[] {
   return now.flatMap(({ resources }, index) => {
     const hasAddition = (['limits', 'requests'] as const).some((kind) => {
-      const known = ['cpu', 'memory', ...Object.keys(before[index]?.resources?.[kind] ?? {})];
-      return Object.keys(resources?.[kind] ?? {}).some((name) => !known.includes(name));
+      const known = new Set(['cpu', 'memory', ...Object.keys(before[index]?.resources?.[kind] ?? {})]);
+      return Object.keys(resources?.[kind] ?? {}).some((name) => !known.has(name));
     });
     return hasAddition ? [index] : [];
   });

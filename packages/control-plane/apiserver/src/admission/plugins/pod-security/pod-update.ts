@@ -11,11 +11,6 @@ export function isSignificantUpdate(object: Draft<KubernetesObject>, before: Kub
     const previous = old.spec[name] ?? [];
     if (list.length !== previous.length || list.some((container, index) => changed(container, previous[index]))) return true;
   }
-  const ephemeral = old.spec.ephemeralContainers ?? [];
-  return (pod.spec?.ephemeralContainers ?? []).some((container) =>
-    changed(
-      container,
-      ephemeral.find(({ name }) => name === container.name),
-    ),
-  );
+  const ephemeral = new Map((old.spec.ephemeralContainers ?? []).map((container) => [container.name, container]));
+  return (pod.spec?.ephemeralContainers ?? []).some((container) => changed(container, ephemeral.get(container.name ?? '')));
 }

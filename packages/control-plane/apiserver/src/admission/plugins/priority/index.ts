@@ -28,12 +28,9 @@ export function priority(): AdmissionPlugin {
       }
       const wanted = request.object as Draft<PriorityClass>; // The cast is safe, because the request is for a PriorityClass.
       if (wanted.globalDefault !== true) return;
-      for (const object of (await reads.cached(priorityClasses)).list()) {
-        // The cast is safe, because the object was read from `priorityclasses`.
-        const { metadata, globalDefault } = object as PriorityClass;
-        if (globalDefault !== true || metadata.name === wanted.metadata?.name) continue;
-        throw refused(request, `PriorityClass ${metadata.name} is already marked as default. Only one default can exist`);
-      }
+      const { className } = await defaultClass(reads);
+      if (className === '' || className === wanted.metadata?.name) return;
+      throw refused(request, `PriorityClass ${className} is already marked as default. Only one default can exist`);
     },
 
     async mutate(request, reads) {

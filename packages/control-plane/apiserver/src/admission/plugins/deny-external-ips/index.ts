@@ -1,0 +1,18 @@
+import { resourceTypes } from '@flotilla/api';
+import type { AdmissionPlugin } from '../../admission.js';
+import { forKind } from '../for-kind.js';
+import { refused } from '../rejection.js';
+
+/** Rejects new `spec.externalIPs`, with which a Service can intercept traffic to any address. */
+export function denyServiceExternalIps(): AdmissionPlugin {
+  return forKind(resourceTypes.services, {
+    name: 'DenyServiceExternalIPs',
+    on: ['CREATE', 'UPDATE'],
+    validate(request) {
+      const stored = new Set(request.old?.spec?.externalIPs);
+      if (request.object.spec?.externalIPs?.some((address) => !stored.has(address))) {
+        throw refused(request, 'Use of external IPs is denied by admission control');
+      }
+    },
+  });
+}
