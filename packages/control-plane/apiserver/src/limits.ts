@@ -168,6 +168,9 @@ export const flowConfigPeriodMs = 60_000;
 
 /** How long a read waits for its cache to reach the revision it must see: Kubernetes' blockTimeout. */
 export const freshWaitMsMax = 3_000;
+
+/** How long a consistent get waits for its cache before it reads the store. Short, because lease renewals have tight deadlines. */
+export const getWaitMsMax = 250;
 /**
  * Backoff between requests for a watch progress notification from the store, while reads wait for the watch
  * cache to catch up.

@@ -101,7 +101,7 @@ function table(
   metadata: ListMeta,
   rendering: Rendering,
 ): object {
-  const options = { metadata, includeObject: includeObjectOf(exchange) };
+  const options = { metadata, includeObject: includeObjectOf(exchange), metaVersion: rendering.metaVersion };
   return { ...tableOf(definition, objects, Date.now(), options), apiVersion: `meta.k8s.io/${rendering.metaVersion}` };
 }
 

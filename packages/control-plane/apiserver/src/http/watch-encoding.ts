@@ -38,7 +38,8 @@ function transformerOf(exchange: Exchange, definition: Definition, rendering: Re
     batch.map((event) =>
       transformed(event, (object) => {
         const metadata = { resourceVersion: object.metadata.resourceVersion ?? '' };
-        const table = { ...tableOf(definition, [object], Date.now(), { metadata, includeObject, columns }), apiVersion };
+        const options = { metadata, includeObject, columns, metaVersion: rendering.metaVersion };
+        const table = { ...tableOf(definition, [object], Date.now(), options), apiVersion };
         columns = false;
         return table;
       }),

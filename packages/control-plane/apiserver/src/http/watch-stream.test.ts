@@ -116,6 +116,14 @@ test('a Table watch sends column definitions only with the first event', async (
   watch.leave();
 });
 
+test('the rows of a v1beta1 Table have v1beta1 metadata', async () => {
+  const headers = { accept: 'application/json;as=Table;v=v1beta1;g=meta.k8s.io' };
+  const watch = await watchLines('/api/v1/namespaces?watch=1', headers);
+  const tables = [(await watch.next()).object, (await server.call('/api/v1/namespaces', { headers })).json];
+  watch.leave();
+  for (const { rows } of tables) assert.equal(rows[0].object.apiVersion, 'meta.k8s.io/v1beta1');
+});
+
 test('a WebSocket watch sends one text frame per event', async () => {
   const { socket, next } = webSocket(`${configMaps}?watch=1&fieldSelector=metadata.name%3Dfifth`);
   await once(socket, 'open');

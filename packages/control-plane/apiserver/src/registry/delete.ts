@@ -1,5 +1,5 @@
 import { type Definition, hasReason, type KubernetesObject } from '@flotilla/api';
-import type { DeleteCollectionRequest, DeleteRequest, ListAnswer, ObjectAnswer } from '../requests/registry.js';
+import type { DeleteCollectionRequest, DeleteOptions, DeleteRequest, ListAnswer, ObjectAnswer } from '../requests/registry.js';
 import { admissionRequest } from './admission-request.js';
 import { answer, successStatus } from './answers.js';
 import { checkPreconditions, isAlreadyTerminating, planDeletion, warnOfOrphans } from './deletion.js';
@@ -38,7 +38,8 @@ async function remove(
     if (isAlreadyTerminating(old, options)) return { keep: true };
     if (request.admitted !== true) {
       const { dryRun } = options;
-      const asked = { operation: 'DELETE', object: undefined, old, dryRun, options: deleteOptionsObject(options) } as const;
+      const shown = name === '' ? options : withEffectiveGrace(definition, old, options);
+      const asked = { operation: 'DELETE', object: undefined, old, dryRun, options: deleteOptionsObject(shown) } as const;
       await context.admission.admit(admissionRequest(definition, { ...request, name, subresource: undefined }, asked));
     }
     const plan = planDeletion(definition, old, options, context.clock.wallMs());
@@ -47,6 +48,12 @@ async function remove(
     const last = definition.storagePath === 'pods' ? plan.marked : old;
     return { remove: last, companion: removal(context, definition, old) };
   });
+}
+
+/** Admission sees the grace period that a pod's first delete will use, so a policy can tell a force delete from a default one. */
+function withEffectiveGrace(definition: Definition, object: KubernetesObject, options: DeleteOptions): DeleteOptions {
+  if (definition.gracePeriodSeconds === undefined || object.metadata.deletionTimestamp !== undefined) return options;
+  return { ...options, gracePeriodSeconds: definition.gracePeriodSeconds(object, options.gracePeriodSeconds) };
 }
 
 const parallelDeletes = 8;

@@ -1,4 +1,5 @@
 import { type Definition, hasCause, statusErrors } from '@flotilla/api';
+import { freshWaitMsMax, getWaitMsMax } from '../limits.js';
 import type { GetRequest, ObjectAnswer } from '../requests/registry.js';
 import { tooLarge } from '../storage/fresh-waiters.js';
 import type { StoredObject } from '../storage/stored-object.js';
@@ -31,8 +32,9 @@ export async function readObject(
   }
   if (freshness.kind === 'any') return (await cache.snapshot()).objects.get(key);
   const revision = freshness.kind === 'consistent' ? await caches.revision.read() : freshness.revision;
+  const timeoutMs = freshness.kind === 'consistent' ? getWaitMsMax : freshWaitMsMax;
   try {
-    return (await cache.snapshotAt(revision, request.signal)).objects.get(key);
+    return (await cache.snapshotAt(revision, request.signal, timeoutMs)).objects.get(key);
   } catch (error) {
     // If the watch cache lags, a consistent get reads the store, because one key is cheap. Lists fail with
     // Retry-After instead, because they would add to the overload.

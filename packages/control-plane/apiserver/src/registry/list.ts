@@ -2,7 +2,7 @@ import { type Definition, hasReason, statusErrors } from '@flotilla/api';
 import { rangePageObjectsMax } from '../limits.js';
 import type { ListAnswer, ListRequest } from '../requests/registry.js';
 import { tooLarge } from '../storage/fresh-waiters.js';
-import { type Selection, selectionOf } from '../storage/selection.js';
+import { candidatesOf, type Selection, selectionOf } from '../storage/selection.js';
 import type { StoredObject } from '../storage/stored-object.js';
 import type { Snapshot } from '../storage/watch-cache.js';
 import { continueToken, parseContinue } from './continue-token.js';
@@ -80,7 +80,7 @@ export async function freshSnapshot(
 
 async function pageFromCache(snapshot: Snapshot, selection: Selection, limit: number, definition: Definition): Promise<Page> {
   const { revision } = snapshot;
-  const { prefix, exact, filtered } = selection;
+  const { prefix, filtered } = selection;
   if (limit === 0 && !filtered) {
     const isSentAsStored = definition.conversion === undefined && hasTypedItems(definition);
     const texts = isSentAsStored ? snapshot.objects.textsWithPrefix(prefix) : undefined;
@@ -88,8 +88,7 @@ async function pageFromCache(snapshot: Snapshot, selection: Selection, limit: nu
   }
   const objects: StoredObject[] = [];
   let following = 0;
-  let candidates: Iterable<StoredObject> =
-    exact === undefined ? snapshot.objects.withPrefix(prefix) : snapshot.objects.withIndexed(exact.name, exact.read, exact.value);
+  let candidates = candidatesOf(snapshot.objects, selection);
   if (selection.prepare !== undefined) {
     // The cache keeps changing during the webhook call, so copy the objects at this revision.
     const all = [...candidates];

@@ -27,7 +27,7 @@ export class FreshWaiters {
    * Waits until the watch cache reaches `revision`.
    * @throws StatusError Timeout if that takes too long, or the signal's reason if it aborts
    */
-  wait(revision: number, current: () => number, signal: AbortSignal): Promise<void> {
+  wait(revision: number, current: () => number, signal: AbortSignal, timeoutMs: number = freshWaitMsMax): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) {
         reject(signal.reason);
@@ -41,7 +41,7 @@ export class FreshWaiters {
       };
       const onAbort = () => end(() => reject(signal.reason));
       const waiter: Waiter = { revision, resolve: () => end(resolve) };
-      const cancelTimeout = this.#clock.after(freshWaitMsMax, () => end(() => reject(tooLarge(revision, current()))));
+      const cancelTimeout = this.#clock.after(timeoutMs, () => end(() => reject(tooLarge(revision, current()))));
       signal.addEventListener('abort', onAbort, { once: true });
       this.#waiters.add(waiter);
       if (this.#retry === undefined) this.#pollProgress(progressRetryMinMs);

@@ -7,10 +7,12 @@ import {
   parseFieldSelector,
   parseLabelSelector,
   type Requirement,
+  requiredFieldValue,
   SelectorError,
   statusErrors,
 } from '@flotilla/api';
 import type { ReadIndexed } from './object-index.js';
+import type { SortedObjects } from './sorted-objects.js';
 import type { StoredObject } from './stored-object.js';
 import type { View } from './view.js';
 
@@ -26,6 +28,8 @@ interface ExactMatch {
 export interface Selection {
   /** The storage key prefix. */
   readonly prefix: string;
+  /** The only key that can match, if the request selects one object by name. */
+  readonly key?: string | undefined;
   /** Whether a label or field selector filters the objects under the key prefix. */
   readonly filtered: boolean;
   readonly fields: readonly FieldRequirement[];
@@ -40,6 +44,7 @@ export interface Selection {
 }
 
 interface SelectorTexts {
+  readonly namespace?: string | undefined;
   readonly labelSelector: string;
   readonly fieldSelector: string;
 }
@@ -52,8 +57,11 @@ export function selectionOf(definition: Definition, view: View, prefix: string, 
   const { labels, fields, matches } = selectorsOf(definition, selectors);
   const inMetadata = fields.every(({ field }) => field.startsWith('metadata.'));
   const text = definition.storagePath === 'events' ? requiredSubstring(fields) : undefined;
+  const name = requiredFieldValue(fields, 'metadata.name');
+  const spansNamespaces = definition.namespaced && selectors.namespace === undefined;
   return {
     prefix,
+    key: name === undefined || spansNamespaces ? undefined : prefix + name,
     filtered: labels.length > 0 || fields.length > 0,
     fields,
     prepare: inMetadata ? undefined : view.prepare?.bind(view),
@@ -63,6 +71,15 @@ export function selectionOf(definition: Definition, view: View, prefix: string, 
       (text === undefined || object.bytes.includes(text)) &&
       matches(object.object, inMetadata ? undefined : () => view.of(object).object),
   };
+}
+
+/** Returns a superset of the selected objects in key order. Uses a key or an index if it can, because matching decodes objects. */
+export function candidatesOf(objects: SortedObjects, { prefix, key, exact }: Selection): Iterable<StoredObject> {
+  if (key !== undefined) {
+    const named = objects.get(key);
+    return named === undefined ? [] : [named];
+  }
+  return exact === undefined ? objects.withPrefix(prefix) : objects.withIndexed(exact.name, exact.read, exact.value);
 }
 
 /**

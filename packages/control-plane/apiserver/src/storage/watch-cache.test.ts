@@ -5,11 +5,13 @@ import { ManualClock } from '@flotilla/base';
 import type { KeyValueStore, WatchRequest } from '@flotilla/store-client';
 import { until } from '@flotilla/testing';
 import { closeAfter } from '../http/watch-stream.js';
-import { cacheRetryMaxMs, lastBookmarkLeadMs, watchQueueEventsMax } from '../limits.js';
+import { cacheRetryMaxMs, getWaitMsMax, lastBookmarkLeadMs, watchQueueEventsMax } from '../limits.js';
 import { breakableWatches } from '../testing/breakable-watches.js';
 import { configMap, failure, Registries, seen, take } from '../testing/registries.js';
 import type { CacheEvent } from './cache-event.js';
 import { CacheWatcher } from './cache-watcher.js';
+import { FreshWaiters } from './fresh-waiters.js';
+import { StoredObject } from './stored-object.js';
 import { WatcherIndex } from './watcher-index.js';
 
 /** A registry on a manual clock, whose replays from the store's history wait for `endReplay`. */
@@ -97,6 +99,36 @@ test('a get reads the store while the cache relists', { timeout: 30_000 }, async
   }
   const future = client.get(kinds.configMaps, 'a', { resourceVersion: '999999' });
   assert.match(await failure(future), /^504 Timeout: .*Too large resource version: 999999/);
+});
+
+test('a get reads the store after a short wait if the cache lags', { timeout: 30_000 }, async (t) => {
+  const { clock, client, broken } = await open(t);
+  await client.list(kinds.configMaps);
+  broken.stall();
+  await client.create(kinds.configMaps, configMap('a'));
+  const wait = t.mock.method(FreshWaiters.prototype, 'wait');
+  const reading = client.get(kinds.configMaps, 'a');
+  await until(() => wait.mock.callCount() > 0);
+  clock.advance(getWaitMsMax);
+  assert.equal((await reading).metadata.name, 'a');
+});
+
+test('a list or watch of one name decodes no other object, and a closed watch gets no events', async (t) => {
+  const { client } = await open(t);
+  for (const name of ['a', 'ab', 'b']) await client.create(kinds.configMaps, configMap(name));
+  await client.list(kinds.configMaps);
+  const decode = t.mock.getter(StoredObject.prototype, 'object');
+  const selector = { namespace: 'default', fieldSelector: 'metadata.name=a' };
+  await client.list(kinds.configMaps, selector);
+  const watch = await client.watch(kinds.configMaps, selector);
+  assert.deepEqual(seen(await take(watch, 1)), ['ADDED a']);
+  const keys = new Set(decode.mock.calls.map((call) => (call.this as StoredObject).key));
+  assert.deepEqual([...keys], ['/registry/configmaps/default/a']);
+  watch.close();
+  const offer = t.mock.method(CacheWatcher.prototype, 'offer');
+  await client.delete(kinds.configMaps, 'a');
+  await client.list(kinds.configMaps);
+  assert.equal(offer.mock.callCount(), 0);
 });
 
 for (const [way, openRegistries] of Registries.configurations) {

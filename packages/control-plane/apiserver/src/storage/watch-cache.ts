@@ -17,6 +17,7 @@ import { FreshWaiters } from './fresh-waiters.js';
 import { keyBytes, keyText } from './keys.js';
 import type { RecentWrites } from './recent-writes.js';
 import { deliveredRevision, replayEvents } from './replay.js';
+import { candidatesOf } from './selection.js';
 import { SortedObjects } from './sorted-objects.js';
 import { statusOfStoreFailure, tooOld } from './store-failure.js';
 import { readObject, type StoredObject } from './stored-object.js';
@@ -119,9 +120,9 @@ export class WatchCache {
   }
 
   /** Waits until the cache has reached at least `revision`, and returns its snapshot. */
-  async snapshotAt(revision: number, signal: AbortSignal): Promise<Snapshot> {
+  async snapshotAt(revision: number, signal: AbortSignal, timeoutMs?: number): Promise<Snapshot> {
     await this.#filled;
-    if (this.#state.revision < revision) await this.#fresh.wait(revision, () => this.#state.revision, signal);
+    if (this.#state.revision < revision) await this.#fresh.wait(revision, () => this.#state.revision, signal, timeoutMs);
     return this.snapshot();
   }
 
@@ -136,7 +137,7 @@ export class WatchCache {
   ): CacheWatcher {
     if (snapshot !== this.#state) throw rebuilt();
     const { selection } = options;
-    const objects = withObjects ? [...snapshot.objects.withPrefix(selection.prefix)] : [];
+    const objects = withObjects ? [...candidatesOf(snapshot.objects, selection)] : [];
     const initial = selection.filtered ? objects.filter((object) => selection.matches(object)) : objects;
     return this.#register({ ...options, initial, after: snapshot.revision }, []);
   }

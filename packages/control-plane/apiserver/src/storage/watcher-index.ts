@@ -31,10 +31,12 @@ export class WatcherIndex {
 
   remove(watcher: CacheWatcher): void {
     this.#others.delete(watcher);
-    for (const { byValue } of this.#fields) {
-      for (const [value, watchers] of byValue) {
-        if (watchers.delete(watcher) && watchers.size === 0) byValue.delete(value);
-      }
+    for (const { field, byValue } of this.#fields) {
+      const value = requiredFieldValue(watcher.selection.fields, field.name);
+      if (value === undefined) continue;
+      const watchers = byValue.get(value);
+      watchers?.delete(watcher);
+      if (watchers?.size === 0) byValue.delete(value);
     }
   }
 

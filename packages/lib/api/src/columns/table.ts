@@ -46,13 +46,15 @@ export interface TableOptions {
   readonly includeObject?: 'None' | 'Metadata' | 'Object';
   /** Whether to include column definitions. Watch events after the first omit them. */
   readonly columns?: boolean;
+  /** The meta.k8s.io version of the rows' PartialObjectMetadata. */
+  readonly metaVersion?: string;
 }
 
 export function tableOf(
   definition: Definition,
   objects: readonly KubernetesObject[],
   nowMs: number,
-  { metadata = {}, includeObject = 'Metadata', columns = true }: TableOptions = {},
+  { metadata = {}, includeObject = 'Metadata', columns = true, metaVersion = 'v1' }: TableOptions = {},
 ): Table {
   const { compareRows } = definition;
   const shownColumns = objects.some(isScale) ? scaleColumnsOf(definition) : definition.columns;
@@ -65,7 +67,7 @@ export function tableOf(
     rows: shown.map((object) => ({
       cells: shownColumns.map((column) => (isBookmark(object) ? null : column.cell(object, nowMs))),
       ...conditionsOf(definition, object),
-      object: rowObjectOf(object, includeObject),
+      object: rowObjectOf(object, includeObject, metaVersion),
     })),
   };
 }
@@ -74,10 +76,10 @@ export function tableOf(
  * Returns a row's `object`. The bookmark that ends a watch's initial events keeps its metadata even
  * with includeObject=None, because clients recognize it only by its annotation.
  */
-function rowObjectOf(object: KubernetesObject, includeObject: TableOptions['includeObject']): unknown {
+function rowObjectOf(object: KubernetesObject, includeObject: TableOptions['includeObject'], metaVersion: string): unknown {
   if (includeObject === 'Object') return object;
   const bare = includeObject === 'None' && object.metadata.annotations?.[initialEventsEnd] !== 'true';
-  return bare ? null : partialObjectMetadata(object);
+  return bare ? null : { ...partialObjectMetadata(object), apiVersion: `meta.k8s.io/${metaVersion}` };
 }
 
 /**
