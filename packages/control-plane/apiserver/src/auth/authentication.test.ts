@@ -572,3 +572,29 @@ test('an edit of --authentication-config replaces the issuers', async (t) => {
   await until(async () => (await codeOf('after', '2')) === 403);
   assert.equal(await codeOf('before', '3'), 401);
 });
+
+test('impersonation headers apply even if they follow thousands of other HTTP/1.1 headers', async () => {
+  const headers = { 'a-trace': Array<string>(2_500).fill('x'), 'impersonate-user': 'guest' };
+  const { json } = await server.call('/api/v1/pods', { headers: { host: 'localhost', ...headers } });
+  assert.match(String(json.message), /User "guest" cannot list/);
+});
+
+test('accepts bound tokens if --service-account-issuer is the issuer of legacy tokens', async (t) => {
+  const own = await TestServer.start('--service-account-issuer=kubernetes/serviceaccount');
+  t.after(() => own.close());
+  const accounts = `${inDefault}/serviceaccounts`;
+  await own.call(accounts, { method: 'POST', body: { metadata: { name: 'robot' } } });
+  const { json } = await own.call(`${accounts}/robot/token`, { method: 'POST', body: { spec: {} } });
+  const codeWith = async (claims: object) => {
+    const token = await new SignJWT({ ...decodeJwt<Loose>(json.status.token), iss: 'kubernetes/serviceaccount', ...claims })
+      .setProtectedHeader({ alg: 'ES256' })
+      .sign(createPrivateKey(serviceAccountKey));
+    return (await own.call('/api', bearer(token))).code;
+  };
+  assert.equal(await codeWith({}), 200);
+  assert.equal(await codeWith({ aud: ['vault'] }), 401);
+});
+
+test('a TokenReview says why an ID token fails verification', async () => {
+  assert.match((await reviewed(await issuer.sign({ tenant: 'ours' }, '-5s'))).error, /oidc: .*has expired/);
+});

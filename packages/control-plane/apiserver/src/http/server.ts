@@ -92,6 +92,9 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     clientErrorHandler: (error, socket) => rejectMalformed(error, socket),
     ...commonAppOptions,
   });
+  // By default, Node.js silently drops headers beyond a count. A request that lost its impersonation
+  // headers would run as the impersonator. `maxHeaderSize` still limits them.
+  app.server.maxHeadersCount = 0;
   configureApp(app, options);
   const answer = (request: Request, response: Response) => {
     // Reject methods that Node.js does not know here, because fastify would run no hooks for them. HTTP/2

@@ -22,7 +22,7 @@ export interface TokenIdentity {
   readonly warning?: string;
 }
 
-/** A token has a valid signature, but is rejected. A TokenReview shows the message. */
+/** An authenticator recognizes a token, but rejects it. A TokenReview shows the message. */
 export class TokenRejectedError extends Error {
   override readonly name = 'TokenRejectedError';
 }

@@ -22,11 +22,8 @@ function planToken(
 ): { readonly data: Readonly<Record<string, string>>; readonly annotations: Readonly<Record<string, string>> } | undefined {
   const { namespace = '', uid } = account.metadata;
   const encode = (text: string) => Buffer.from(text).toString('base64');
-  const fixed = { namespace: encode(namespace), ...(rootCa !== undefined && { 'ca.crt': encode(rootCa) }) };
-  const complete =
-    (data['token'] ?? '') !== '' &&
-    metadata.annotations?.[uidAnnotation] === uid &&
-    Object.entries(fixed).every(([key, value]) => data[key] === value);
+  const fixed = { namespace: data['namespace'] || encode(namespace), ...(rootCa !== undefined && { 'ca.crt': encode(rootCa) }) };
+  const complete = (data['token'] ?? '') !== '' && Object.entries(fixed).every(([key, value]) => data[key] === value);
   if (complete) return undefined;
   const token = () =>
     sign({

@@ -92,3 +92,22 @@ test("keeps the token Secret of a recreated, uncached ServiceAccount, and remove
   storage.delete(kinds.secrets, namespace, 'blank', {});
   await eventually('it is unlisted', () => storage.find(kinds.serviceAccounts, namespace, 'robot')?.secrets?.length === 1);
 });
+
+test('keeps a custom namespace value in a token Secret', async (t) => {
+  const { cluster, stop } = await startControllers([serviceAccountTokenController], {
+    settings: { serviceAccountKey: keys.ES256 },
+  });
+  t.after(stop);
+  const { storage } = cluster;
+  storage.put(kinds.serviceAccounts, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot', namespace } });
+  storage.create(kinds.secrets, namespace, {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    type: 'kubernetes.io/service-account-token',
+    metadata: { name: 'deployer', annotations: { 'kubernetes.io/service-account.name': 'robot' } },
+    data: { namespace: btoa('staging') },
+  });
+  const data = () => storage.find(kinds.secrets, namespace, 'deployer')?.data;
+  await eventually('a token', () => data()?.['token'] !== undefined);
+  assert.equal(data()?.['namespace'], btoa('staging'));
+});

@@ -1,8 +1,8 @@
-import type { Clock, Logger } from '@flotilla/base';
+import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import type { Metrics } from '@flotilla/process';
 import type { JWK } from 'jose';
 import { oidcClockSkewSeconds } from '../../../limits.js';
-import type { TokenAuthenticator, TokenIdentity } from '../authenticator.js';
+import { type TokenAuthenticator, type TokenIdentity, TokenRejectedError } from '../authenticator.js';
 import { unverifiedPart } from '../jwt-parts.js';
 import { type ClaimMapping, userOfClaims } from './claims.js';
 import type { IssuerKeys } from './issuer-keys.js';
@@ -49,9 +49,9 @@ export function oidcAuthenticator(
       keys ??= load(); // set up the issuer's key cache when its first token arrives
       const claims = await verifiedClaims(token, await keys, options, clock).catch((error: unknown) => {
         log.warn({ err: error, issuer: url }, 'token not accepted');
-        return undefined;
+        throw new TokenRejectedError(`oidc: verify token: ${errorMessage(error)}`);
       });
-      const user = claims === undefined ? undefined : userOfClaims(claims, options.mapping);
+      const user = userOfClaims(claims, options.mapping);
       return user === undefined ? undefined : { user, audiences: [] };
     },
   };

@@ -41,11 +41,11 @@ export class IssuerKeys {
 
   /**
    * Returns the issuer's keys with the given key ID, and refreshes the cache if it has none.
-   * @param id the token's `kid` header; undefined matches every key
+   * @param id the token's `kid` header; a missing or empty one matches every key
    * @throws Error when the provider cannot be reached and no known key matches
    */
   async candidates(id: unknown): Promise<JSONWebKeySet['keys']> {
-    const matching = () => (this.#known?.keys ?? []).filter(({ kid }) => id === undefined || kid === id);
+    const matching = () => (this.#known?.keys ?? []).filter(({ kid }) => !id || kid === id);
     if (matching().length === 0) await this.refresh();
     else if (this.#options.clock.monotonicMs() - (this.#known?.fetchedAtMs ?? 0) > oidcKeysMaxAgeMs) {
       // Refresh in the background, so that a hanging provider delays no request.

@@ -82,3 +82,11 @@ test('does not follow a redirect through plain HTTP, even if it leads back to HT
   });
   await assert.rejects(keys.refresh(), /redirected to a URL that is not https/);
 });
+
+test('an empty key ID matches every key of the provider', async (t) => {
+  const issuer = await startOidcIssuer();
+  t.after(() => issuer.close());
+  const authority = readFileSync(issuer.caFile, 'utf8');
+  const keys = new IssuerKeys({ url: issuer.url, discoveryUrl: undefined, authority, clock: new ManualClock() });
+  assert.equal((await keys.candidates('')).length, 1);
+});

@@ -38,7 +38,9 @@ export function serviceAccountAuthenticator(options: ServiceAccountOptions): Tok
       if (payload === undefined) return undefined;
       const nowMs = options.clock.wallMs();
       checkTimes(payload, nowMs);
-      const isLegacy = issuer === legacyIssuer;
+      // `--service-account-issuer` may name the legacy issuer, so the claims decide the token's type.
+      const isBound = options.issuers.includes(issuer) && 'kubernetes.io' in payload;
+      const isLegacy = issuer === legacyIssuer && !isBound;
       // A legacy (Secret-based) token has no audience claim, so it gets the API server's audiences.
       const addressed = isLegacy ? options.audiences : [payload.aud ?? []].flat();
       const audiences = commonAudiences(addressed, wanted.length === 0 ? options.audiences : wanted);
