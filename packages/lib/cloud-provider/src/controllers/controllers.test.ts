@@ -184,3 +184,34 @@ test('initializes a node with a dual-stack --node-ip', async (t) => {
   await eventually('it is synced', () => reasons().includes('Synced'));
   assert.deepEqual(node('a')?.status?.addresses, [addresses[2], addresses[1]]);
 });
+
+test('keeps polling a failing provider, and removes a shutdown taint that is added to a Ready node', async (t) => {
+  let calls = 0;
+  const state = async () => {
+    if (++calls < 20) throw new Error('unavailable');
+    return 'gone' as const;
+  };
+  const { addNode, node, nodes } = await start(t, { instances: { metadata: async () => undefined, state } });
+  const ready = await addNode('ready', {});
+  await addNode('gone', {}, 'Unknown');
+  await eventually('it is deleted', () => node('gone') === undefined);
+  await nodes.update({
+    ...ready,
+    spec: { taints: [{ key: 'node.cloudprovider.kubernetes.io/shutdown', effect: 'NoSchedule' }] },
+  });
+  await eventually('the taint is gone', () => (node('ready')?.spec?.taints ?? []).length === 0);
+});
+
+test("a Service that adds a younger Service's port moves to another address itself", async () => {
+  const service = (name: string, ...ports: number[]): Persisted<Service> => ({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name, namespace: 'default', uid: name, resourceVersion: '1', creationTimestamp: '2026-01-01T00:00:00Z' },
+    spec: { type: 'LoadBalancer', ports: ports.map((port) => ({ port })) },
+    status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } },
+  });
+  const pool = new AddressPool(['192.0.2.1', '192.0.2.2']);
+  await pool.sync([service('a', 80), service('b', 443)]);
+  const changes = await pool.sync([service('a', 80, 443), service('b', 443)]);
+  assert.deepEqual([...changes.keys()], ['default/a']);
+});

@@ -38,7 +38,12 @@ export function startNodeLifecycleController(
       );
     return isReady(node) ? done : { requeueAfterMs: periodMs };
   };
-  return newController(name).for(nodes, changed(isReady)).complete(reconcile);
+  return newController(name, { retry: { baseMs: 5, maxMs: periodMs } })
+    .for(
+      nodes,
+      changed((node) => [isReady(node), node.spec?.taints ?? []]),
+    )
+    .complete(reconcile);
 }
 
 function isReady({ status }: Node): boolean {

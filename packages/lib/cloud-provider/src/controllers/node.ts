@@ -33,7 +33,7 @@ export function startNodeController(
     }
     return { requeueAfterMs: periodMs };
   };
-  return newController(name)
+  return newController(name, { retry: { baseMs: 5, maxMs: periodMs } })
     .for(nodes, { update: (_before, node) => isUninitialized(node) })
     .complete(reconcile);
 }

@@ -1,5 +1,5 @@
 import type { Persisted, Service } from '@flotilla/api';
-import { keyOf } from '@flotilla/client';
+import { keyOf, portKey } from '@flotilla/client';
 import type { Assignment, LoadBalancers } from '../provider.js';
 import type { Announcer } from './announcer.js';
 import { isServed, planAddresses } from './plan-addresses.js';
@@ -16,6 +16,8 @@ export class AddressPool implements LoadBalancers {
   readonly #announcer: Pick<Announcer, 'set' | 'run'> | undefined;
   /** The UIDs of the Services for which a warning was already reported. */
   #warned: ReadonlySet<string> = new Set();
+  /** The ports that each Service held without a conflict at the last sync, by UID. */
+  #held: ReadonlyMap<string, ReadonlySet<string>> = new Map();
 
   /** @param announcer absent if the network already delivers the addresses to a node */
   constructor(pool: readonly string[], announcer?: Pick<Announcer, 'set' | 'run'>) {
@@ -25,17 +27,21 @@ export class AddressPool implements LoadBalancers {
 
   async sync(services: readonly Persisted<Service>[]): Promise<ReadonlyMap<string, Assignment>> {
     const changes = new Map<string, Assignment>();
-    for (const [key, change] of planAddresses(services, this.#pool))
+    const portsOf = ({ spec }: Service) => (spec.ports ?? []).map(portKey);
+    const isUnchanged = (service: Persisted<Service>) =>
+      portsOf(service).every((port) => this.#held.get(service.metadata.uid)?.has(port));
+    for (const [key, change] of planAddresses(services, this.#pool, isUnchanged))
       changes.set(
         key,
         change === 'none'
           ? { error: 'no address of the pool has all of its ports free; extend --load-balancer-addresses' }
           : change,
       );
+    const settled = services.filter((service) => isServed(service) && !changes.has(keyOf(service)));
+    this.#held = new Map(settled.map((service) => [service.metadata.uid, new Set(portsOf(service))]));
     if (this.#announcer === undefined) return changes;
     // Announces only addresses in a Service's status: the proxies have no rules for others.
     const ingressOf = (service: Service) => service.status?.loadBalancer?.ingress ?? [];
-    const settled = services.filter((service) => isServed(service) && !changes.has(keyOf(service)));
     const used = new Set(services.filter(isServed).flatMap((service) => ingressOf(service).map(({ ip }) => ip)));
     const local = settled.filter(({ spec }) => spec.externalTrafficPolicy === 'Local');
     for (const service of local)

@@ -8,8 +8,13 @@ type Change = { readonly ingress: readonly LoadBalancerIngress[] } | 'none';
  * Assigns each LoadBalancer Service a pool address on which its ports are free. Existing
  * assignments are kept, and older Services are served first. Returns the changes by
  * `namespace/name`.
+ * @param isUnchanged whether a Service already holds all of its ports; if so, it wins a conflict regardless of age
  */
-export function planAddresses(services: readonly Persisted<Service>[], pool: readonly string[]): ReadonlyMap<string, Change> {
+export function planAddresses(
+  services: readonly Persisted<Service>[],
+  pool: readonly string[],
+  isUnchanged: (service: Persisted<Service>) => boolean = () => false,
+): ReadonlyMap<string, Change> {
   const taken = new Set<string>();
   const placesOf = (address: string, { spec }: Service) =>
     (spec.ports ?? []).map(({ protocol = 'TCP', port }) => `${protocol} ${address}:${port}`);
@@ -20,7 +25,8 @@ export function planAddresses(services: readonly Persisted<Service>[], pool: rea
   const changes = new Map<string, Change>();
   const without: Persisted<Service>[] = [];
   const age = ({ metadata }: Persisted<Service>) => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
-  for (const service of [...services].sort((a, b) => (age(a) < age(b) ? -1 : 1))) {
+  const byAge = [...services].sort((a, b) => (age(a) < age(b) ? -1 : 1));
+  for (const service of [...byAge.filter(isUnchanged), ...byAge.filter((one) => !isUnchanged(one))]) {
     const address = service.status?.loadBalancer?.ingress?.[0]?.ip ?? '';
     if (!isServed(service)) {
       // Clears the status of a former or terminating LoadBalancer Service, unless it sets `loadBalancerClass`.

@@ -90,6 +90,7 @@ test('deletes finished CSRs after 1 h, and pending or unsigned ones after 24 h',
   assert.equal(isOutdated(request(condition('Approved', '2025-12-31T23:00:00Z')), nowMs), true);
   assert.equal(isOutdated(request(), nowMs), false);
   assert.equal(isOutdated(request(undefined, '2025-12-31T23:00:00Z'), nowMs), true);
+  assert.equal(isOutdated(request(condition('InReview', old), '2025-12-31T23:00:00Z'), nowMs), false);
   const garbage = { ...condition('Approved', young), certificate: 'AAAA' };
   assert.equal(isOutdated(request(garbage), nowMs), false);
 });

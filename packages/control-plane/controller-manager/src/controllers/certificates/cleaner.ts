@@ -3,7 +3,7 @@ import { hasReason, resourceTypes } from '@flotilla/api';
 import { AssertionError, sleepUnlessAborted } from '@flotilla/base';
 import { tryEach } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { type ConditionType, hasCondition, isIssued, type Request } from './requests.js';
+import { type ConditionType, isIssued, type Request } from './requests.js';
 
 /** The cleanup interval and the maximum ages match Kubernetes. */
 const periodMs = 3_600_000;
@@ -43,7 +43,7 @@ export function isOutdated(request: Request, nowMs: number): boolean {
     const condition = request.status?.conditions?.find((one) => one.type === type);
     return olderThan(condition?.lastUpdateTime, limitMs);
   };
-  const pending = !(['Approved', 'Denied', 'Failed'] as const).some((type) => hasCondition(request, type));
+  const pending = (request.status?.conditions ?? []).length === 0;
   return (
     // An approved request may still be waiting for a slow or manual signer.
     decided('Approved', isIssued(request) ? decidedMaxMs : pendingMaxMs) ||

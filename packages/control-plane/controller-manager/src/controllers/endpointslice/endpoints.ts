@@ -17,6 +17,7 @@ const overCapacity = 'endpoints.kubernetes.io/over-capacity';
 
 /** An Endpoints object is truncated to this many addresses, as in Kubernetes. Slices are not. */
 const addressesMax = 1_000;
+const numericOrder = new Intl.Collator('en', { numeric: true });
 
 /**
  * Builds the legacy Endpoints object, which omits terminating pods and has only the Service's
@@ -120,5 +121,5 @@ function addressOf({ addresses, hostname, nodeName, targetRef }: Endpoint): Endp
 }
 
 function sorted(addresses: readonly EndpointAddress[]): readonly EndpointAddress[] {
-  return [...addresses].sort((a, b) => a.ip.localeCompare(b.ip, 'en', { numeric: true }));
+  return [...addresses].sort((a, b) => numericOrder.compare(a.ip, b.ip));
 }

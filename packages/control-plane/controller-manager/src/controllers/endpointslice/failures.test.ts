@@ -4,6 +4,7 @@ import { kinds } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import { ready } from '../../testing/run-pods.js';
 import { startControllers } from '../../testing/running-controllers.js';
+import { ContentionLimiter } from './contention.js';
 import { endpointSliceController } from './index.js';
 
 const namespace = 'default';
@@ -11,7 +12,7 @@ const web = { name: 'web', namespace };
 
 /** A Service with one pod on each of the nodes 1 and 2. */
 async function start(t: TestContext) {
-  const { cluster, stop } = await startControllers([endpointSliceController]);
+  const { cluster, client, stop } = await startControllers([endpointSliceController]);
   t.after(stop);
   const { storage } = cluster;
   const addPod = (n: number, containerPort = 8080) => {
@@ -38,7 +39,7 @@ async function start(t: TestContext) {
     return eventually(`the slices have ${wanted}`, () => pods().sort().join() === wanted);
   };
   await sliced('p1,p2');
-  return { cluster, storage, addPod, slices, sliced };
+  return { cluster, client, storage, addPod, slices, sliced };
 }
 
 test('removes the endpoints of a deleted Node', async (t) => {
@@ -82,4 +83,62 @@ test('deletes manually managed Endpoints when their Service is deleted, but keep
   storage.delete(kinds.services, namespace, 'db', {});
   await eventually('they are deleted', () => storage.find(kinds.endpoints, namespace, 'db') === undefined);
   assert.ok(storage.find(kinds.endpoints, namespace, 'early'));
+});
+
+test('a hanging Endpoints update does not delay the slices', async (t) => {
+  const { client, storage, addPod, sliced } = await start(t);
+  await eventually('the Endpoints exist', () => storage.find(kinds.endpoints, namespace, 'web') !== undefined);
+  type Updater = { update(object: { kind: string }, options: { signal: AbortSignal }): Promise<unknown> };
+  const prototype: Updater = Object.getPrototypeOf(client.resource(kinds.endpoints));
+  const { update } = prototype;
+  t.after(() => {
+    prototype.update = update;
+  });
+  let isHanging = false;
+  prototype.update = function (object, options) {
+    if (object.kind !== 'Endpoints') return update.call(this, object, options);
+    isHanging = true;
+    return new Promise((resolve) => options.signal.addEventListener('abort', resolve));
+  };
+  addPod(3);
+  await eventually('the update hangs', () => isHanging);
+  storage.delete(kinds.pods, namespace, 'p1', {});
+  await sliced('p2,p3');
+});
+
+test('a Service that is re-created without a selector does not inherit generated Endpoints', async (t) => {
+  const { cluster, storage, addPod, sliced } = await start(t);
+  const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'db' } };
+  const spec = { clusterIP: '10.96.0.3', ports: [{ port: 80 }] };
+  storage.create(kinds.services, namespace, { ...service, spec: { ...spec, selector: { app: 'db' } } });
+  await eventually('they exist', () => storage.find(kinds.endpoints, namespace, 'db') !== undefined);
+  addPod(3);
+  await sliced('p1,p2,p3');
+  cluster.fault = (line) => (line.startsWith('DELETE') ? { code: 403, reason: 'Forbidden' } : undefined);
+  storage.delete(kinds.services, namespace, 'db', {});
+  storage.create(kinds.services, namespace, { ...service, spec });
+  addPod(4);
+  await sliced('p1,p2,p3,p4');
+  cluster.fault = () => undefined;
+  await eventually('they are deleted', () => storage.find(kinds.endpoints, namespace, 'db') === undefined);
+});
+
+test('keeps an orphaned slice, and publishes pod IPs in canonical form', async (t) => {
+  const { storage, slices } = await start(t);
+  const slice = slices()[0]!;
+  const labels = { ...slice.metadata.labels, 'kubernetes.io/service-name': 'gone' };
+  storage.put(kinds.endpointSlices, { ...slice, metadata: { name: 'orphan', namespace, labels } });
+  const pod = storage.find(kinds.pods, namespace, 'p1')!;
+  storage.put(kinds.pods, { ...pod, status: { ...ready, podIP: '::ffff:10.0.0.9' } });
+  await eventually('the IP is published', () => JSON.stringify(slices()).includes('"10.0.0.9"'));
+  assert.ok(storage.find(kinds.endpointSlices, namespace, 'orphan'));
+});
+
+test('delays the syncs of contended endpoints until the Service or a pod changes', () => {
+  const delayed = new Set<string>();
+  const limiter = new ContentionLimiter({ addAfter: (key) => delayed.add(key) }, () => true);
+  for (let i = 0; i < 100; i++) limiter.admit(['a']);
+  assert.deepEqual(limiter.admit(['a', 'b']), ['b']);
+  assert.deepEqual([...delayed], ['a']);
+  assert.deepEqual(limiter.admit(limiter.reset(['a'])), ['a']);
 });

@@ -1,7 +1,8 @@
-import { type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { type Endpoints, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { byNodeName, keyOf, namespaceIndex, nodeNameIndex } from '@flotilla/client';
-import { changed, type EventHandler, ownKey, type Runnable } from '@flotilla/controller-kit';
+import { changed, type EventHandler, ownKey, type Runnable, together } from '@flotilla/controller-kit';
 import type { Controller, ControllerContext } from '../../controller.js';
+import { ContentionLimiter } from './contention.js';
 import { wantsHints, ZoneHints } from './hints.js';
 import { selects } from './plan.js';
 import { byService, type EndpointDeps, reconcile, serviceIndex } from './reconcile.js';
@@ -14,21 +15,24 @@ const workers = 5;
 const slicesName = 'endpointslice-controller';
 const endpointsName = 'endpoints-controller';
 
-/** Writes the EndpointSlices of Services. Its loop also does the work of `endpointsController`, since both compute the same addresses. */
+/**
+ * Writes the EndpointSlices of Services, and also starts the loop of `endpointsController`. Each loop has its own
+ * workers, so that a slow webhook for one resource does not delay the other.
+ */
 export const endpointSliceController: Controller = {
   name: slicesName,
   alias: 'endpointslice',
-  start: (context) => startLoop(context, { slices: true, endpoints: !context.settings.disabledControllers?.has(endpointsName) }),
+  start(context) {
+    const slices = startLoop(context, 'slices');
+    return context.settings.disabledControllers?.has(endpointsName) ? slices : together(slices, startLoop(context, 'endpoints'));
+  },
 };
 
 /** Writes the Endpoints of Services. It runs a loop only while `endpointSliceController` is disabled. */
 export const endpointsController: Controller = {
   name: endpointsName,
   alias: 'endpoint',
-  start: (context) =>
-    context.settings.disabledControllers?.has(slicesName)
-      ? startLoop(context, { slices: false, endpoints: true })
-      : async () => {},
+  start: (context) => (context.settings.disabledControllers?.has(slicesName) ? startLoop(context, 'endpoints') : async () => {}),
 };
 
 function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): Runnable {
@@ -58,11 +62,11 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
   };
   // When a Service is deleted, mark its Endpoints for deletion. Endpoints that merely lack a Service must be
   // kept, because users may create them before the Service.
-  const abandoned = new Map<string, string>();
+  const abandoned = new Map<string, Persisted<Endpoints>>();
   services.addHandler({
     deleted(service) {
-      const uid = endpoints.get(keyOf(service))?.metadata.uid;
-      if (uid !== undefined) abandoned.set(keyOf(service), uid);
+      const existing = endpoints.get(keyOf(service));
+      if (writes === 'endpoints' && existing !== undefined) abandoned.set(keyOf(service), existing);
     },
   });
   const endpointsContext = context.forController?.(endpointsName) ?? context;
@@ -82,15 +86,21 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
     endpointsEvents: endpointsContext.recorder('endpoint-controller'),
     abandoned,
   };
-  return newController(slicesName, { workers })
-    .for(services)
-    .watches(pods, servicesOf)
-    .watches(
-      nodes,
-      topologyHandler,
-      changed((node) => [zoneOf(node), capacityOf(node)]),
-    )
-    .watches(slices, byService)
-    .watches(endpoints, ownKey)
-    .complete((key, signal) => reconcile(key, deps, signal));
+  const controller = newController(writes === 'slices' ? slicesName : endpointsName, { workers });
+  const limiter = new ContentionLimiter(controller.queue, (key) => services.get(key) !== undefined);
+  controller
+    .watches(services, (service) => limiter.reset(ownKey(service)))
+    .watches(pods, (pod) => limiter.reset(servicesOf(pod)));
+  if (writes === 'slices') {
+    controller
+      .watches(
+        nodes,
+        topologyHandler,
+        changed((node) => [zoneOf(node), capacityOf(node)]),
+      )
+      .watches(slices, (slice) => limiter.admit(byService(slice)));
+  } else {
+    controller.watches(endpoints, (object) => limiter.admit(ownKey(object)));
+  }
+  return controller.complete((key, signal) => reconcile(key, deps, signal));
 }

@@ -1,4 +1,5 @@
 import { type Endpoint, type EndpointPort, matchesLabelSelector, type Persisted, type Pod, type Service } from '@flotilla/api';
+import { parseIp } from '@flotilla/base';
 import { podIsReady, podIsTerminal } from '@flotilla/controller-kit';
 import { topologyOf } from './topology.js';
 
@@ -74,7 +75,7 @@ export function addressTypesOf(service: Service): readonly AddressType[] {
 
 function addressOf({ status }: Pod, type: AddressType): string | undefined {
   const addresses = status?.podIPs?.map(({ ip }) => ip) ?? [status?.podIP ?? ''];
-  return addresses.find((ip) => ip !== '' && ip.includes(':') === (type === 'IPv6'));
+  return addresses.map((ip): string => parseIp(ip) ?? ip).find((ip) => ip !== '' && ip.includes(':') === (type === 'IPv6'));
 }
 
 function endpointOf(service: Service, pod: Persisted<Pod>, address: string): Endpoint {

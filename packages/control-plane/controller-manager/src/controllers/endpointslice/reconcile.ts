@@ -28,13 +28,13 @@ export interface EndpointDeps {
   readonly endpoints: ObjectReader<Endpoints>;
   readonly sliceClient: ResourceClient<EndpointSlice>;
   readonly endpointsClient: ResourceClient<Endpoints>;
-  readonly writes: { readonly slices: boolean; readonly endpoints: boolean };
+  readonly writes: 'slices' | 'endpoints';
   readonly triggerTimes: TriggerTimes;
   readonly hints: ZoneHints;
   readonly sliceEvents: EventRecorder;
   readonly endpointsEvents: EventRecorder;
-  /** The UIDs of the Endpoints objects to delete because their Service was deleted, by Service key. */
-  readonly abandoned: Map<string, string>;
+  /** The Endpoints objects to delete because their Service was deleted, by Service key. */
+  readonly abandoned: Map<string, Persisted<Endpoints>>;
 }
 
 /** Indexes EndpointSlices by the `namespace/name` of their Service. */
@@ -45,20 +45,21 @@ export function byService({ metadata }: Persisted<EndpointSlice>): readonly stri
   return name === undefined ? [] : [`${metadata.namespace}/${name}`];
 }
 
-/** Syncs a Service's EndpointSlices and Endpoints with its pods. A failure of one does not block the other. */
+/** Syncs a Service's EndpointSlices or Endpoints with its pods. */
 export async function reconcile(key: string, deps: EndpointDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const service = deps.services.get(key);
   if (service === undefined) {
     await cleanUp(key, deps, signal);
     return done;
   }
+  if (!isManaged(service)) await deleteInherited(key, deps, signal);
   deps.abandoned.delete(key);
   if (!isManaged(service)) return done;
   const pods = deps.pods.byIndex(namespaceIndex, splitKey(key).namespace).filter((pod) => selects(service, pod));
   const triggerTime = deps.triggerTimes.next(key, service, pods);
   const groups = planEndpoints(service, pods, (node) => zoneOf(deps.nodes.get(node)));
-  const syncs = [...(deps.writes.slices ? [syncSlices] : []), ...(deps.writes.endpoints ? [syncEndpoints] : [])];
-  await tryEach(syncs, signal, (sync) => sync({ key, service, groups, triggerTime }, deps, signal));
+  const sync = deps.writes === 'slices' ? syncSlices : syncEndpoints;
+  await sync({ key, service, groups, triggerTime }, deps, signal);
   return done;
 }
 
@@ -117,12 +118,29 @@ async function cleanUp(key: string, deps: EndpointDeps, signal: AbortSignal): Pr
   deps.triggerTimes.forget(key);
   deps.hints.forget(key);
   const endpoints = deps.endpoints.get(key);
-  if (deps.writes.endpoints && endpoints !== undefined) {
-    const isAbandoned = deps.abandoned.get(key) === endpoints.metadata.uid;
+  if (deps.writes === 'endpoints' && endpoints !== undefined) {
+    const isAbandoned = deps.abandoned.get(key)?.metadata.uid === endpoints.metadata.uid;
     if (isAbandoned || isControllerManaged(endpoints)) await remove(deps.endpointsClient, endpoints, signal);
   }
   deps.abandoned.delete(key);
-  if (!deps.writes.slices) return;
+  if (deps.writes !== 'slices') return;
   const slices = deps.slices.byIndex(serviceIndex, key).filter(isOurs);
-  await tryEach(slices, signal, (slice) => remove(deps.sliceClient, slice, signal));
+  // Keep the slices that `--cascade=orphan` has released.
+  const owned = slices.filter(({ metadata }) => (metadata.ownerReferences ?? []).length > 0);
+  await tryEach(owned, signal, (slice) => remove(deps.sliceClient, slice, signal));
+}
+
+/**
+ * Deletes the generated Endpoints of a Service that was re-created without a selector before they were cleaned up.
+ * Their stale pod IPs would be mirrored forever. Endpoints that have been edited since are kept.
+ */
+async function deleteInherited(key: string, deps: EndpointDeps, signal: AbortSignal): Promise<void> {
+  const endpoints = deps.abandoned.get(key);
+  if (endpoints === undefined || !isControllerManaged(endpoints)) return;
+  const { name, namespace, uid, resourceVersion } = endpoints.metadata;
+  try {
+    await deps.endpointsClient.delete(name, { namespace, preconditions: { uid, resourceVersion }, signal });
+  } catch (error) {
+    if (!hasReason(error, 'NotFound', 'Conflict')) throw error;
+  }
 }

@@ -24,3 +24,14 @@ test("allocates pod CIDRs outside the Service CIDR, and reserves a deleted node'
   storage.delete(kinds.nodes, '', 'a', {});
   assert.deepEqual([await join('c'), await join('d')], ['10.0.3.0/24', '10.0.1.0/24']);
 });
+
+test('nodes that join together get distinct pod CIDRs', async (t) => {
+  const settings = { allocateNodeCidrs: true, clusterCidrs: ['10.0.0.0/22'] };
+  const { cluster, stop } = await startControllers([nodeIpamController], { settings });
+  t.after(stop);
+  const status = { addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] };
+  for (const name of ['a', 'b', 'c', 'd'])
+    cluster.storage.put(kinds.nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name }, spec: {}, status });
+  const cidrs = () => cluster.storage.list(kinds.nodes).flatMap(({ spec }) => spec?.podCIDR ?? []);
+  await eventually('each has its own', () => new Set(cidrs()).size === 4);
+});

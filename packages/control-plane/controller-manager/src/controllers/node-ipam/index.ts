@@ -51,8 +51,8 @@ export const nodeIpamController: Controller = {
       released,
       serviceCidrs: settings.serviceCidrs ?? [],
     };
-    // One worker, because two could allocate the same CIDR.
-    return newController('node-ipam-controller')
+    // Workers cannot allocate the same CIDR, because each reserves its choice before its first await.
+    return newController('node-ipam-controller', { workers: 30 })
       .for(
         nodes,
         matching((node) => !hasCidr(node)),
