@@ -74,6 +74,11 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   const webhook = tokenWebhookOf(flags, tools.clock);
   warnOfSharedAuthority(flags, tools.log);
   warnOfUnusedOidcFlags(flags, tools.log);
+  for (const { issuerUrl } of [...issuers, ...(config?.jwt ?? [])]) {
+    if (!flags.serviceAccountIssuer.includes(issuerUrl)) continue;
+    const problem = 'an OIDC issuer is also a --service-account-issuer, so revoked tokens may be accepted as ID tokens';
+    tools.log.warn({ issuer: issuerUrl }, `${problem}; use different issuers`);
+  }
   const configured = authenticationConfig && config ? [reloadingIssuers(authenticationConfig, config, tools)] : [];
   return {
     anonymous: config?.anonymous ?? anonymousOf(flags, tools.log),

@@ -106,3 +106,29 @@ test('associated-node lets a service account impersonate only the node of its ow
   await assert.rejects(listPods(agent, { user: ['system:node:n2'] }, granted), /is forbidden/);
   await assert.rejects(listPods({ ...agent, username: 'deputy' }, { user: ['system:node:n1'] }, granted), /is forbidden/);
 });
+
+test('a returning user of the impersonate verb skips the constrained checks, but is authorized again', async () => {
+  const verbs: string[] = [];
+  let granted = /^impersonate$/;
+  const authorizer: Authorizer = {
+    name: 'recording',
+    rulesFor: () => noRules,
+    authorize({ verb }) {
+      verbs.push(verb);
+      return granted.test(verb) ? { verdict: 'allow', reason: '' } : noOpinion;
+    },
+  };
+  const headers = { 'impersonate-user': ['alice'] };
+  const info = { ...noResource, path: '/api', verb: 'get' };
+  const exchange = { user: deputy, info, query: new URLSearchParams(), request: { headers, headersDistinct: headers } };
+  // safe cast: the fake has every field that is read
+  const run = () => impersonate(exchange as unknown as Exchange, authorizer, true);
+  await run();
+  verbs.length = 0;
+  await run();
+  assert.deepEqual(verbs, ['impersonate']);
+  granted = /nothing/;
+  await assert.rejects(run(), /cannot impersonate/);
+  granted = /user-info/;
+  assert.equal((await run())?.constraint, 'impersonate:user-info');
+});

@@ -16,6 +16,12 @@ import { requestAttributes } from './request-attributes.js';
 import { unescapeKey } from './unescape-key.js';
 
 const extraPrefix = 'impersonate-extra-';
+/**
+ * Per authorizer, the users last allowed by the plain `impersonate` verb. It is checked first for
+ * them, because each denied constrained check may wait for an authorization webhook.
+ */
+const plainImpersonators = new WeakMap<Authorizer, Set<string>>();
+const plainImpersonatorsMax = 10_000;
 
 interface Impersonation {
   readonly user: UserInfo;
@@ -40,11 +46,20 @@ export async function impersonate(
 ): Promise<Impersonation | undefined> {
   const wanted = wantedUser(exchange);
   if (wanted === undefined) return undefined;
+  const plain = { user: withImpliedGroups(wanted), constraint: undefined };
+  const known = plainImpersonators.get(authorizer) ?? new Set<string>();
+  plainImpersonators.set(authorizer, known);
+  let denial: StatusError | undefined;
+  if (known.has(exchange.user.username)) {
+    denial = await plainDenial(exchange.user, wanted, authorizer);
+    if (denial === undefined) return plain;
+  }
   // If the requester has only some of the permissions for a constrained impersonation mode, this error names the missing one.
   let missing: StatusError | undefined;
   for (const mode of constrained ? modesFor(exchange.user, wanted) : []) {
     const outcome = await authorizeMode(mode, requestAttributes(exchange), authorizer);
     if (outcome.allowed) {
+      known.delete(exchange.user.username);
       const isNode = mode.name === 'associated-node' || mode.name === 'arbitrary-node';
       return {
         user: withImpliedGroups(isNode ? { ...wanted, groups: [nodesGroup] } : wanted),
@@ -53,12 +68,20 @@ export async function impersonate(
     }
     if (outcome.partial) missing ??= outcome.error;
   }
+  denial ??= await plainDenial(exchange.user, wanted, authorizer);
+  if (denial !== undefined) throw missing ?? denial;
+  if (known.size >= plainImpersonatorsMax) known.clear();
+  known.add(exchange.user.username);
+  return plain;
+}
+
+async function plainDenial(requester: UserInfo, wanted: UserInfo, authorizer: Authorizer): Promise<StatusError | undefined> {
   for (const target of targetsOf(wanted, '')) {
-    const attributes = attributesOf(exchange.user, 'impersonate', target);
+    const attributes = attributesOf(requester, 'impersonate', target);
     const { verdict, reason } = await authorizer.authorize(attributes);
-    if (verdict !== 'allow') throw missing ?? forbiddenError(attributes, reason);
+    if (verdict !== 'allow') return forbiddenError(attributes, reason);
   }
-  return { user: withImpliedGroups(wanted), constraint: undefined };
+  return undefined;
 }
 
 function wantedUser({ request }: Exchange): UserInfo | undefined {

@@ -60,6 +60,8 @@ test('warns if the client CA would let any client act as a front proxy, or OIDC 
     return warnings.join();
   };
   assert.match(warningsOf(), /share a CA/);
+  const shared = ['--oidc-issuer-url', '--service-account-issuer'].map((flag) => `${flag}=https://id.example.com`);
+  assert.match(warningsOf(...shared, '--oidc-client-id=a'), /is also a --service-account-issuer/);
   assert.match(warningsOf('--oidc-required-claim=team=a'), /ignored without --oidc-issuer-url/);
   assert.equal(warningsOf('--requestheader-allowed-names=proxy'), '');
 });
