@@ -59,7 +59,7 @@ test('counts webhook calls by status code, rejection type and fail-open', async 
     `apiserver_admission_webhook_request_total{${own},code="403",rejected="true"} 1`,
     `apiserver_admission_webhook_request_total{${own},code="500",rejected="true"} 1`,
     `apiserver_admission_webhook_rejection_count{${own},error_type="no_error",rejection_code="403"} 1`,
-    `apiserver_admission_webhook_rejection_count{${own},error_type="calling_webhook_error",rejection_code="0"} 1`,
+    `apiserver_admission_webhook_rejection_count{${own},error_type="calling_webhook_error",rejection_code="500"} 1`,
     'apiserver_admission_webhook_fail_open_count{name="b.example",type="admit"} 1',
     `apiserver_admission_webhook_admission_duration_seconds_count{${own},rejected="true"} 2`,
   ])

@@ -11,8 +11,8 @@ export interface AdmissionMetrics {
   /** Records one phase, across all its plugins. */
   step(phase: AdmissionPhase, operation: string, seconds: number, rejected: boolean): void;
   /**
-   * Records a webhook call, successful or not. `call.code` is the HTTP status that it implies for
-   * the client.
+   * Records a webhook call, successful or not. `call.code` is the code of the denial or of the
+   * HTTP response, or 503 if there was no usable response.
    */
   webhook(call: WebhookCall): void;
   /** Records a failed webhook call that `failurePolicy: Ignore` let pass. */
@@ -100,8 +100,7 @@ export function admissionMetrics({ registry }: Metrics): AdmissionMetrics {
       webhooks.observe(seconds, name, type, operation, rejected);
       requests.inc({ name, type, operation, code: String(code), rejected: String(rejected) });
       if (refusal === undefined) return;
-      // A failed call has no status code from the webhook, so it is reported as 0.
-      const rejectionCode = refusal === 'no_error' ? Math.min(code, 600) : 0;
+      const rejectionCode = Math.min(code, 600);
       rejections.inc({ name, type, operation, error_type: refusal, rejection_code: String(rejectionCode) });
     },
     failedOpen: (name, phase) => failedOpen.inc({ name, type: webhookTypes[phase] }),

@@ -163,7 +163,7 @@ export class AuditTrail {
       ...(this.#requestObject === undefined ? {} : { requestObject: this.#requestObject }),
       ...(answered ? this.#responseObject() : {}),
       requestReceivedTimestamp: microTime(this.#receivedMs),
-      stageTimestamp: microTime(this.#clock.wallMs()),
+      stageTimestamp: microTime(answered ? this.#clock.wallMs() : this.#receivedMs),
       ...(Object.keys(this.#annotations).length === 0 ? {} : { annotations: { ...this.#annotations } }),
     });
   }

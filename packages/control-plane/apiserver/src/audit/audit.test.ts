@@ -81,6 +81,7 @@ test('level RequestResponse records the request and response bodies of a create'
   assert.equal(responseObject.metadata.managedFields, undefined);
   assert.match(requestReceivedTimestamp, /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/);
   assert.ok(requestReceivedTimestamp <= stageTimestamp);
+  assert.equal(received.stageTimestamp, requestReceivedTimestamp);
 });
 
 test('level RequestResponse records the response of a list', async () => {

@@ -1,6 +1,16 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -58,4 +68,30 @@ test('rotation and compression keep the mode of the log', async (t) => {
   await file.close();
   const modes = readdirSync(directory).map((name) => statSync(join(directory, name)).mode & 0o777);
   assert.deepEqual(modes, [0o640, 0o640]);
+});
+
+test('startup deletes surplus rotated logs, but no other file with a similar name', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-audit-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const newest = 'audit-2020-02-02T00-00-00.000.log';
+  const kept = ['audit.log', 'audit-2.log', 'audit-server-3.log', 'audit-2019-05-06.log', newest, `${newest}.gz`];
+  for (const name of [...kept, 'audit-2020-01-01T00-00-00.000.log']) writeFileSync(join(directory, name), '');
+  const path = join(directory, 'audit.log');
+  const options = { path, bytesMax: 0, backupsMax: 1, ageMaxMs: 0, compress: false, clock: new ManualClock() };
+  await new LogFile(options, assert.ifError).close();
+  assert.deepEqual(readdirSync(directory).sort(), kept.sort());
+});
+
+test('a log that is a device is not rotated', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-audit-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'audit.log');
+  symlinkSync('/dev/null', path);
+  const options = { path, bytesMax: 8, backupsMax: 0, ageMaxMs: 0, compress: false, clock: new ManualClock() };
+  const file = new LogFile(options, assert.ifError);
+  file.write('first');
+  file.flush();
+  file.write('second');
+  await file.close();
+  assert.deepEqual(readdirSync(directory), ['audit.log']);
 });

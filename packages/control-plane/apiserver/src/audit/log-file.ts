@@ -45,6 +45,8 @@ export class LogFile {
   readonly #onError: (error: unknown, lines: number) => void;
   #file: number | undefined;
   #bytes = 0;
+  /** False for a pipe or a device, which must not be rotated. */
+  #isRegularFile = true;
   #waiting: string[] = [];
   #compressing: Promise<void> = Promise.resolve();
 
@@ -57,6 +59,7 @@ export class LogFile {
     this.#onError = onError;
     mkdirSync(dirname(options.path), { recursive: true });
     this.#open();
+    this.#cleanUpBackups();
   }
 
   write(line: string): void {
@@ -91,7 +94,7 @@ export class LogFile {
   #append(text: Buffer): void {
     if (this.#file === undefined) this.#open();
     const bytesMax = this.#options.bytesMax || auditFileBytesByDefault;
-    if (this.#bytes > 0 && this.#bytes + text.length > bytesMax) this.#rotate();
+    if (this.#isRegularFile && this.#bytes > 0 && this.#bytes + text.length > bytesMax) this.#rotate();
     if (this.#file === undefined) return;
     let written = 0;
     try {
@@ -106,7 +109,9 @@ export class LogFile {
 
   #open(): void {
     this.#file = openSync(this.#options.path, 'a', 0o600);
-    this.#bytes = fstatSync(this.#file).size;
+    const stats = fstatSync(this.#file);
+    this.#bytes = stats.size;
+    this.#isRegularFile = stats.isFile();
   }
 
   #rotate(): void {
@@ -119,6 +124,10 @@ export class LogFile {
     if (previous !== undefined) renameSync(path, join(dirname(path), `${stem(path)}-${time}${extname(path)}`));
     this.#open();
     if (previous !== undefined) this.#copyAccess(previous, path);
+    this.#cleanUpBackups();
+  }
+
+  #cleanUpBackups(): void {
     try {
       this.#removeOld();
     } catch (error) {
@@ -164,8 +173,11 @@ export class LogFile {
       .map((name) => ({ name, timeMs: backupTimeMs(path, name) }))
       .filter(({ timeMs }) => !Number.isNaN(timeMs))
       .sort((a, b) => b.timeMs - a.timeMs);
-    for (const [i, { name, timeMs }] of backups.entries()) {
-      const tooMany = backupsMax > 0 && i >= backupsMax;
+    // A file that is being compressed exists under two names, and counts once.
+    const rotations = new Set<number>();
+    for (const { name, timeMs } of backups) {
+      rotations.add(timeMs);
+      const tooMany = backupsMax > 0 && rotations.size > backupsMax;
       const tooOld = ageMaxMs > 0 && timeMs < clock.wallMs() - ageMaxMs;
       if (tooMany || tooOld) unlinkSync(join(dirname(path), name));
     }
@@ -182,5 +194,7 @@ function backupTimeMs(path: string, fileName: string): number {
   const name = fileName.replace(/\.gz$/, '');
   if (!name.startsWith(prefix) || !name.endsWith(extname(path))) return Number.NaN;
   const time = name.slice(prefix.length, name.length - extname(path).length);
+  // Date.parse alone would also accept the `2` of another server's `audit-2.log`.
+  if (!/^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}$/.test(time)) return Number.NaN;
   return Date.parse(`${time.replace(/T(\d\d)-(\d\d)-/, 'T$1:$2:')}Z`);
 }

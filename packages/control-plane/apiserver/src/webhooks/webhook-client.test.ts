@@ -26,8 +26,8 @@ async function open(t: TestContext, authority = new TestAuthority('webhook-ca'),
   const client = new WebhookClient(systemClock, seededRandom(1));
   t.after(() => client.close().then(() => server.close()));
   const caBundle = Buffer.from(authority.pair.cert).toString('base64');
-  const call = (target: WebhookTarget, service?: Loose, slice?: Loose) => {
-    const reads = { cached: () => ({ get: () => service, list: () => [slice] }) };
+  const call = (target: WebhookTarget, service?: Loose, ...slices: Loose[]) => {
+    const reads = { cached: () => ({ get: () => service, list: () => slices }) };
     return client.call({ ...target, caBundle }, 7, 10_000, reads, t.signal);
   };
   const { port } = server.address() as AddressInfo;
@@ -75,4 +75,17 @@ test('a Service resolves to its TCP port, and to terminating endpoints that stil
   const empty = { ...slice({}), endpoints: undefined };
   const target = { service: { namespace: 'default', name: 'hook' } };
   await assert.rejects(call(target, { spec: { ports } }, empty), /no endpoints available/);
+});
+
+test('a Service resolves to the endpoints of its primary IP family', async (t) => {
+  const { call, port } = await open(t);
+  const slice = (addressType: string, ip: string) => ({
+    metadata: { labels: { 'kubernetes.io/service-name': 'hook' } },
+    addressType,
+    ports: [{ port }],
+    endpoints: [{ addresses: [ip] }],
+  });
+  const target = { service: { namespace: 'default', name: 'hook' } };
+  const service = { spec: { ipFamilies: ['IPv4'], ports: [{ port: 443 }] } };
+  for (let i = 0; i < 8; i++) assert.ok(await call(target, service, slice('IPv6', '::1'), slice('IPv4', address)));
 });

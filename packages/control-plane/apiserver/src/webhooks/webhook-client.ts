@@ -125,7 +125,12 @@ export class WebhookClient {
     const all = (await reads.cached({ group: 'discovery.k8s.io', plural: 'endpointslices' })).list(
       namespace,
     ) as Iterable<EndpointSlice>;
-    const slices = [...all].filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === name);
+    const owned = [...all].filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === name);
+    // The webhook may listen only on the Service's primary IP family.
+    const primary = owned.filter(
+      (slice) => slice.addressType === service.spec?.ipFamilies?.[0] && slice.endpoints?.some(isReady),
+    );
+    const slices = primary.length > 0 ? primary : owned;
     const ready = slices.flatMap((slice) => addressesOf(slice, wanted.name ?? '', isReady));
     // As in kube-proxy, terminating endpoints are the last resort.
     const found = ready.length > 0 ? ready : slices.flatMap((slice) => addressesOf(slice, wanted.name ?? '', isDraining));

@@ -299,7 +299,7 @@ describe('ValidatingAdmissionPolicy', () => {
   });
 
   test('writes type checking warnings to the policy status', async () => {
-    const deployments = { operations: ['*'], apiGroups: ['apps'], apiVersions: ['v1'], resources: ['deployments'] };
+    const deployments = { operations: ['*'], apiGroups: ['apps'], apiVersions: ['v1'], resources: ['deployments', '*/scale'] };
     const spec = {
       matchConstraints: { resourceRules: [deployments] },
       variables: [{ name: 'n', expression: 'object.spec.replicas' }],
@@ -320,12 +320,12 @@ describe('ValidatingAdmissionPolicy', () => {
         {
           fieldRef: 'spec.validations[0].expression',
           warning:
-            "apps/v1, Kind=Deployment: compilation failed: ERROR: <input>:1:12: undefined field 'replica'\n | object.spec.replica > 1\n | ...........^\n",
+            "apps/v1, Kind=Deployment: ERROR: <input>:1:12: undefined field 'replica'\n | object.spec.replica > 1\n | ...........^\n",
         },
         {
           fieldRef: 'spec.validations[1].messageExpression',
           warning:
-            "apps/v1, Kind=Deployment: compilation failed: ERROR: <input>:1:9: found no matching overload for '_+_' applied to '(string, int)'\n | 'n is ' + variables.n\n | ........^\n",
+            "apps/v1, Kind=Deployment: ERROR: <input>:1:9: found no matching overload for '_+_' applied to '(string, int)'\n | 'n is ' + variables.n\n | ........^\n",
         },
       ]);
     });

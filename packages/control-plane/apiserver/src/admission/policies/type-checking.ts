@@ -43,7 +43,8 @@ function warningOf(
     const declared = admissionVariables({ object, params, authorizer: true });
     const variables = composeVariables(spec, declared).type;
     const compiled = compileExpression(source, new Map([...declared, ['variables', variables] as const]));
-    return 'problem' in compiled ? [`${groupVersionKindText(definition)}: ${compiled.problem}\n`] : [];
+    if (!('problem' in compiled)) return [];
+    return [`${groupVersionKindText(definition)}: ${compiled.problem.replace(/^compilation failed: /, '')}\n`];
   });
   return messages.join('\n');
 }
@@ -59,7 +60,7 @@ function paramsType({ paramKind }: ValidatingAdmissionPolicySpec, catalogue: Cat
 }
 
 /**
- * Returns the kinds that the rules name. Rules with wildcards are skipped, because any new kind may
+ * Returns the kinds that the rules name. Wildcards are skipped, because any new kind may
  * match them.
  */
 function typesToCheck(rules: readonly RuleWithOperations[], { definitions }: Catalogue): readonly Definition[] {
@@ -69,7 +70,7 @@ function typesToCheck(rules: readonly RuleWithOperations[], { definitions }: Cat
 }
 
 function names({ apiGroups = [], apiVersions = [], resources = [] }: RuleWithOperations, definition: Definition): boolean {
-  if ([...apiGroups, ...apiVersions, ...resources].some((text) => text.includes('*'))) return false;
+  if ([...apiGroups, ...apiVersions].some((text) => text.includes('*'))) return false;
   return (
     apiGroups.includes(definition.group) && apiVersions.includes(definition.version) && resources.includes(definition.plural)
   );

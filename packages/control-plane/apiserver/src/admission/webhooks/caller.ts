@@ -1,6 +1,7 @@
 import { type Definition, statusErrors } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { webhookTimeoutByDefaultMs } from '../../limits.js';
+import { HttpStatusError } from '../../webhooks/http-status-error.js';
 import type { WebhookClient } from '../../webhooks/webhook-client.js';
 import type { AdmissionReads, AdmissionRequest } from '../admission.js';
 import type { AdmissionMetrics, WebhookCall } from '../admission-metrics.js';
@@ -90,7 +91,7 @@ export async function callWebhook(
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     const ignored = webhook.failurePolicy === 'Ignore';
-    count(ignored ? 200 : 500, ignored ? undefined : 'calling_webhook_error');
+    count(error.cause instanceof HttpStatusError ? error.cause.code : 503, ignored ? undefined : 'calling_webhook_error');
     if (ignored) metrics?.failedOpen(webhook.name, phase);
     const message = `failed calling webhook ${JSON.stringify(webhook.name)}: ${error.message}`;
     if (!ignored) throw statusErrors.internalError(message);
@@ -122,7 +123,7 @@ async function call(
     answer = await client.call(clientConfig, review, timeoutMs, reads, request.signal);
   } catch (error) {
     if (request.signal.aborted) throw request.signal.reason;
-    throw new CallError(`failed to call webhook: ${errorMessage(error)}`);
+    throw new CallError(`failed to call webhook: ${errorMessage(error)}`, { cause: error });
   }
   try {
     return readAdmissionResponse(review, answer, mutating);

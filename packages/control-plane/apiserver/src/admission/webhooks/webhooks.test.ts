@@ -453,6 +453,14 @@ describe('admission webhooks', () => {
 
   const nulls = { patch: null, patchType: null, status: null, warnings: null, auditAnnotations: null };
 
+  test('applies a patch whose operations have a null `from`', async () => {
+    hook.reset(() => patchOf({ op: 'add', path: '/data', from: null, value: { added: 'yes' } }));
+    await withHooks('mutating', [{}], async () => {
+      const reply = await call('POST', `${maps}?dryRun=All`, configMap('nulls'));
+      assert.deepEqual(reply.json.data, { added: 'yes' }, reply.text);
+    });
+  });
+
   test('treats null fields in a response as absent', async () => {
     await withHooks('mutating', [{}], async () => {
       for (const response of [nulls, { patchType: 'JSONPatch', patch: btoa('null'), warnings: [null] }]) {
