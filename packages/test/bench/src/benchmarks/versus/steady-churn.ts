@@ -34,7 +34,7 @@ export async function steadyChurn(client: ApiClient, prefix: string): Promise<Ch
   const starts = new Latencies();
   const onRunning = new Map<string, () => void>();
   const observe = ({ metadata, status }: Pod): void => {
-    if (status?.phase === 'Running') onRunning.get(metadata.name)?.();
+    if (status?.phase === 'Running') onRunning.get(metadata.name ?? '')?.();
   };
   const cycle = async (name: string): Promise<void> => {
     const started = timed(starts, new Promise<void>((resolve) => onRunning.set(name, resolve)));
