@@ -121,3 +121,8 @@ for (const [what, spec, last, expected] of [
     assert.equal(text(), expected);
   });
 }
+
+test('a schedule with an empty minute or hour field has no next time, and is not searched', () => {
+  const offsetAt = () => assert.fail('the search started');
+  for (const schedule of [', * * * *', '* , * * *']) assert.equal(nextTime(parseCronSchedule(schedule), offsetAt, 0), undefined);
+});

@@ -34,6 +34,8 @@ export function zoneOffset(timeZone: string | undefined): ZoneOffset {
  */
 export function nextTime(schedule: CronSchedule, offsetAt: ZoneOffset, afterMs: number): number | undefined {
   if ('everyMs' in schedule) return Math.floor(afterMs / 1_000) * 1_000 + schedule.everyMs;
+  // A field such as "," is valid and empty. Searching five years for it would block the event loop.
+  if (schedule.minutes.size === 0 || schedule.hours.size === 0) return undefined;
   const endMs = afterMs + horizonMs;
   let at = Math.floor(afterMs / quarterMs) * quarterMs;
   while (at < endMs) {

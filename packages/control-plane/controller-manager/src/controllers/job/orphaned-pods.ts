@@ -42,7 +42,7 @@ export function orphanedPodsController(
     if (error !== undefined) throw error;
     return done;
   };
-  return newController('job-controller-forsaken-pods')
+  return newController('job-controller-forsaken-pods', { workers: 5 })
     .for(pods, only('create', 'update'), matching(isOrphaned))
     .watches(jobs, { update: (_before, job) => (endOfJob(job) === undefined ? [] : orphansOf(job)), delete: orphansOf })
     .complete(reconcile);

@@ -88,6 +88,7 @@ function matchingRule(policy: SuccessPolicy | undefined, succeeded: Indexes, com
 function restartsTooOften({ spec }: Job, pods: readonly Pod[]): boolean {
   if (spec.template.spec?.restartPolicy !== 'OnFailure') return false;
   const restarts = pods
+    .filter(({ status }) => status?.phase !== 'Unknown')
     .flatMap(({ status }) => [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])])
     .reduce((total, { restartCount }) => total + restartCount, 0);
   return restarts >= Math.max(1, spec.backoffLimit ?? 6);

@@ -51,7 +51,8 @@ export function countPods(
       if (valid && matchFailurePolicy(job.spec.podFailurePolicy, pod).counts) failed.push(uid);
     }
   }
-  const staying = active.filter((pod) => !removed.includes(pod));
+  const removedPods = new Set(removed);
+  const staying = active.filter((pod) => !removedPods.has(pod));
   const status = {
     ...before,
     ...startOf(job, nowMs),
