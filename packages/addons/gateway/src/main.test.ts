@@ -158,6 +158,17 @@ test("an ExternalName Service cannot expose the loopback ports of the gateway's 
   }
 });
 
+test('forwards a header that follows more headers than Node.js keeps by default', async () => {
+  serve('headers', [await startPod((request, response) => response.end(request.headers['x-last']))]);
+  letIn('headers', 'headers.test', 'headers');
+  await eventually('the Ingress is served', async () => (await get('headers.test')).code === 200);
+  // Hop-by-hop headers are not forwarded, so the pod itself receives few headers.
+  const filler = 'keep-alive: 1\r\n'.repeat(2_500);
+  const socket = connectTcp(gateway.ports.http, gateway.address);
+  socket.write(`GET / HTTP/1.1\r\nhost: headers.test\r\nconnection: close\r\n${filler}x-last: arrived\r\n\r\n`);
+  assert.match((await socket.toArray()).join(''), /arrived/);
+});
+
 test('fails to start with an error that names the port in use', async () => {
   const other = new AbortController();
   gateway.stops.unshift(() => other.abort());

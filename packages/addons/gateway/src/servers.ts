@@ -61,6 +61,7 @@ export async function startServer(gateway: Gateway, options: ServerOptions): Pro
     server = createServer({ ...http1Limits, keepAlive: true, IncomingMessage: GatewayRequest }, onRequest);
     divertConnections(server, http2, hasHttp2Preface);
   }
+  server.maxHeadersCount = 0; // by default, Node.js silently drops the headers beyond a count; `maxHeaderSize` still applies
   server.on('upgrade', (request, _socket, head) => {
     const exchange = upgradeExchange(request, head);
     if (exchange !== undefined) void gateway.serve(exchange, entry);
