@@ -164,7 +164,7 @@ test('forwards a header that follows more headers than Node.js keeps by default'
   await eventually('the Ingress is served', async () => (await get('headers.test')).code === 200);
   // Hop-by-hop headers are not forwarded, so the pod itself receives few headers.
   const filler = 'keep-alive: 1\r\n'.repeat(2_500);
-  const socket = connectTcp(gateway.ports.http, gateway.address);
+  const socket = connectTcp(8080, gateway.host);
   socket.write(`GET / HTTP/1.1\r\nhost: headers.test\r\nconnection: close\r\n${filler}x-last: arrived\r\n\r\n`);
   assert.match((await socket.toArray()).join(''), /arrived/);
 });
