@@ -3,6 +3,7 @@ import type { Clock, Logger } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { disruptionTarget } from '@flotilla/controller-kit';
 import type { Evict } from '@flotilla/scheduling';
+import { evictionsInFlightMax } from './limits.js';
 import type { PodEvents } from './pod-events.js';
 
 export interface EvictDeps {
@@ -51,10 +52,16 @@ export function apiEvict({ pods, events, clock, log, signal, retry, cancelBindin
     }
   };
   const evictAll = async (victims: readonly Persisted<Pod>[], preemptor: Persisted<Pod>, nodeName: string) => {
-    for (const victim of victims) {
+    // Evict one victim first, so that a general refusal disrupts no other pod.
+    const batches = [victims.slice(0, 1)];
+    for (let start = 1; start < victims.length; start += evictionsInFlightMax) {
+      batches.push(victims.slice(start, start + evictionsInFlightMax));
+    }
+    for (const batch of batches) {
+      const evicted = await Promise.all(batch.map((victim) => evict(victim, preemptor, nodeName)));
       // Stop at the first failed eviction. The preemptor fits only if all victims are gone, so evicting the
       // rest would not help.
-      if (!(await evict(victim, preemptor, nodeName))) return;
+      if (evicted.includes(false)) return;
     }
   };
   return (victims, preemptor, nodeName) => {

@@ -291,3 +291,59 @@ test('preemption stops evicting victims once one cannot be deleted', async (t) =
   await setImmediate();
   assert.equal(deps.patches.length, 1);
 });
+
+test('a slow eviction does not delay the other victims of its batch', async (t) => {
+  const deps = recordingDeps();
+  const deletePod = (name: string) => (name === 'slow' ? new Promise(() => {}) : Promise.resolve());
+  const pods = { ...deps.pods, delete: deletePod } as unknown as ResourceClient<Pod>;
+  const victims = ['first', 'slow', 'last'].map((name) => running(name, 'a'));
+  evictIn(setUp(t, ['a']), { ...deps, pods })(victims, nominee('a'), 'a');
+  await setImmediate();
+  assert.equal(deps.patches.length, 3);
+});
+
+test('a nomination by another component reserves the node until it is cleared', async (t) => {
+  const cluster = setUp(t, ['a']);
+  const pod = makePod('large', { cpu: '4' });
+  cluster.create(running('peer', 'a', 0, '1'), pod);
+  await cluster.settle();
+  cluster.scheduler.podChanged({ ...pod, status: { nominatedNodeName: 'a' } });
+  cluster.create(makePod('small', { cpu: '1' }));
+  await cluster.settle();
+  assert.equal(cluster.nodeOf('small'), '');
+  cluster.scheduler.podChanged(pod);
+  cluster.clock.advance(1_000);
+  await cluster.settle();
+  assert.equal(cluster.nodeOf('small'), 'a');
+});
+
+test('pods on one node share an inline disk only if all of them mount it read-only', async (t) => {
+  const cluster = setUp(t, ['a']);
+  for (const name of ['reader', 'second-reader', 'writer']) {
+    const iscsi = { iqn: 'iqn.2026-01.test:disk', lun: 0, targetPortal: 'san.test', readOnly: name !== 'writer' };
+    cluster.create(makePod(name, { spec: { volumes: [{ name: 'disk', iscsi }] } }));
+    await cluster.settle();
+  }
+  assert.deepEqual(cluster.bindings, ['reader', 'second-reader']);
+  assert.match(cluster.failures[0]?.message ?? '', /had no available disk/);
+});
+
+test('successive preemptions search different nodes of a large cluster', async (t) => {
+  const names = Array.from({ length: 110 }, (_, i) => `n${i}`);
+  const cluster = setUp(t, names);
+  for (const name of names) cluster.create(running(`on-${name}`, name, name === 'n109' ? 0 : 5));
+  for (const name of ['first', 'second']) cluster.create(makePod(name, { cpu: '4', spec: { priority: 9 } }));
+  await cluster.settle();
+  assert.deepEqual(cluster.evicted, ['on-n0', 'on-n109']);
+});
+
+test('a pod stops waiting if its chosen volume is deleted just as its claim is bound', async (t) => {
+  const cluster = setUp(t, ['a']);
+  cluster.storage.setClaim('data', wants('local'));
+  cluster.storage.setVolume('disk', volumeOn('a', 'local'));
+  cluster.create(user('p', 'data'));
+  await eventually('the volume is reserved', () => cluster.storage.asked.length === 1);
+  cluster.storage.volume = () => undefined;
+  cluster.storage.bind('data', 'disk');
+  await eventually('the binding fails', () => cluster.failures[0]?.message === 'persistentvolume "disk" not found');
+});

@@ -118,7 +118,7 @@ export class NodeFinder {
       if (rejection === undefined) feasible.push(node);
       else rejected.push([node.name, rejection]);
     }
-    this.#start = nodes.length === 0 ? 0 : (this.#start + looked) % nodes.length;
+    this.#start = (this.#start + looked) % snapshot.nodes.length;
     if (feasible.length === 0) for (const [name, rejection] of rejected) rejections.set(name, rejection);
     return feasible;
   }

@@ -14,6 +14,8 @@ export const unschedulableMaxMs = 5 * 60_000;
 export const unschedulableFlushMs = 30_000;
 /** Maximum number of binding requests in flight. Scheduling pauses at this limit. */
 export const bindingsInFlightMax = 64;
+/** Maximum number of victims that one preemption evicts concurrently. */
+export const evictionsInFlightMax = 16;
 /** Backoff between retries of a binding whose response was lost. */
 export const bindingBackoff = { baseMs: 100, maxMs: 5_000 };
 /** The delays between attempts to write a pod's status, while the API server is unavailable. */

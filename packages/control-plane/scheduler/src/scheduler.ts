@@ -122,7 +122,20 @@ export class Scheduler {
   podChanged(pod: Persisted<Pod>): void {
     // Treat a terminating pod as deleted: a finalizer may keep the object, but the pod will never run.
     if (pod.metadata.deletionTimestamp !== undefined) this.podVanished(pod);
-    else this.queue.update(pod);
+    else this.#updatePending(pod);
+  }
+
+  /** Updates a queued pod and its nomination, which another component such as an autoscaler may have changed. */
+  #updatePending(pod: Persisted<Pod>): void {
+    const { uid } = pod.metadata;
+    const before = this.queue.infoOf(uid)?.pod.status?.nominatedNodeName || undefined;
+    const after = pod.status?.nominatedNodeName || undefined;
+    this.queue.update(pod);
+    const info = this.queue.infoOf(uid);
+    if (info === undefined || this.cache.isAssumed(uid)) return;
+    // An unchanged field may predate the scheduler's own status patch, so keep the nomination in memory.
+    const nodeName = before === after ? this.#nominator.nodeOf(uid) : after;
+    this.#renominate(info, { promised: info, nodeName });
   }
 
   /** Handles an unscheduled pod that was deleted or has terminated. */

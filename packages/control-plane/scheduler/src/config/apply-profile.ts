@@ -31,7 +31,10 @@ export function applyProfile(
   const fail = (problem: string) => new ConfigError(`--config: profile ${JSON.stringify(schedulerName)}: ${problem}`);
   for (const [point, set] of Object.entries(plugins)) {
     if (point !== all && points[point] === undefined) throw fail(`unknown extension point ${JSON.stringify(point)}`);
-    for (const { name } of [...(set.enabled ?? []), ...(set.disabled ?? [])]) {
+    // Neither is a plugin here: the queue always sorts by priority, and devices are never allocated.
+    const enabled = (set.enabled ?? []).filter(({ name }) => name !== 'PrioritySort');
+    const disabled = (set.disabled ?? []).filter(({ name }) => name !== 'DynamicResources');
+    for (const { name } of [...enabled, ...disabled]) {
       if (name !== '*' && !defaults.some(({ plugin }) => plugin.name === name))
         throw fail(`unknown plugin ${JSON.stringify(name)}`);
     }
@@ -60,6 +63,8 @@ function isOff({ disabled }: PluginSet, name: string): boolean {
 function without(plugin: Plugin, off: readonly string[]): Plugin {
   if (off.length === 0) return plugin;
   const left = { ...plugin };
-  for (const point of off) for (const method of points[point] ?? []) delete left[method];
+  // A filter that lacks the state computed by its preFilter would accept every node.
+  const removed = off.includes('filter') ? off : off.filter((point) => point !== 'preFilter');
+  for (const point of removed) for (const method of points[point] ?? []) delete left[method];
   return left;
 }

@@ -92,7 +92,7 @@ for (const [text, problem] of [
     /ignoredResources of NodeResourcesFit is not supported/,
   ],
   [
-    `${head}profiles: [{pluginConfig: [{name: PodTopologySpread, args: {defaultConstraints: []}}]}]`,
+    `${head}profiles: [{pluginConfig: [{name: PodTopologySpread, args: {defaultConstraints: [{maxSkew: 1}]}}]}]`,
     /defaultConstraints of PodTopologySpread require defaultingType List/,
   ],
   [`${head}profiles: [`, /--config .*: /],

@@ -15,7 +15,7 @@ import type { ProfileConfig } from './read-config.js';
 interface GivenStrategy {
   readonly type?: string;
   readonly resources?: readonly { readonly name: string; readonly weight?: number }[];
-  readonly requestedToCapacityRatio?: { readonly shape?: readonly { readonly utilization: number; readonly score: number }[] };
+  readonly requestedToCapacityRatio?: { readonly shape?: readonly { readonly utilization?: number; readonly score?: number }[] };
 }
 
 type ReadArg = (value: unknown, read: PluginArgs, fail: (problem: string) => Error) => Partial<PluginArgs>;
@@ -27,6 +27,7 @@ const readers: Readonly<Record<string, ReadArg>> = {
   'NodeAffinity.addedAffinity': (value) => ({ addedAffinity: value as NodeAffinity }),
   'PodTopologySpread.defaultConstraints': (value, { spreadDefaults }, fail) => {
     const constraints = value as readonly TopologySpreadConstraint[];
+    if (constraints.length === 0) return {};
     if (constraints.some(({ labelSelector }) => labelSelector !== undefined))
       throw fail(
         "defaultConstraints of PodTopologySpread must not set labelSelector, which is derived from the pod's Services and controller",
@@ -34,7 +35,7 @@ const readers: Readonly<Record<string, ReadArg>> = {
     return { spreadDefaults: { ...spreadDefaults, constraints } };
   },
   'PodTopologySpread.defaultingType': (value, { spreadDefaults }) => ({
-    spreadDefaults: value === 'List' ? { ...spreadDefaults, system: false } : systemDefaults,
+    spreadDefaults: { ...spreadDefaults, system: value !== 'List' },
   }),
   'InterPodAffinity.hardPodAffinityWeight': (value, { affinityWeights }) => ({
     affinityWeights: { ...affinityWeights, hardPodAffinityWeight: Number(value) },
@@ -67,20 +68,24 @@ export function readPluginArgs({ schedulerName, args }: ProfileConfig): PluginAr
   const { constraints, system } = read.spreadDefaults;
   if (system && constraints !== systemDefaults.constraints)
     throw fail('defaultConstraints of PodTopologySpread require defaultingType List');
+  // `List` without constraints disables default spreading.
+  if (!system && constraints === systemDefaults.constraints) return { ...read, spreadDefaults: { constraints: [], system } };
   return read;
 }
 
 function readStrategy(
-  { type = 'LeastAllocated', resources = defaultResources, requestedToCapacityRatio: ratio }: GivenStrategy,
+  { type = 'LeastAllocated', resources = [], requestedToCapacityRatio: ratio }: GivenStrategy,
   fail: (problem: string) => Error,
 ): ScoringStrategy {
-  const weighted = resources.map(({ name, weight = 1 }) => ({ name, weight }));
+  const weighted =
+    resources.length === 0 ? defaultResources : resources.map(({ name, weight }) => ({ name, weight: weight || 1 }));
   if (type === 'LeastAllocated') return leastAllocated(weighted);
   if (type === 'MostAllocated') return mostAllocated(weighted);
   if (type !== 'RequestedToCapacityRatio') throw fail(`unknown scoringStrategy ${JSON.stringify(type)}`);
-  const shape = ratio?.shape ?? [];
+  const shape = (ratio?.shape ?? []).map(({ utilization = 0, score = 0 }) => ({ utilization, score }));
   const isAscending = shape.every(({ utilization }, i) => i === 0 || utilization > (shape[i - 1]?.utilization ?? 0));
   if (shape.length === 0 || !isAscending)
     throw fail('requestedToCapacityRatio.shape: want points in ascending order of utilization');
+  if (shape.some(({ score }) => score < 0 || score > 10)) throw fail('requestedToCapacityRatio.shape: want scores from 0 to 10');
   return requestedToCapacityRatio(weighted, shape);
 }

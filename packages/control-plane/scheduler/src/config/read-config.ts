@@ -64,7 +64,8 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   }
   if (given.extenders?.length)
     throw fail('extenders is not supported: pods would be bound without their filters; remove the field');
-  const profiles = (given.profiles ?? [{}]).map(({ schedulerName = defaultSchedulerName, plugins = {}, pluginConfig = [] }) => ({
+  const listed: readonly GivenProfile[] = given.profiles?.length ? withoutNulls(given.profiles) : [{}];
+  const profiles = listed.map(({ schedulerName = defaultSchedulerName, plugins = {}, pluginConfig = [] }) => ({
     schedulerName,
     plugins,
     args: new Map(pluginConfig.map(({ name = '', args = {} }) => [name, args])),
@@ -73,4 +74,9 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw fail(`two profiles have the schedulerName ${JSON.stringify(twice)}`);
   return { profiles };
+}
+
+/** Drops null fields, such as YAML keys without a value, so that their defaults apply. */
+function withoutNulls(profiles: readonly GivenProfile[]): readonly GivenProfile[] {
+  return JSON.parse(JSON.stringify(profiles, (_key, value: unknown) => value ?? undefined));
 }

@@ -16,8 +16,13 @@ export interface Snapshot {
 
 /** Returns a snapshot with one node replaced, for simulations such as preemption. */
 export function withNode(snapshot: Snapshot, changed: NodeInfo): Snapshot {
+  let nodes: readonly NodeInfo[] | undefined;
   return {
-    nodes: snapshot.nodes.map((node) => (node.name === changed.name ? changed : node)),
+    // Built lazily, because preemption makes a snapshot per node and rarely lists its nodes.
+    get nodes() {
+      nodes ??= snapshot.nodes.map((node) => (node.name === changed.name ? changed : node));
+      return nodes;
+    },
     get: (name) => (name === changed.name ? changed : snapshot.get(name)),
     imageNodes: (name) => snapshot.imageNodes(name),
     changes: undefined,

@@ -31,12 +31,15 @@ export type Evict = (victims: readonly Persisted<Pod>[], preemptor: Persisted<Po
  * node allows it.
  */
 export function defaultPreemption(trial: Trial, evict: Evict, budgets: Budgets, least = leastCandidates): Plugin {
+  // Each search resumes where the last one ended, so that the same nodes do not supply all victims.
+  let start = 0;
   return {
     name: 'DefaultPreemption',
     postFilter(_state, pod, snapshot, rejections) {
       const obstacle = whyNotEligible(pod, snapshot, rejections);
       if (obstacle !== undefined) return { message: `${prefix}${obstacle}.`, ...keptNomination(pod) };
-      const { candidates, fruitless } = findCandidates(pod, snapshot, rejections, trial, budgets(), least);
+      const { candidates, fruitless } = findCandidates(pod, snapshot, rejections, trial, budgets(), { ...least, start });
+      start = (start + candidates.length + fruitless.size) % Math.max(1, snapshot.nodes.length);
       const best = bestCandidate(candidates);
       if (best === undefined) return { message: `${prefix}${fitMessage(snapshot.nodes.length, fruitless)}` };
       const ending = best.victims.filter((victim) => victim.pod.metadata.deletionTimestamp === undefined);
@@ -82,13 +85,13 @@ function findCandidates(
   rejections: NodeRejections,
   trial: Trial,
   budgets: readonly PodDisruptionBudget[],
-  least: LeastCandidates,
+  { start, ...least }: LeastCandidates & { readonly start: number },
 ) {
   const candidates: Candidate[] = [];
   const fruitless = new Map<string, { reasons: readonly string[]; plugin: string }>();
   const enough = Math.max(least.absolute, Math.floor((snapshot.nodes.length * least.percent) / 100));
   const plugin = 'DefaultPreemption';
-  for (const node of snapshot.nodes) {
+  for (const node of [...snapshot.nodes.slice(start), ...snapshot.nodes.slice(0, start)]) {
     // The search goes on for as long as every candidate violates a disruption budget.
     if (candidates.length >= enough && candidates.some(({ violations }) => violations === 0)) break;
     if (rejections.get(node.name)?.unresolvable === true) {

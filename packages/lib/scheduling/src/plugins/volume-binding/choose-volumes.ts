@@ -40,7 +40,7 @@ export function chooseVolumes(
   const choices: Choice[] = [];
   const taken = new Set(assumed.map(({ volume }) => volume?.metadata.name));
   const volumes = storage.volumes();
-  const reachable = volumes.filter((volume) => isReachableFrom(volume, node));
+  const reachable = volumes.filter((volume) => volume.spec?.claimRef === undefined && isReachableFrom(volume, node));
   for (const claim of [...claims].sort((a, b) => compareQuantities(sizeOf(a), sizeOf(b)))) {
     // If another pod that uses this claim is being bound, reuse the volume or node that was chosen for it.
     const shared = assumed.find((choice) => choice.claim.metadata.uid === claim.metadata.uid);

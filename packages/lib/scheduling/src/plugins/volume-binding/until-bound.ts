@@ -35,6 +35,9 @@ function isReady(storage: Storage, { claim: { metadata }, volume: chosen }: Choi
   }
   if (isBound(claim)) {
     const volume = storage.volume(claim.spec.volumeName ?? '');
+    if (volume === undefined && chosen?.metadata.name === claim.spec.volumeName) {
+      throw new Error(`persistentvolume "${claim.spec.volumeName}" not found`);
+    }
     if (volume === undefined) return false; // Keep waiting: the informer cache does not have the volume yet.
     if (isReachableFrom(volume, node)) return true;
     throw new Error(`pv "${volume.metadata.name}" node affinity doesn't match node "${node.metadata.name}"`);
