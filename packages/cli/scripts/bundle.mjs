@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { buildPage } from '../../addons/dashboard/scripts/build-page.mjs';
 import { daemonNames } from '../dist/daemons.js';
+import { lazyBuiltins } from './builtin-imports.mjs';
 import { directImports } from './direct-imports.mjs';
 import { licensesOf } from './licenses.mjs';
 import { copyNativeAddons, nativeAddons } from './native-addons.mjs';
@@ -32,7 +33,7 @@ const ownFiles = {
   name: 'own-files',
   setup({ onLoad }) {
     onLoad({ filter: /\/packages\/([\w-]+\/){1,2}dist\/.*\.js$/ }, ({ path }) => ({
-      contents: withOwnAddress(path, directImports(readFileSync(path, 'utf8'))),
+      contents: withOwnAddress(path, lazyBuiltins(directImports(readFileSync(path, 'utf8')))),
     }));
   },
 };

@@ -33,3 +33,10 @@ test('the bundle includes the modules that daemons load lazily', async (t) => {
     await assert.rejects(run(name, '--config', path), /nonsense/);
   }
 });
+
+test("a bundled daemon does not load the modules behind Node.js' lazy exports", async () => {
+  const report = 'data:text/javascript,process.on("exit", () => console.error(process.moduleLoadList.join()))';
+  const { stderr } = await promisify(execFile)(process.execPath, ['--import', report, bundle, 'store', '--help']);
+  assert.match(stderr, /NativeModule http,/);
+  assert.doesNotMatch(stderr, /internal\/(deps\/undici|crypto\/webcrypto)/);
+});
