@@ -1,6 +1,8 @@
+// Needs its own process: it measures the heap.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
+import { until } from '@flotilla/testing';
 import { collectWhenQuiet, ownHeap } from './idle-gc.js';
 
 const mebibyte = 1_048_576;
@@ -37,13 +39,13 @@ test('collects garbage when the process becomes idle, and again after caches hav
   const stop = collectWhenQuiet(clock, heap);
   clock.advance(5 * minuteMs);
   assert.equal(heap.collections, 0, 'nothing has gathered');
-  assert.equal(heap.trims, 5, 'free memory goes back all the same');
+  assert.equal(heap.trims, 25, 'free memory goes back all the same');
   Object.assign(heap, { total: 80 * mebibyte, busy: 0.5 });
   clock.advance(5 * minuteMs);
   assert.equal(heap.collections, 0, 'it is still at work');
-  assert.equal(heap.trims, 5);
+  assert.equal(heap.trims, 25);
   heap.busy = 0.02;
-  clock.advance(minuteMs);
+  clock.advance(10_000);
   assert.equal(heap.collections, 1);
   clock.advance(3 * minuteMs);
   assert.equal(heap.collections, 2);
@@ -71,6 +73,16 @@ test('skips a large heap, whose collection would pause the process for too long'
   Object.assign(heap, { total: 900 * mebibyte, used: 500 * mebibyte });
   clock.advance(10 * minuteMs);
   assert.equal(heap.collections, 0);
+});
+
+test('ownHeap().collect() shrinks a fragmented heap', async () => {
+  const heap = ownHeap();
+  const objects = Array.from({ length: 2_000_000 }, (_, i) => ({ i }));
+  const survivors = objects.filter(({ i }) => i % 100 === 0);
+  objects.length = 0;
+  heap.collect();
+  await until(() => heap.totalBytes() < 24 * mebibyte, 5_000);
+  assert.equal(survivors.length, 20_000);
 });
 
 test('ownHeap().collect() frees unreachable objects', () => {

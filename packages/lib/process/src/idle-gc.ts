@@ -4,18 +4,22 @@ import { runInNewContext } from 'node:vm';
 import type { Cancel, Clock } from '@flotilla/base';
 import { releaseFreeMemory } from './free-memory.js';
 
-const periodMs = 60_000;
+const periodMs = 10_000;
+/** No collection runs this soon after the start, when the other processes of a cluster need the CPU. */
+const firstPollMs = 60_000;
 /** The process counts as idle below this event loop utilization. */
 const idleUtilizationMax = 0.1;
 /** The minimum heap growth that justifies a collection. */
 const gainBytesMin = 4 * 1024 * 1024;
 /** A larger heap is not collected, because the pause takes about 5 ms per 10 MiB. */
 const usedBytesMax = 128 * 1024 * 1024;
+/** A heap with more live data is not shrunk, because that pause takes up to 7 ms per MiB. */
+const shrinkBytesMax = 32 * 1024 * 1024;
 /**
- * The number of one-minute polls to wait after a garbage collection until V8 has released the memory. V8
+ * The number of polls to wait after a garbage collection until V8 has released the memory. V8
  * rechecks after a short delay, and again after 100 s.
  */
-const periodsToSettle = 3;
+const periodsToSettle = 18;
 /**
  * Collections after each busy period. The second one frees the cache entries that expire a few
  * minutes later.
@@ -36,7 +40,7 @@ export interface HeapView {
 
 /**
  * Collects garbage when the process becomes idle, and returns free memory to the operating system
- * every minute while it stays idle. V8 collects only under allocation pressure, so an idle process
+ * regularly while it stays idle. V8 collects only under allocation pressure, so an idle process
  * would otherwise keep its peak memory.
  */
 export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Cancel {
@@ -67,7 +71,7 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Canc
       collect();
     }
   };
-  cancel = clock.after(periodMs, poll);
+  cancel = clock.after(firstPollMs, poll);
   return () => cancel();
 }
 
@@ -91,7 +95,21 @@ export function ownHeap(): HeapView {
       // The cast is safe, because `--expose-gc` adds the `gc` function to new contexts.
       (runInNewContext('gc') as () => void)();
       setFlagsFromString('--no-expose-gc');
+      if (getHeapStatistics().used_heap_size < shrinkBytesMax) shrinkHeap();
     },
     trim: () => void releaseFreeMemory(),
   };
+}
+
+/**
+ * Makes V8 compact the heap and release its empty pages now, instead of minutes after an ordinary collection. Only the
+ * inspector offers this on Node.js 20. The session is internal to the process and opens no port.
+ */
+function shrinkHeap(): void {
+  if (!process.features.inspector) return;
+  const { Session } = process.getBuiltinModule('node:inspector');
+  const session = new Session();
+  session.connect();
+  // Disconnect afterwards, because the inspector still uses the session during the callback.
+  session.post('HeapProfiler.collectGarbage', () => setImmediate(() => session.disconnect()));
 }
