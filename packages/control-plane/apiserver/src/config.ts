@@ -131,8 +131,8 @@ export function addFlags(command: Command): void {
     min: 0,
   });
   booleanFlag(command, 'enable-priority-and-fairness', 'queue requests with API Priority and Fairness', true);
-  integerFlag(command, 'max-requests-inflight', 'maximum concurrent read requests', readsInFlightMax, { min: 1 });
-  integerFlag(command, 'max-mutating-requests-inflight', 'maximum concurrent mutating requests', writesInFlightMax, { min: 1 });
+  integerFlag(command, 'max-requests-inflight', 'maximum concurrent read requests', readsInFlightMax, { min: 0 });
+  integerFlag(command, 'max-mutating-requests-inflight', 'maximum concurrent mutating requests', writesInFlightMax, { min: 0 });
   const cacheSize = 'watch events cached per resource; 0 disables the watch cache (Events are never cached)';
   integerFlag(command, 'default-watch-cache-size', cacheSize, watchWindowEventsMax, { min: 0 });
   listFlag(command, 'watch-cache-sizes', 'watch cache sizes of individual resources, as resource[.group]#size');
@@ -173,6 +173,11 @@ export function checkFlags(flags: ApiServerFlags): void {
   }
   if (!flags.etcdPrefix.startsWith('/')) throw new ConfigError(`--etcd-prefix: "${flags.etcdPrefix}" must start with /`);
   checkAuthorizationFlags(flags);
+  if (flags.enablePriorityAndFairness && flags.maxRequestsInflight + flags.maxMutatingRequestsInflight === 0) {
+    throw new ConfigError(
+      '--max-requests-inflight and --max-mutating-requests-inflight cannot both be 0 unless --enable-priority-and-fairness=false',
+    );
+  }
   if (flags.requestTimeout <= 0) throw new ConfigError('--request-timeout must be positive');
   parseWatchCacheSizes(flags.watchCacheSizes);
   parseGoawayChance(flags.goawayChance);

@@ -100,8 +100,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
   const { clock, random, log, metrics, registry, catalogue, aggregation, authorizer, tokens } = options;
   const startup = new Startup();
   // With API Priority and Fairness, the max-in-flight limits for reads and writes are not enforced
-  // separately. Their sum is the number of seats.
-  const limit = (max: number) => (options.flowControl === undefined ? max : Number.POSITIVE_INFINITY);
+  // separately. Their sum is the number of seats. Without it, 0 means no limit.
+  const limit = (max: number) => (options.flowControl === undefined && max > 0 ? max : Number.POSITIVE_INFINITY);
   const inFlight = new InFlight(limit(options.readsInFlightMax), limit(options.writesInFlightMax));
   if (options.flowControl !== undefined) flowControlMetrics(metrics, options.flowControl);
   const recorded = requestMetrics(metrics, inFlight);

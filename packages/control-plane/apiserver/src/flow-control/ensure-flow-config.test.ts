@@ -30,7 +30,8 @@ test('resets default FlowSchemas, deletes obsolete ones and keeps those that use
   await make('taken-over', 'false');
   await make('own', undefined);
   const probes = await client.get(kinds.flowSchemas, 'probes');
-  await client.patch(kinds.flowSchemas, 'probes', { spec: { matchingPrecedence: 7 } });
+  await client.patch(kinds.flowSchemas, 'probes', { spec: { distinguisherMethod: { type: 'ByUser' } } });
+  await client.patch(kinds.flowSchemas, 'kube-scheduler', { spec: { matchingPrecedence: 7 } });
   await client.patch(kinds.flowSchemas, 'global-default', {
     metadata: { annotations: { [autoupdateSpec]: null } },
     spec: { matchingPrecedence: 8 },
@@ -44,6 +45,8 @@ test('resets default FlowSchemas, deletes obsolete ones and keeps those that use
     assert.equal((await client.get(kinds.flowSchemas, name)).spec.matchingPrecedence, 8);
   assert.deepEqual(await names(), [...shipped, 'own', 'taken-over'].sort());
   assert.deepEqual((await client.get(kinds.flowSchemas, 'probes')).spec, probes.spec);
+  assert.equal((await client.get(kinds.flowSchemas, 'kube-scheduler')).spec.matchingPrecedence, 800);
+  assert.equal((await client.get(kinds.flowSchemas, 'global-default')).metadata.annotations[autoupdateSpec], 'false');
 });
 
 test('recreates a deleted default FlowSchema and priority level within a minute', async (t) => {

@@ -96,9 +96,12 @@ function reconcile(existing: KubernetesObject, wanted: object): Reconciled {
   if (name === 'exempt') return 'keep';
   // Without the autoupdate annotation, as after `kubectl replace`, keep a spec that was ever
   // modified.
-  if (!(autoupdates(annotations) ?? generation === 1)) return 'keep';
+  const isManaged = autoupdates(annotations) ?? generation === 1;
+  const metadata =
+    autoupdates(annotations) === undefined
+      ? { ...existing.metadata, annotations: { ...annotations, [autoupdateSpec]: String(isManaged) } }
+      : existing.metadata;
   const { spec } = wanted as { readonly spec: object }; // safe cast: FlowSchemas and priority levels have a spec
-  const now = existing as KubernetesObject & { readonly spec: object }; // safe cast: it has the same kind as `wanted`
-  // Compare only the fields that the default sets. The others have been filled in by defaulting.
-  return equalJson({ ...now.spec, ...spec }, now.spec) ? 'keep' : { update: { ...now, spec } as KubernetesObject };
+  const update = { ...existing, metadata, ...(isManaged && { spec }) };
+  return equalJson(update, existing) ? 'keep' : { update };
 }

@@ -198,6 +198,7 @@ test('with APF disabled, writes above --max-mutating-requests-inflight get 429, 
   const own = await TestServer.start(
     '--enable-priority-and-fairness=false',
     '--max-mutating-requests-inflight=1',
+    '--max-requests-inflight=0',
     '--authorization-mode=AlwaysAllow',
   );
   const { request, response } = slowWrite({}, adminPair, own.url);
@@ -205,7 +206,7 @@ test('with APF disabled, writes above --max-mutating-requests-inflight get 429, 
     own.call(`${inDefault}/configmaps?dryRun=All`, { ...as, method: 'POST', body: configMap('x') });
   await until(async () => (await write()).code === 429);
   assert.equal((await write({})).code, 201);
-  const { headers, code } = await own.call(`${inDefault}/configmaps`);
+  const { headers, code } = await own.call(`${inDefault}/configmaps`, bob);
   assert.deepEqual([code, headers['x-kubernetes-pf-flowschema-uid']], [200, undefined]);
   request.end('{}');
   await response;

@@ -1,16 +1,10 @@
 import { type FlowSchema, type PriorityLevelConfiguration, type StatusError, statusErrors } from '@flotilla/api';
 import type { Cancel, Clock } from '@flotilla/base';
 import type { Exchange } from '../http/exchange.js';
+import { booleanParameter } from '../http/query-parameters.js';
 import { timeoutOf } from '../http/request-deadline.js';
 import type { RequestInfo } from '../http/request-info.js';
-import {
-  classifiedPerUserMax,
-  objectsPerSeat,
-  queueWaitMsMax,
-  queueWaitShare,
-  retryAfterSeconds,
-  seatAdjustPeriodMs,
-} from '../limits.js';
+import { classifiedPerUserMax, objectsPerSeat, queueWaitMsMax, queueWaitShare, seatAdjustPeriodMs } from '../limits.js';
 import type { UserInfo } from '../requests/user-info.js';
 import { distinguisher, inPrecedence, schemaMatches } from './classify.js';
 import { allocateSeats, seatBounds } from './concurrency.js';
@@ -126,11 +120,12 @@ export class FlowControl {
 
   async #wait(exchange: Exchange, flows: Flows, seats: number, waitMsMax: number): Promise<Admitted> {
     const { clock } = this.#options;
+    exchange.signal.throwIfAborted();
     const waiting = flows.level.wait(
       `${flows.schema.metadata.name}/${distinguisher(flows.schema, exchange.user, exchange.info)}`,
       seats,
     );
-    if (typeof waiting === 'string') throw reject(flows, waiting);
+    if (typeof waiting === 'string') throw reject(flows, waiting, clock);
     flows.inQueue += 1;
     const sinceMs = clock.monotonicMs();
     let executed = false;
@@ -153,12 +148,12 @@ export class FlowControl {
     return new Promise((resolve, fail) => {
       const aborted = () => {
         stop();
-        reject(flows, 'cancelled');
+        reject(flows, 'cancelled', this.#options.clock);
         fail(signal.reason);
       };
       const cancelTimeout = this.#options.clock.after(waitMsMax, () => {
         stop();
-        fail(reject(flows, 'time-out'));
+        fail(reject(flows, 'time-out', this.#options.clock));
       });
       const stop = () => {
         cancelTimeout();
@@ -193,9 +188,10 @@ export class FlowControl {
     return flows;
   }
 
-  /** Estimates a request's seats. A list's cost grows with the number of objects. */
+  /** Estimates a request's seats. The cost of a list, or of a watch's initial events, grows with the number of objects. */
   #seatsFor({ info, query }: Exchange): number {
-    if (info.verb !== 'list' || info.name !== '') return 1;
+    const readsAll = info.verb === 'list' || (info.verb === 'watch' && sendsInitialEvents(query));
+    if (!readsAll || info.name !== '') return 1;
     const limit = Number(query.get('limit') ?? 0);
     const count = this.#options.objectCount(info);
     const objects = limit > 0 ? Math.min(limit, count) : count;
@@ -219,6 +215,10 @@ export class FlowControl {
       level.dispatch();
     }
   }
+}
+
+function sendsInitialEvents(query: URLSearchParams): boolean {
+  return booleanParameter(query, 'sendInitialEvents') ?? ['', '0'].includes(query.get('resourceVersion') ?? '');
 }
 
 /** Indexes objects by name. If two have the same name, the later one wins. */
@@ -246,9 +246,12 @@ function counted(flows: Flows, seat: Seat, seats: number): Admitted {
   };
 }
 
-function reject(flows: Flows, reason: Rejection): StatusError {
+function reject(flows: Flows, reason: Rejection, clock: Clock): StatusError {
   flows.rejected.set(reason, (flows.rejected.get(reason) ?? 0) + 1);
-  return statusErrors.tooManyRequests('Too many requests, please try again later.', retryAfterSeconds);
+  return statusErrors.tooManyRequests(
+    'Too many requests, please try again later.',
+    flows.level.retryAfter.next(clock.monotonicMs()),
+  );
 }
 
 function setUid(response: Exchange['response'], header: string, { metadata }: FlowSchema | PriorityLevelConfiguration): void {

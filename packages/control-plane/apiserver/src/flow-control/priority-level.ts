@@ -3,6 +3,7 @@ import type { Clock } from '@flotilla/base';
 import { seatsPerRequestMax } from '../limits.js';
 import type { SeatBounds, Shares } from './concurrency.js';
 import { QueueSet, type Waiter } from './queue-set.js';
+import { RetryAfter } from './retry-after.js';
 
 /** The seats that an executing request occupies. */
 export interface Seat {
@@ -28,6 +29,7 @@ export class PriorityLevel {
   executing = 0;
   /** The most seats that one request is charged, so that it cannot block the level. */
   seatsMax = seatsPerRequestMax;
+  readonly retryAfter = new RetryAfter();
   #demand = 0;
   #demandMax = 0;
   #isQueuing = false;

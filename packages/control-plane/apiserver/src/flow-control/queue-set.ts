@@ -1,4 +1,3 @@
-import { assert } from '@flotilla/base';
 import { dealHand } from './shuffle-shard.js';
 
 export interface QueueLimits {
@@ -32,14 +31,14 @@ const estimatedMs = 3;
  */
 export class QueueSet {
   #limits: QueueLimits;
-  readonly #queues: Queue[] = [];
+  /** The queues with waiting or executing requests, by index, oldest first. */
+  readonly #queues = new Map<number, Queue>();
   #virtualTime = 0;
   #waiting = 0;
   #waitingSeats = 0;
 
   constructor(limits: QueueLimits) {
     this.#limits = limits;
-    this.configure(limits);
   }
 
   /**
@@ -48,7 +47,6 @@ export class QueueSet {
    */
   configure(limits: QueueLimits): void {
     this.#limits = limits;
-    while (this.#queues.length < limits.queues) this.#queues.push({ waiting: [], executing: 0, due: 0 });
   }
 
   get waiting(): number {
@@ -81,8 +79,11 @@ export class QueueSet {
   /** Starts the request with the earliest virtual start time, if it fits into the free seats. */
   dequeue(freeSeats: number): { readonly waiter: Waiter; readonly queue: number } | undefined {
     let next: number | undefined;
-    for (let i = 0; i < this.#queues.length; i++) {
-      if (this.#queue(i).waiting.length > 0 && (next === undefined || this.#queue(i).due < this.#queue(next).due)) next = i;
+    let earliest = Number.POSITIVE_INFINITY;
+    for (const [index, { waiting, due }] of this.#queues) {
+      if (waiting.length === 0 || due >= earliest) continue;
+      next = index;
+      earliest = due;
     }
     if (next === undefined) return undefined;
     const queue = this.#queue(next);
@@ -92,6 +93,7 @@ export class QueueSet {
     this.#waiting -= 1;
     this.#waitingSeats -= waiter.seats;
     this.#virtualTime = Math.max(this.#virtualTime, queue.due);
+    queue.due = this.#virtualTime;
     this.started(next, waiter.seats);
     return { waiter, queue: next };
   }
@@ -107,26 +109,38 @@ export class QueueSet {
     const queue = this.#queue(index);
     queue.executing -= seats;
     queue.due += seats * (ms - estimatedMs);
+    this.#forgetIfIdle(index, queue);
   }
 
   /** Removes a canceled request from its queue. */
   remove(index: number, waiter: Waiter): void {
-    const queue = this.#queue(index);
-    const at = queue.waiting.indexOf(waiter);
-    if (at < 0) return;
+    const queue = this.#queues.get(index);
+    const at = queue?.waiting.indexOf(waiter) ?? -1;
+    if (queue === undefined || at < 0) return;
     queue.waiting.splice(at, 1);
     this.#waiting -= 1;
     this.#waitingSeats -= waiter.seats;
+    this.#forgetIfIdle(index, queue);
+  }
+
+  /**
+   * Drops an idle queue's history, so that a slow request does not starve the queue's later ones.
+   * The virtual time absorbs that work; otherwise a stream of new queues would starve the busy ones.
+   */
+  #forgetIfIdle(index: number, queue: Queue): void {
+    if (queue.waiting.length > 0 || queue.executing > 0) return;
+    this.#virtualTime += Math.max(0, queue.due - this.#virtualTime) / this.#queues.size;
+    this.#queues.delete(index);
   }
 
   #load(index: number): number {
-    const { waiting, executing } = this.#queue(index);
-    return waiting.reduce((seats, waiter) => seats + waiter.seats, executing);
+    const queue = this.#queues.get(index);
+    return queue === undefined ? 0 : queue.waiting.reduce((seats, waiter) => seats + waiter.seats, queue.executing);
   }
 
   #queue(index: number): Queue {
-    const queue = this.#queues[index];
-    assert(queue !== undefined, 'queues are numbered from 0');
+    const queue: Queue = this.#queues.get(index) ?? { waiting: [], executing: 0, due: this.#virtualTime };
+    this.#queues.set(index, queue);
     return queue;
   }
 }

@@ -8,18 +8,19 @@ import { seatAdjustPeriodMs } from '../limits.js';
 import { defaultFlowSchemas, defaultPriorityLevels } from './ensure-flow-config.js';
 import { FlowControl } from './flow-control.js';
 import { QueueSet } from './queue-set.js';
+import { RetryAfter } from './retry-after.js';
 
 function start(seats: number, levels = defaultPriorityLevels) {
   const clock = new ManualClock();
   const control = new FlowControl({ seats, clock, objectCount: () => 100_000 });
   control.configure(defaultFlowSchemas, levels);
-  const enter = (group: string, target = '/version') => {
+  const enter = (group: string, target = '/version', signal = new AbortController().signal) => {
     const { pathname, searchParams: query } = new URL(target, 'https://x');
     const exchange = {
       info: parseRequestInfo('GET', pathname, query),
       query,
       user: { username: 'ann', uid: '', groups: [group], extra: {} },
-      signal: new AbortController().signal,
+      signal,
     };
     return control.enter(exchange as unknown as Exchange, 60_000);
   };
@@ -96,4 +97,52 @@ test('a queue with only an executing request does not build up priority over oth
   }
   for (const queue of [0, 0, 0, 0, 1]) add(queue);
   assert.ok(Array.from({ length: 3 }, () => queues.dequeue(1)?.queue).includes(1));
+});
+
+test('a slow request that has finished does not starve the next request in its queue', () => {
+  const queues = new QueueSet({ queues: 2, handSize: 1, queueLengthLimit: 50 });
+  const add = (queue: number) => queues.enqueue(queue, { seats: 1, dispatch() {} });
+  queues.started(1, 1);
+  for (let i = 0; i < 40; i++) add(0);
+  queues.finished(1, 1, 30_000);
+  add(1);
+  assert.ok(Array.from({ length: 2 }, () => queues.dequeue(1)?.queue).includes(1));
+});
+
+test('clients that send one request at a time do not starve a backlogged queue', () => {
+  const queues = new QueueSet({ queues: 4, handSize: 1, queueLengthLimit: 50 });
+  const add = (queue: number) => queues.enqueue(queue, { seats: 1, dispatch() {} });
+  for (const queue of [0, 1, 2, 3, 3]) add(queue);
+  let turns = 0;
+  for (let i = 0; i < 200; i++) {
+    const { queue } = queues.dequeue(1)!;
+    queues.finished(queue, 1, 100);
+    add(queue);
+    if (queue === 3) turns += 1;
+  }
+  assert.ok(turns >= 20, `${turns} of 200`);
+});
+
+test('a request whose client has already disconnected is not queued', async () => {
+  const { enter, level } = start(1);
+  await enter(users);
+  const entering = enter(users, '/version', AbortSignal.abort(new Error('gone')));
+  assert.equal(level().waiting, 0);
+  await assert.rejects(async () => entering, /gone/);
+});
+
+test('a watch takes the seats of a list only if it sends initial events', async () => {
+  const { enter } = start(245);
+  const seats = async (query: string) => (await enter(users, `/api/v1/pods?watch=1&${query}`)).seats;
+  assert.equal(await seats(''), 3);
+  assert.equal(await seats('resourceVersion=5&sendInitialEvents=true'), 3);
+  assert.equal(await seats('resourceVersion=5'), 1);
+});
+
+test('Retry-After doubles up to 32 s under sustained overload, and is 1 s for occasional rejections', () => {
+  const retryAfter = new RetryAfter();
+  const delays = (fromMs: number, stepMs: number) =>
+    new Set(Array.from({ length: 999 }, (_, i) => retryAfter.next(fromMs + i * stepMs)));
+  assert.deepEqual([...delays(0, 100)], [1, 2, 4, 8, 16, 32]);
+  assert.deepEqual([...delays(200_000, 1_000)], [1]);
 });
