@@ -7,6 +7,7 @@ import { reviewTimeoutMs } from '../limits.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
 import type { AuthorizationMode } from './authorization.js';
 import type { AuthorizationWebhook } from './authorizers/webhook/index.js';
+import { compileMatchCondition } from './authorizers/webhook/match-conditions.js';
 
 /** The parsed `--authorization-…` flags. The cache TTLs are in milliseconds. */
 export interface AuthorizationFlags {
@@ -123,9 +124,16 @@ function webhookOf(webhook: ConfigNode, directory: string): AuthorizationWebhook
       throw webhook.problem(`${name}: ${errorMessage(error)}`);
     }
   };
-  if (webhook.nodes('matchConditions').length > 0)
-    throw webhook.problem('matchConditions is not supported; filter requests in the webhook');
-  webhook.text('matchConditionSubjectAccessReviewVersion');
+  const matchConditions = webhook.nodes('matchConditions').map((condition) => {
+    const expression = condition.requiredText('expression');
+    try {
+      return compileMatchCondition(expression);
+    } catch (error) {
+      throw condition.problem(`expression: ${errorMessage(error)}`);
+    }
+  });
+  if (matchConditions.length > 0) oneOf(webhook, 'matchConditionSubjectAccessReviewVersion', ['v1']);
+  else webhook.text('matchConditionSubjectAccessReviewVersion');
   const connection = webhook.node('connectionInfo');
   if (connection === undefined) throw webhook.problem('connectionInfo: Required value');
   oneOf(connection, 'type', ['KubeConfigFile']);
@@ -138,5 +146,6 @@ function webhookOf(webhook: ConfigNode, directory: string): AuthorizationWebhook
     unauthorizedTtlMs: webhook.flag('cacheUnauthorizedRequests') === false ? 0 : unauthorizedTtlMs,
     timeoutMs: duration('timeout', reviewTimeoutMs),
     denyOnFailure: oneOf(webhook, 'failurePolicy', ['NoOpinion', 'Deny']) === 'Deny',
+    matchConditions,
   };
 }

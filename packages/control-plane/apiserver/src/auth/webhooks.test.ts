@@ -164,7 +164,7 @@ test('an authorization webhook allows, denies or leaves the decision to the next
   assert.equal(await verdict('two'), 'allow');
 });
 
-test("applies a webhook's failurePolicy from an AuthorizationConfiguration, and rejects matchConditions", async () => {
+test("applies a webhook's failurePolicy and matchConditions from an AuthorizationConfiguration", async () => {
   const config = (more: object) => {
     const connectionInfo = { type: 'KubeConfigFile', kubeConfigFile: kubeconfig };
     const webhook = { timeout: '30s', subjectAccessReviewVersion: 'v1', connectionInfo, ...more };
@@ -183,10 +183,22 @@ test("applies a webhook's failurePolicy from an AuthorizationConfiguration, and 
     hook.reset(() => JSON.stringify({ status }));
     assert.equal(await authorizerOf(config({ failurePolicy: 'Deny' }))('one'), 'deny', JSON.stringify(status));
   }
-  assert.throws(
-    () => authorizerOf(config({ failurePolicy: 'Deny', matchConditions: [{ expression: 'true' }] })),
-    /matchConditions is not supported/,
+  const matching = (...expressions: string[]) => {
+    const matchConditions = expressions.map((expression) => ({ expression }));
+    return authorizerOf(config({ failurePolicy: 'Deny', matchConditionSubjectAccessReviewVersion: 'v1', matchConditions }));
+  };
+  respond({ denied: true });
+  const verdict = matching(
+    "'dev' in request.groups && request.resourceAttributes.group == ''",
+    "request.resourceAttributes.namespace == 'a' && request.resourceAttributes.name == 'one'",
   );
+  assert.deepEqual([await verdict('one'), await verdict('two')], ['deny', 'allow']);
+  const failing = "request.nonResourceAttributes.path == '/'";
+  assert.equal(await matching(failing)('one'), 'deny');
+  assert.equal(await matching(failing, 'false')('one'), 'allow');
+  assert.equal(hook.reviews.length, 1);
+  assert.throws(() => matching('request.uid'), /must evaluate to bool/);
+  assert.throws(() => matching("request.typo == ''"), /undefined field/);
 });
 
 test('an authorization webhook receives selectors, and its failure is a 500 unless another authorizer allows', async (t) => {
@@ -239,4 +251,10 @@ test('warns about webhook flags that --authorization-config overrides', () => {
   };
   assert.equal(warningsOf(config), 0);
   assert.equal(warningsOf(config, '--authorization-webhook-cache-authorized-ttl=0s'), 1);
+});
+
+test('a webhook kubeconfig without a context uses its unnamed cluster and user', () => {
+  const document = { clusters: [{ cluster: { server: 'https://hook.invalid' } }], users: [{ user: { token: 't' } }] };
+  const server = readRemoteServer(testFile('unnamed.yaml', JSON.stringify(document)));
+  assert.deepEqual([server.url, server.authorization], ['https://hook.invalid', 'Bearer t']);
 });

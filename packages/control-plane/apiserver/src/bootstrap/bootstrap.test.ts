@@ -16,7 +16,7 @@ import { MasterLeases } from './master-leases.js';
 import { roleBindings } from './policy/bindings.js';
 import { controllerRoles } from './policy/controller-roles.js';
 import { defaultPolicy } from './policy/policy.js';
-import { reconcilePolicy } from './policy/reconcile.js';
+import { autoupdate, reconcilePolicy } from './policy/reconcile.js';
 
 const never = new AbortController().signal;
 
@@ -257,4 +257,20 @@ test('default rules and subjects are in the same order as in Kubernetes', () => 
     lock?.subjects.map(({ name }) => name),
     ['system:kube-controller-manager', 'kube-controller-manager', 'leader-election-controller'],
   );
+});
+
+test('does not restore anonymous access if an administrator manages the discovery binding', async (t) => {
+  const registries = new Registries();
+  t.after(() => registries.close());
+  const client = registries.at();
+  const kind = kinds.clusterRoleBindings;
+  await ensureDefaults(client.registry, never);
+  await client.patch(kind, 'system:discovery', { metadata: { annotations: { [autoupdate]: 'false' } } });
+  await client.delete(kind, 'system:public-info-viewer');
+  for (let restart = 0; restart < 2; restart++) {
+    await client.list(kind); // waits for the cache
+    await ensureDefaults(client.registry, never);
+  }
+  const { subjects } = await client.get(kind, 'system:public-info-viewer');
+  assert.deepEqual(subjects, (await client.get(kind, 'system:discovery')).subjects);
 });

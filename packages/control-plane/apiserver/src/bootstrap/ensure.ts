@@ -1,4 +1,5 @@
 import {
+  type ClusterRoleBinding,
   type ConfigMap,
   type Definition,
   equalJson,
@@ -11,7 +12,7 @@ import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import { combineAuthenticationInfo } from './combine-authentication-info.js';
 import { defaultPolicy, type Wanted } from './policy/policy.js';
-import { type Reconciled, reconcilePolicy } from './policy/reconcile.js';
+import { autoupdate, type Reconciled, reconcilePolicy } from './policy/reconcile.js';
 
 export type { Reconciled };
 
@@ -41,7 +42,26 @@ export async function ensureDefaults(registry: Registry, signal: AbortSignal): P
     object: { apiVersion: 'v1', kind: 'Namespace', metadata: { name } },
   }));
   await ensureObjects(registry, [...wanted, ...priorityClasses()], keep, signal);
-  await ensureObjects(registry, defaultPolicy(), reconcilePolicy, signal);
+  await ensureObjects(registry, await wantedPolicy(registry), reconcilePolicy, signal);
+}
+
+/**
+ * The default policy. If an administrator manages the `system:discovery` binding, a missing
+ * `system:public-info-viewer` binding takes its subjects, so that anonymous access does not return.
+ */
+async function wantedPolicy(registry: Registry): Promise<readonly Wanted[]> {
+  const definition = kinds.clusterRoleBindings as unknown as Definition; // widens the definition to the generic type
+  const bindings = await registry.cached(definition);
+  const name = 'system:public-info-viewer';
+  // The cast is safe, because the cache holds ClusterRoleBindings.
+  const discovery = bindings.get('', 'system:discovery') as unknown as ClusterRoleBinding | undefined;
+  const annotations = discovery?.metadata.annotations;
+  if (annotations?.[autoupdate] !== 'false' || bindings.get('', name) !== undefined) return defaultPolicy();
+  return defaultPolicy().map((item) => {
+    if (item.definition !== definition || item.object.metadata.name !== name) return item;
+    const object = { ...item.object, metadata: { ...item.object.metadata, annotations }, subjects: discovery?.subjects ?? [] };
+    return { definition, object };
+  });
 }
 
 const criticalFor: Readonly<Record<string, string>> = {

@@ -25,10 +25,13 @@ export interface RemoteServer {
 export function readRemoteServer(path: string): RemoteServer {
   // A kubeconfig may omit its apiVersion and kind.
   const config = readConfigMapping(path, 'a kubeconfig');
-  const context = named(config, 'contexts', config.text('current-context') ?? '')?.node('context');
-  if (context === undefined) throw new ConfigError(`${path}: invalid configuration: no configuration has been provided`);
-  const cluster = named(config, 'clusters', context.text('cluster') ?? '')?.node('cluster');
-  const user = named(config, 'users', context.text('user') ?? '')?.node('user');
+  const current = config.text('current-context') ?? '';
+  const context = named(config, 'contexts', current)?.node('context');
+  // As in client-go, a kubeconfig without a current context uses its unnamed cluster and user.
+  const cluster = named(config, 'clusters', context?.text('cluster') ?? '')?.node('cluster');
+  const user = named(config, 'users', context?.text('user') ?? '')?.node('user');
+  if (context === undefined && (current !== '' || cluster === undefined))
+    throw new ConfigError(`${path}: invalid configuration: no configuration has been provided`);
   if (cluster === undefined) throw new ConfigError(`${path}: invalid configuration: the current context names no cluster`);
   if (!/^https?:/.test(cluster.requiredText('server')) || !URL.canParse(cluster.requiredText('server')))
     throw new ConfigError(`${path}: server must be an https:// or http:// URL`);
@@ -57,7 +60,7 @@ export function readRemoteServer(path: string): RemoteServer {
 }
 
 function named(config: ConfigNode, list: string, name: string): ConfigNode | undefined {
-  return config.nodes(list).find((node) => node.text('name') === name);
+  return config.nodes(list).find((node) => (node.text('name') ?? '') === name);
 }
 
 /** Reads PEM from the base64 field `<member>-data`, or else from the file that `<member>` names. */

@@ -24,7 +24,12 @@ export function rbacAuthorizer(policy: PolicyIndex): Authorizer {
     rulesFor(user: UserInfo, namespace: string): RuleSet {
       const rules: PolicyRule[] = [];
       const missing: string[] = [];
+      const seen = new Set<string>();
       for (const grant of policy.grants(user, namespace)) {
+        // A binding may match both the user and several of their groups.
+        const binding = `${grant.bindingNamespace}/${grant.bindingName}`;
+        if (seen.has(binding)) continue;
+        seen.add(binding);
         if (grant.rules === undefined) missing.push(notFoundText(grant));
         else rules.push(...grant.rules);
       }

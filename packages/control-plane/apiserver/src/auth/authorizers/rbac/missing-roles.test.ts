@@ -17,3 +17,16 @@ test('a missing role that several bindings name is reported once', () => {
   const { error } = rbacAuthorizer(policy).rulesFor(user, '');
   assert.equal(error, 'clusterrole.rbac.authorization.k8s.io "gone" not found');
 });
+
+test('the rules of a binding that matches a user twice are listed once', () => {
+  const policy = new PolicyIndex();
+  const rules = [{ verbs: ['get'], nonResourceURLs: ['/metrics'] }];
+  policy.setRole({ metadata: { name: 'scrape' }, rules });
+  policy.setBinding({
+    metadata: { name: 'scrape' },
+    roleRef: { kind: 'ClusterRole', name: 'scrape' },
+    subjects: ['dev', 'ops'].map((name) => ({ kind: 'Group', name })),
+  });
+  const user: UserInfo = { username: 'ann', uid: '', groups: ['dev', 'ops'], extra: {} };
+  assert.deepEqual(rbacAuthorizer(policy).rulesFor(user, '').rules, rules);
+});

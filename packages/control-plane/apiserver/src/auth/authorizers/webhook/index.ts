@@ -1,8 +1,10 @@
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
+import type { Program } from '@flotilla/cel';
 import type { RemoteServer } from '../../../webhooks/kubeconfig.js';
 import { ReviewClient } from '../../../webhooks/review-client.js';
 import { text } from '../../reviews/review.js';
-import type { Attributes, Authorizer } from '../authorizer.js';
+import { type Attributes, type Authorizer, noOpinion } from '../authorizer.js';
+import { matchesConditions } from './match-conditions.js';
 import { selectorsOf } from './selectors.js';
 
 export interface AuthorizationWebhook {
@@ -14,12 +16,14 @@ export interface AuthorizationWebhook {
   readonly timeoutMs: number;
   /** When the webhook fails, deny the request instead of consulting the next authorizer. */
   readonly denyOnFailure: boolean;
+  /** The webhook is skipped for a request if any of these is false. */
+  readonly matchConditions?: readonly Program[];
 }
 
 /** The error that clients see. The details are only logged, because they would reveal the webhook's address. */
 const failure = 'the authorization webhook failed';
 
-/** Sends every decision to a webhook as a SubjectAccessReview. */
+/** Sends matching requests to a webhook as a SubjectAccessReview. */
 export function webhookAuthorizer(webhook: AuthorizationWebhook, clock: Clock, log: Logger): Authorizer {
   const client = new ReviewClient({
     server: webhook.server,
@@ -33,6 +37,7 @@ export function webhookAuthorizer(webhook: AuthorizationWebhook, clock: Clock, l
     name: 'Webhook',
     async authorize(attributes) {
       try {
+        if (!matchesConditions(webhook.matchConditions ?? [], attributes)) return noOpinion;
         const { allowed, denied, reason } = await client.review(specOf(attributes, webhook.version));
         if (denied === true && allowed === true)
           return {
