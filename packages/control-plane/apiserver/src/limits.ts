@@ -259,7 +259,12 @@ export const auditIdCharactersMax = 64;
 export const webhookAnswerBytesMax = 33_554_432;
 /** Clients kept for webhooks, one for each host name and certificate bundle. */
 export const webhookClientsMax = 64;
-/** Largest conversion webhook response; it converts whole lists. */
+/** Objects and bytes in one ConversionReview. Kubernetes sends one object, so webhooks expect small requests. */
+export const conversionBatchObjectsMax = 50;
+export const conversionBatchBytesMax = 64 * 1024;
+/** Concurrent conversion webhook calls for one list or one batch of watch events. */
+export const conversionCallsMax = 4;
+/** Largest conversion webhook response. */
 export const conversionAnswerBytesMax = 134_217_728;
 /** Timeout of a conversion webhook, as in Kubernetes. */
 export const conversionTimeoutMs = 30_000;
@@ -268,6 +273,8 @@ export const webhookTimeoutByDefaultMs = 10_000;
 
 /** Timeout of discovery requests to an extension API server, as in Kubernetes. */
 export const extensionTimeoutMs = 5_000;
+/** Idle time before TCP keepalive probes a connection to an extension API server. */
+export const extensionKeepAliveMs = 30_000;
 /** Largest discovery or OpenAPI document of an extension API server. */
 export const extensionDocumentBytesMax = 32 * 1024 * 1024;
 /** Resync period of the availability checks of extension API servers, as in Kubernetes. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { ClientRequest } from 'node:http';
 import { createServer, request as httpsRequest, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text as readText } from 'node:stream/consumers';
@@ -373,6 +374,12 @@ test('forwards requests although another EndpointSlice of the Service has no end
   const { code } = await server.call(`${flunders}/namespaces/default/flunders`);
   await server.call(`${path}/sample-empty`, { method: 'DELETE' });
   assert.equal(code, 200);
+});
+
+test('enables TCP keepalive for a forwarded request', async (t) => {
+  const { mock } = t.mock.method(ClientRequest.prototype, 'setSocketKeepAlive');
+  await server.call(`${flunders}/namespaces/default/flunders`);
+  assert.ok(mock.calls.some((call) => call.arguments[0] === true));
 });
 
 test('tunnels an upgraded connection to the extension', async () => {

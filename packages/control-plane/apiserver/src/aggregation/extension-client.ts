@@ -3,7 +3,7 @@ import { Agent, type RequestOptions, request } from 'node:https';
 import type { Readable } from 'node:stream';
 import type { APIService } from '@flotilla/api';
 import { isUpgraded, type Upgraded } from '../http/streams/join.js';
-import { extensionDocumentBytesMax, extensionTimeoutMs } from '../limits.js';
+import { extensionDocumentBytesMax, extensionKeepAliveMs, extensionTimeoutMs } from '../limits.js';
 import type { Endpoint } from '../services/ready-endpoints.js';
 
 /**
@@ -67,6 +67,8 @@ export class ExtensionClient {
       // The agent pools connections by client certificate, so a rotation opens new ones.
       const identity = this.#proxyClient?.current();
       const outgoing = request({ ...this.#options, ...identity, host: address, port, method, path, headers, signal, timeout });
+      // Detects a host that fails during a watch. The agent enables keepalive only after a connection's first response.
+      outgoing.setSocketKeepAlive(true, extensionKeepAliveMs);
       outgoing.on('timeout', () => outgoing.destroy(new Error(`no response within ${timeout} ms`)));
       outgoing.on('error', (error: NodeJS.ErrnoException) => {
         // Retry a safe request if the server closed the pooled connection as idle while the request was in

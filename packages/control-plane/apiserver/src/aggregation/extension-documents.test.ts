@@ -25,3 +25,11 @@ test('keeps the OpenAPI v3 hash if fetching the index fails', async () => {
 test('a successful discovery response that is not JSON does not fail the availability check', async () => {
   assert.equal(await read({ '/apis/example.com/v1': 'ok' }), undefined);
 });
+
+test('reads a discovery document with 30,000 resources', async () => {
+  const resources = [{ name: 'metric1/rate' }, ...Array.from({ length: 30_000 }, (_, i) => ({ name: `metric${i}` }))];
+  const documents = await read({ '/apis/example.com/v1': JSON.stringify({ resources }) });
+  assert.equal(documents?.resources.length, 30_000);
+  const paths = documents?.resources.flatMap(({ plural, subresources }) => subresources.map(({ name }) => `${plural}/${name}`));
+  assert.deepEqual(paths, ['metric1/rate']);
+});

@@ -94,6 +94,7 @@ function resourcesOf(list: unknown, gv: GroupVersion): readonly Discoverable[] {
   const entries = (isRecord(list) && Array.isArray(list['resources']) ? list['resources'] : []).flatMap((one) =>
     entryOf(one, gv),
   );
+  const subresources = subresourcesByParent(entries);
   return [...entries, ...missingParents(entries)]
     .filter(({ name }) => !name.includes('/'))
     .map(({ name, singularName, ...rest }) => ({
@@ -103,16 +104,27 @@ function resourcesOf(list: unknown, gv: GroupVersion): readonly Discoverable[] {
         rest.group === gv.group && rest.version === gv.version ? undefined : { group: rest.group, version: rest.version },
       plural: name,
       singular: singularName,
-      subresources: entries
-        .filter((below) => below.name.startsWith(`${name}/`))
-        .map(({ group, version, kind, verbs, name: path }) => ({
-          name: path.slice(name.length + 1),
-          group,
-          version,
-          kind,
-          verbs,
-        })),
+      subresources: (subresources.get(name) ?? []).map(({ group, version, kind, verbs, name: path }) => ({
+        name: path.slice(name.length + 1),
+        group,
+        version,
+        kind,
+        verbs,
+      })),
     }));
+}
+
+/** Indexes subresources by their resource, because a metrics adapter may list tens of thousands of entries. */
+function subresourcesByParent(entries: readonly Entry[]): ReadonlyMap<string, readonly Entry[]> {
+  const byParent = new Map<string, Entry[]>();
+  for (const entry of entries) {
+    const [parent = '', subresource] = entry.name.split('/');
+    if (subresource === undefined) continue;
+    const siblings = byParent.get(parent) ?? [];
+    siblings.push(entry);
+    byParent.set(parent, siblings);
+  }
+  return byParent;
 }
 
 /**

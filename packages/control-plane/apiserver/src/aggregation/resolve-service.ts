@@ -37,12 +37,15 @@ export async function serviceEndpoints(registry: Registry, target: ServicePort):
   if (service === undefined) return { reason: 'ServiceNotFound', message: `${called} is not present` };
   const { externalName, type, ports = [] } = service.spec ?? {};
   if (type === 'ExternalName' && externalName !== undefined) return [{ address: externalName, port }];
-  const found = ports.find((item) => item.port === port);
+  const found = ports.find((item) => item.port === port && (item.protocol ?? 'TCP') === 'TCP');
   if (found === undefined) return { reason: 'ServicePortError', message: `${called} is not listening on port ${port}` };
   const endpoints = await readyEndpoints(registry, namespace, name, found.name ?? '');
   if (endpoints === undefined) {
     return { reason: 'EndpointsNotFound', message: `cannot find endpointslices for ${called}` };
   }
+  // The extension API server may listen only on the Service's primary IP family.
+  const primary = endpoints.filter(({ address }) => (address.includes(':') ? 'IPv6' : 'IPv4') === service.spec?.ipFamilies?.[0]);
+  if (primary.length > 0) return primary;
   if (endpoints.length > 0) return endpoints;
   const message = `endpointslices for ${called} have no addresses with port name ${JSON.stringify(found.name ?? '')}`;
   return { reason: 'MissingEndpoints', message };
