@@ -374,3 +374,34 @@ test('ratcheting allows reordering a map list that violates a new limit or rule,
   assert.equal((await update('b', 'a')).code, 200);
   assert.equal((await update('b', 'c')).code, 422);
 });
+
+test('a list succeeds if its CRD changes while the watch cache is being filled', async (t) => {
+  await establish(server, crdOf('refills'));
+  const { store } = server.registries;
+  const range = store.range.bind(store);
+  let changed: Promise<void> | undefined;
+  t.mock.method(store, 'range', async (...[request, signal]: Parameters<typeof range>) => {
+    if (Buffer.from(request.key).toString() === `/registry/${group}/refills/` && request.countOnly !== true) {
+      changed ??= change('refills', { '1/deprecated': true });
+      await changed;
+      signal?.throwIfAborted();
+    }
+    return range(request, signal);
+  });
+  const reply = await server.call(`/apis/${group}/v1/refills`);
+  assert.equal(reply.code, 200, reply.text);
+  assert.notEqual(changed, undefined);
+});
+
+test('clearing storedVersions resets them to the storage version', async () => {
+  await establish(server, crdOf('migrations'));
+  const reply = await patch(`${crds}/migrations.${group}/status`, 'merge', { status: { storedVersions: [] } });
+  assert.deepEqual(reply.json.status.storedVersions, ['v1']);
+});
+
+test('an apply sets a nullable object to null', async () => {
+  await establish(server, crdOf('nullables', { owner: { type: 'object', nullable: true, properties: { name: text } } }));
+  await apply('nullables', 'v1', 'one', { owner: { name: 'ann' } });
+  const reply = await apply('nullables', 'v1', 'one', { owner: null });
+  assert.equal(reply.json.owner, null, reply.text);
+});

@@ -115,6 +115,7 @@ test('converts an object to the requested version once and caches the result', a
   const [review] = hook.reviews;
   assert.equal(review.apiVersion, 'apiextensions.k8s.io/v1');
   assert.equal(review.kind, 'ConversionReview');
+  assert.deepEqual(review.response, { uid: '', convertedObjects: null, result: { metadata: {} } });
   assert.equal(review.request.desiredAPIVersion, `${group}/v1beta1`);
   assert.equal(review.request.objects[0].apiVersion, `${group}/v1`);
 });

@@ -128,7 +128,9 @@ async function review(
   if (known === undefined) throw new StatusError(500, '', 'no supported conversion review versions');
   const kinds = { kind: 'ConversionReview', apiVersion: `apiextensions.k8s.io/${known}` };
   const uid = newUid(random);
-  const body = { ...kinds, request: { uid, desiredAPIVersion: apiVersion, objects } };
+  // Kubernetes sends an empty response, which a webhook may fill in without creating it.
+  const response = { uid: '', convertedObjects: null, result: { metadata: {} } };
+  const body = { ...kinds, request: { uid, desiredAPIVersion: apiVersion, objects }, response };
   const answer = await webhooks
     .call(clientConfig, body, conversionTimeoutMs, reads, signal, conversionAnswerBytesMax)
     .catch((error: unknown) => {

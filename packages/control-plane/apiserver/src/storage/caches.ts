@@ -93,11 +93,10 @@ export class Caches {
   }
 
   /** Closes the watch cache and the watches of a resource whose definition has changed. The next list creates a new cache. */
-  drop({ storagePath }: Definition): void {
-    const cache = this.#byPath.get(storagePath);
-    if (cache === undefined) return;
-    this.#byPath.delete(storagePath);
-    cache.close().catch((error: unknown) => this.#options.log.warn({ err: error, storagePath }, 'failed to close a watch cache'));
+  drop(definition: Definition): void {
+    // Watches end now, because they prune with the old schema. Lists in flight still need the cache.
+    this.#byPath.get(definition.storagePath)?.closeWatches();
+    this.retire(definition);
   }
 
   /** Closes the cache of a removed resource, once its watches have every event up to now. */

@@ -1,5 +1,6 @@
 import type { KubernetesObject, RemoteConversion } from '@flotilla/api';
 import { assert } from '@flotilla/base';
+import { conversionBatchBytesMax, conversionBatchObjectsMax, conversionCallsMax } from '../limits.js';
 import { watchEvent } from './cache-event.js';
 import { encodedOnce } from './encoded-once.js';
 import type { StoredObject } from './stored-object.js';
@@ -75,11 +76,17 @@ export class RemoteView implements View {
   async #convert(given: readonly EncodedObject[]): Promise<void> {
     const missing = given.filter((each) => !this.#converted.has(each));
     const asked = missing.filter((each) => !this.#inFlight.has(each));
-    if (asked.length > 0) {
-      const work = this.#convertBatch(asked).finally(() => {
-        for (const each of asked) this.#inFlight.delete(each);
-      });
-      for (const each of asked) this.#inFlight.set(each, work);
+    const calls: Promise<void>[] = [];
+    for (const batch of batchesOf(asked)) {
+      // Each call waits for an earlier one, which bounds the concurrency, and is skipped if that one fails.
+      const earlier = calls.at(-conversionCallsMax) ?? Promise.resolve();
+      const call = earlier
+        .then(() => this.#convertBatch(batch))
+        .finally(() => {
+          for (const each of batch) this.#inFlight.delete(each);
+        });
+      for (const each of batch) this.#inFlight.set(each, call);
+      calls.push(call);
     }
     await Promise.all(new Set(missing.map((each) => this.#inFlight.get(each))));
   }
@@ -93,4 +100,22 @@ export class RemoteView implements View {
       this.#converted.set(each, result === objects[i] ? each : encodedOnce(result));
     }
   }
+}
+
+/** Splits objects into ConversionReviews. An object above the byte limit gets its own. */
+function* batchesOf(objects: readonly EncodedObject[]): Iterable<readonly EncodedObject[]> {
+  let batch: EncodedObject[] = [];
+  let bytes = 0;
+  for (const object of objects) {
+    const size = object.bytes.length;
+    const isFull = batch.length === conversionBatchObjectsMax || bytes + size > conversionBatchBytesMax;
+    if (isFull && batch.length > 0) {
+      yield batch;
+      batch = [];
+      bytes = 0;
+    }
+    batch.push(object);
+    bytes += size;
+  }
+  if (batch.length > 0) yield batch;
 }

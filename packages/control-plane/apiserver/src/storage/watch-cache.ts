@@ -82,6 +82,7 @@ export class WatchCache {
   #state: State;
   #stream: WatchStream | undefined;
   #isFilled = false;
+  #acceptsWatches = true;
   #filled: Promise<void>;
   #settleFilled: { resolve(): void; reject(error: unknown): void } = { resolve() {}, reject() {} };
   #cancelBookmarks: (() => void) | undefined;
@@ -177,12 +178,18 @@ export class WatchCache {
     return this.#shutDown();
   }
 
+  /** Closes all current and future watches. Snapshots are still served. */
+  closeWatches(): void {
+    this.#acceptsWatches = false;
+    for (const watcher of this.#watchers.all()) watcher.close();
+  }
+
   async #shutDown(): Promise<void> {
     this.#stop.abort();
     this.#stream?.cancel();
     this.#cancelBookmarks?.();
     this.#cancelAging?.();
-    for (const watcher of this.#watchers.all()) watcher.close();
+    this.closeWatches();
     await this.#running;
   }
 
@@ -200,7 +207,7 @@ export class WatchCache {
     // `onClose` has run and would not remove it.
     if (watcher.hasEnded) return watcher;
     // End the watch if the cache was closed while it started, as when a CRD changes. The client then resumes it.
-    if (this.#stop.signal.aborted) {
+    if (!this.#acceptsWatches) {
       watcher.close();
       return watcher;
     }

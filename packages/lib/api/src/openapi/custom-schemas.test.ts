@@ -11,8 +11,8 @@ const parts = {
 };
 
 /** Returns the published OpenAPI 2 and 3 schemas of a custom kind Shirt. */
-function published(openAPIV3Schema: StructuralSchema) {
-  const version = { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } };
+function published(openAPIV3Schema: StructuralSchema, selectableFields: { jsonPath: string }[] = []) {
+  const version = { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema }, selectableFields };
   const crd = {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -101,4 +101,17 @@ test('apiVersion, kind and metadata have the standard descriptions, also in embe
   );
   assert.match(String(properties['kind']?.['description']), /^kind is a string value representing the type of this object\./);
   assert.deepEqual(v2.properties['any'], { 'x-kubernetes-embedded-resource': true, ...open });
+});
+
+test('publishes selectable fields on a kind and its list', () => {
+  const schemas = published({ type: 'object', properties: { fabric: text } }, [{ jsonPath: '.fabric' }]);
+  for (const schema of Object.values(schemas))
+    assert.deepEqual(schema['x-kubernetes-selectable-fields'], [{ fieldPath: 'fabric' }]);
+});
+
+test('only OpenAPI 3 has defaults and the types of an int-or-string field', () => {
+  const size = { 'x-kubernetes-int-or-string': true, default: 40 };
+  const { v2, v3 } = published({ type: 'object', properties: { size } });
+  assert.deepEqual(v2.properties['size'], { 'x-kubernetes-int-or-string': true });
+  assert.deepEqual(v3.properties['size'], { ...size, anyOf: [{ type: 'integer' }, text] });
 });

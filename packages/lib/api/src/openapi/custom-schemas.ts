@@ -40,9 +40,11 @@ export function customSchemas(
     },
     ...gvk(listKind),
   };
+  const fields = Object.keys(definition.selectableFields ?? {}).filter((path) => !path.startsWith('metadata.'));
+  const selectable = fields.length === 0 ? {} : { 'x-kubernetes-selectable-fields': fields.map((fieldPath) => ({ fieldPath })) };
   return [
-    [model, { ...own, ...gvk(name) }],
-    [`${model}List`, list],
+    [model, { ...own, ...gvk(name), ...selectable }],
+    [`${model}List`, { ...list, ...selectable }],
   ];
 }
 
@@ -74,6 +76,11 @@ const embeddedTypeMeta: TypeMeta = {
 function shown(schema: StructuralSchema, context: SchemaContext): SchemaObject {
   const { properties, items, additionalProperties, ...rest } = context.dialect === 2 ? inVersion2(schema) : schema;
   const result: SchemaObject = { ...rest };
+  if (context.dialect === 2) delete result['default'];
+  else if (schema['x-kubernetes-int-or-string'] === true && schema.allOf?.[0]?.anyOf === undefined) {
+    // Client generators do not know the extension, so list its types too.
+    result['anyOf'] ??= [{ type: 'integer' }, { type: 'string' }];
+  }
   if (properties !== undefined) {
     result['properties'] = Object.fromEntries(Object.entries(properties).map(([name, one]) => [name, shown(one, context)]));
   }

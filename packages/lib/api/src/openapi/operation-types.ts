@@ -19,6 +19,6 @@ export type Action =
 export type Documented = Pick<
   Definition,
   'group' | 'version' | 'kind' | 'plural' | 'namespaced' | 'verbs' | 'subresources' | 'model' | 'schema' | 'returnsDeleted'
-> & { readonly listKind?: string };
+> & { readonly listKind?: string; readonly selectableFields?: Readonly<Record<string, unknown>> };
 
 export type Method = 'get' | 'post' | 'put' | 'patch' | 'delete' | 'head' | 'options';

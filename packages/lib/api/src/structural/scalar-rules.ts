@@ -79,7 +79,9 @@ function patternError({ pattern = '' }: StructuralSchema, value: string, { field
 export function checkNumber(schema: StructuralSchema, value: number | bigint, place: Place): FieldError[] {
   const { field, path } = place;
   const bound = isInt64(value) ? wholeBound : (limit: number | undefined) => limit;
-  const factor = bound(schema.multipleOf);
+  // Keep a fractional factor below 1, which would truncate to 0 and reject every whole number, even 2.0.
+  const isFraction = schema.type === 'number' && typeof value === 'number' && Number(schema.multipleOf) < 1;
+  const factor = isFraction ? schema.multipleOf : bound(schema.multipleOf);
   const maximum = bound(schema.maximum);
   const minimum = bound(schema.minimum);
   const { exclusiveMaximum = false, exclusiveMinimum = false } = schema;
@@ -116,7 +118,7 @@ function isMultiple(value: number | bigint, factor: number | bigint): boolean {
   if (isInt64(value) && isInt64(factor)) return value % factor === 0;
   // Allow for floating-point rounding errors, so that 0.3 counts as a multiple of 0.1.
   const times = value / factor;
-  return Number.isInteger(times) || Math.abs(times - Math.round(times)) < 1e-9;
+  return Number.isInteger(times) || Math.abs(times - Math.round(times)) < Math.max(1e-9, Math.abs(times) * 4 * Number.EPSILON);
 }
 
 const scalars = new WeakMap<readonly unknown[], ReadonlySet<unknown>>();

@@ -73,6 +73,8 @@ for (const [schema, value, messages] of [
   [{ type: 'integer', minimum: 1 }, 0, ['Invalid value: 0:  in body should be greater than or equal to 1']],
   [{ type: 'number', exclusiveMaximum: true, maximum: 2 }, 2, ['Invalid value: 2:  in body should be less than 2']],
   [{ type: 'number', multipleOf: 0.1 }, 0.3, []],
+  [{ type: 'number', multipleOf: 0.5 }, 2, []],
+  [{ type: 'number', multipleOf: 0.01 }, 1_234_567.89, []],
   [{ type: 'string', maxLength: 2 }, 'äöü', ['Too long: may not be more than 2 bytes']],
   [{ type: 'array', items: text, maxItems: 1 }, ['a', 'b'], ['Too many: 2: must have at most 1 item']],
   [{ type: 'string', nullable: true }, null, []],

@@ -40,6 +40,9 @@ export const customResourceDefinitions = define<CustomResourceDefinition>({
     rememberStoredVersion(draft);
   },
   prepareForUpdate: rememberStoredVersion,
+  prepareForStatusUpdate(draft) {
+    if ((draft.status?.storedVersions ?? []).length === 0) rememberStoredVersion(draft);
+  },
   beginDeletion(draft, now) {
     const finalizers = [...(draft.metadata?.finalizers ?? [])];
     if (!finalizers.includes(customResourceCleanupFinalizer)) finalizers.push(customResourceCleanupFinalizer);

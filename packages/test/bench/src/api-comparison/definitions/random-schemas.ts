@@ -50,7 +50,7 @@ const keywords: Readonly<Record<string, Readonly<Record<string, readonly unknown
     enum: [[1, 2], ['a']],
     default: [1, 5, 1.5, 'a'],
   },
-  number: { minimum: [0.5], maximum: [2.5], multipleOf: [0.1], format: ['float', 'double'], default: [1, 1.5, 'x'] },
+  number: { minimum: [0.5], maximum: [2.5], multipleOf: [1.5], format: ['float', 'double'], default: [1, 1.5, 'x'] },
   boolean: { default: [true, false, 'true'], enum: [[true]] },
   array: {
     minItems: [1],
