@@ -107,7 +107,7 @@ function parse(patch: unknown): readonly Operation[] {
 function parseOperation(operation: unknown): Operation {
   if (!isRecord(operation)) throw undecodable(operation, 'value of type handlers.jsonPatchOp');
   // Many serializers write `"from": null` in operations that have no source.
-  const member = (name: string) => (Object.hasOwn(operation, name) ? (operation[name] ?? undefined) : undefined);
+  const member = (name: string): unknown => (Object.hasOwn(operation, name) ? (operation[name] ?? undefined) : undefined);
   const texts = { op: member('op'), path: member('path'), from: member('from') };
   for (const [name, value] of Object.entries(texts)) {
     if (value !== undefined && typeof value !== 'string')
