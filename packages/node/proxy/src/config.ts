@@ -17,6 +17,8 @@ export interface Options {
   readonly clusterCidr?: string;
   readonly serviceClusterIpRange: string;
   readonly nodeportAddresses: readonly string[];
+  readonly conntrackMaxPerCore?: number;
+  readonly conntrackMin?: number;
   readonly cleanup: boolean;
 }
 

@@ -17,7 +17,7 @@ export const flagTable: FlagTable = [
   ignoredFlags('set OOMScoreAdjust in the systemd unit', 'oom-score-adj'),
   ignoredFlags(
     'the TCP timeouts are fixed; set other conntrack limits with sysctl',
-    `conntrack-max-per-core=0 conntrack-min conntrack-tcp-be-liberal=false conntrack-tcp-timeout-close-wait
+    `conntrack-tcp-be-liberal=false conntrack-tcp-timeout-close-wait
      conntrack-tcp-timeout-established conntrack-udp-timeout conntrack-udp-timeout-stream`,
   ),
   ignoredFlags(

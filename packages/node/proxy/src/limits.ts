@@ -16,6 +16,10 @@ export const udpSessionsMax = 4_096;
 export const udpIdleMs = 60_000;
 /** conntrack timeouts for idle TCP connections, by state; kube-proxy's defaults. */
 export const flowTimeoutsSeconds = { close_wait: 3_600, established: 86_400 };
+/** The size of the conntrack table; kube-proxy's defaults. `max` caps only the scaling by cores. */
+export const conntrackEntries = { perCore: 32_768, min: 131_072, max: 1_048_576, perBucket: 4 };
+/** How often the host's addresses are compared with the CIDRs of `--nodeport-addresses`. */
+export const addressPollMs = 1_000;
 /** Minimum interval between syncs, which batches bursts of changes. */
 export const syncIntervalMinMs = 100;
 /** Backoff for retrying failed rules and routes. */

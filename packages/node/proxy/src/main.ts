@@ -1,4 +1,4 @@
-import { networkInterfaces } from 'node:os';
+import { cpus, networkInterfaces } from 'node:os';
 import { type EndpointSlice, type Node, resourceTypes, type Service } from '@flotilla/api';
 import { parseSubnet } from '@flotilla/base';
 import { ApiClient, type Informer, InformerFactory, loadKubeconfig, nodeLoadBalancer } from '@flotilla/client';
@@ -24,13 +24,16 @@ import { openDataPlane } from './dataplane/open-data-plane.js';
 import { shieldTable } from './dataplane/userspace/range-shield.js';
 import { componentConfig, flagTable } from './flag-table.js';
 import { removeAcceptRules } from './host/accept-rules.js';
+import { conntrackSize, growConntrackTable } from './host/conntrack-size.js';
 import { hostRules } from './host/host-rules.js';
 import { OriginalClients } from './host/original-clients.js';
+import { watchAddresses } from './host/watch-addresses.js';
 import { removeTables } from './kernel-table/remove-tables.js';
-import { resyncMs } from './limits.js';
+import { conntrackEntries, resyncMs } from './limits.js';
 import { registerMetrics, syncMetrics } from './metrics.js';
 import { zoneLabel } from './plan/endpoints.js';
 import { isInCidr, isLoopback } from './plan/ip-address.js';
+import { nodePortAddresses } from './plan/node-port-addresses.js';
 import { ownRanges } from './plan/plan-routes.js';
 import { otherProxyLabel } from './plan/plan-service.js';
 import type { Flow } from './plan/rule.js';
@@ -84,6 +87,14 @@ export const daemon = defineDaemon<Options>({
     );
     booleanFlag(command, 'iptables-localhost-nodeports', 'serve node ports on loopback addresses too', true);
     listFlag(command, 'nodeport-addresses', 'CIDRs of the node IPs that serve node ports (default: the internal IPs)');
+    integerFlag(
+      command,
+      'conntrack-max-per-core',
+      "conntrack entries per CPU core; 0 keeps the kernel's limit",
+      conntrackEntries.perCore,
+      { min: 0 },
+    );
+    integerFlag(command, 'conntrack-min', 'minimum size of the conntrack table', conntrackEntries.min, { min: 0 });
     booleanFlag(command, 'cleanup', "remove the proxy's rules and routes, and exit", false);
     command
       .command('check')
@@ -126,7 +137,8 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   const watching = factory.run(signal); // Start the informers now, so that they sync while the host's capabilities are checked.
   const synced = () => Object.values(informers).every((informer) => informer.hasSynced);
   const passes = syncMetrics(context.metrics, clock);
-  const applyRules = async () => {
+  let conntrackGrown: Promise<void> | undefined;
+  const applyRules = async (): Promise<boolean> => {
     if (!synced()) return true;
     const beginMs = clock.monotonicMs();
     const isComplete = await proxier.sync().catch((error: unknown) => {
@@ -134,6 +146,8 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
       throw error;
     });
     passes.succeeded((clock.monotonicMs() - beginMs) / 1_000);
+    if (dataPlane.name === 'nftables') conntrackGrown ??= growConntrackTable(conntrackSize(options, cpus().length), log);
+    await conntrackGrown;
     return isComplete;
   };
   const rulesLoop = new SyncLoop('applying rules', applyRules, context, passes.queued);
@@ -201,6 +215,7 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   const usesNftables = dataPlane.name === 'nftables' || firewall.problem === undefined;
   const stopWatching = usesNftables ? watchRuleDeletions(flushedRule, onFlush, log) : undefined;
   const cancelResync = resync(context, loops);
+  const stopPolling = watchNodePortAddresses(options.nodeportAddresses, onChanged, context);
   const begin = async () => {
     if (!(await isSynced(factory, signal))) return;
     const own = ownRanges(informers.nodes.get(nodeName));
@@ -210,6 +225,7 @@ async function run(options: Options, context: DaemonContext, discoversServiceRan
   await Promise.all([watching, firewall.run(signal), begin()]);
 
   cancelResync();
+  stopPolling?.();
   stopWatching?.();
   await Promise.all([rulesLoop.close(), routesLoop.close(), hostLoop.close()]);
   // Routes remain, like kube-proxy's rules, so that traffic continues during a restart.
@@ -293,6 +309,17 @@ function resync({ clock }: DaemonContext, loops: readonly Loop[]): () => void {
  */
 function isOwnAddress(address: string, { serviceRange }: Config): boolean {
   return isInCidr(address, serviceRange.text) || hostAddresses().includes(address);
+}
+
+/** @returns undefined if the ranges name only single addresses, as on most nodes, which then need no polling */
+function watchNodePortAddresses(
+  ranges: readonly string[],
+  onChanged: () => void,
+  context: DaemonContext,
+): (() => void) | undefined {
+  const isSingleAddress = (range: string) => range.endsWith(range.includes(':') ? '/128' : '/32');
+  if (!ranges.some((range) => range.includes('/') && !isSingleAddress(range))) return undefined;
+  return watchAddresses(() => nodePortAddresses(undefined, ranges, hostAddresses()), onChanged, context);
 }
 
 function hostAddresses(): readonly string[] {

@@ -185,3 +185,11 @@ test('the host reaches a node-local cache that serves a cluster IP without conne
   const cache = await host.serve(service, 'cached');
   assert.equal(await host.ask(service, cache.port), 'cached');
 });
+
+test('removes the rules of the last IPv6 Service if it was deleted while the proxy was down', { skip }, async (t) => {
+  const { plane, openPlane, run } = await start(t);
+  await plane.apply([testRule('fd00::1', 1, [target('fd00::2', 80)])]);
+  assert.match(await run('nft', ['list', 'ruleset']), /fd00::2/);
+  await openPlane().apply([]);
+  assert.doesNotMatch(await run('nft', ['list', 'ruleset']), /fd00::2/);
+});

@@ -40,6 +40,8 @@ export class NftablesDataPlane implements DataPlane {
    */
   readonly #places = new WeakMap<Rule, Place>();
   readonly #staleFlows: StaleFlows;
+  /** Whether an earlier process left an IPv6 table, which must be reconciled even without IPv6 Services. */
+  #inheritsIpv6: boolean | undefined;
   #timeoutsSet: Promise<void> | undefined;
 
   constructor(options: NftablesOptions, deps: NftablesDeps) {
@@ -62,7 +64,8 @@ export class NftablesDataPlane implements DataPlane {
         served.push(rule);
       }
     }
-    if (wanted.IPv6.size > 0) this.#table('IPv6');
+    this.#inheritsIpv6 ??= (await this.#deps.run('nft', ['list', 'tables'])).split('\n').includes(`table ip6 ${servicesTable}`);
+    if (wanted.IPv6.size > 0 || this.#inheritsIpv6) this.#table('IPv6');
     const failures: RuleFailure[] = [];
     for (const [family, table] of this.#tables) {
       const errors = await table.apply(wanted[family]).catch((error: unknown) => {

@@ -26,9 +26,9 @@ test('selects UDP conntrack entries for deletion, once each, if they lead to a r
   ]);
 });
 
-test('ignores a flow that has already expired, and retries a failed conntrack cleanup', async () => {
+test('ignores a flow that has already expired, continues after a failed deletion, and retries it', async () => {
   const ran: string[] = [];
-  const failures = ['conntrack: Operation failed', 'conntrack: 0 flow entries have been deleted.'];
+  const failures = ['conntrack: Operation failed', undefined, 'conntrack: 0 flow entries have been deleted.'];
   const flows = new StaleFlows({
     log: silentLogger,
     run: async (_program, args) => {
@@ -45,6 +45,27 @@ test('ignores a flow that has already expired, and retries a failed conntrack cl
     testRule('fd00::a', 53, [target('fd00::2', 5353)], { protocol: 'UDP' }),
   ];
   for (let sync = 0; sync < 3; sync++) await flows.end(rules);
-  const start = ['-L -f ipv4 -p udp', '-D -p udp --orig-dst 10.96.0.10'];
-  assert.deepEqual(ran, [...start, ...start, '-D -p udp --orig-dst 192.0.2.1', '-L -f ipv6 -p udp']);
+  const pass = ['-L -f ipv4 -p udp', '-D -p udp --orig-dst 10.96.0.10', '-D -p udp --orig-dst 192.0.2.1', '-L -f ipv6 -p udp'];
+  assert.deepEqual(ran, [...pass, ...pass]);
+});
+
+test('deletes the flows to all ports of a removed pod at once, unless that would delete other flows', async () => {
+  const ports = [7_001, 7_002, 7_003];
+  const line = (pod: string, port: number) =>
+    `udp 17 9 src=192.0.2.7 dst=192.0.2.1 sport=9 dport=${port} src=${pod} dst=192.0.2.7 sport=${port} dport=9`;
+  const hostPortFlow = line('10.244.1.9', 500);
+  const lines = [...ports.map((port) => line('10.244.1.8', port)), line('10.244.1.9', 7_001), hostPortFlow];
+  const ran: string[] = [];
+  const flows = new StaleFlows({
+    log: silentLogger,
+    run: async (_program, args) => {
+      if (args[0] === '-D') ran.push(args.slice(3).join(' '));
+      return lines.join('\n');
+    },
+  });
+  await flows.end(ports.map((port) => testRule('192.0.2.1', port, [target('10.244.1.2', port)], { protocol: 'UDP' })));
+  assert.deepEqual(ran, [
+    '--orig-dst 192.0.2.1 --reply-src 10.244.1.8',
+    '--orig-dst 192.0.2.1 --reply-src 10.244.1.9 --orig-port-dst 7001 --reply-port-src 7001',
+  ]);
 });

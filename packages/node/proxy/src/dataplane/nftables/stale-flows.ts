@@ -1,5 +1,5 @@
 import { errorMessage, type Ip, type Logger, type Port, parseIp, parsePort, safe } from '@flotilla/base';
-import { CommandError, type RunCommand } from '../../command.js';
+import { CommandError, InterruptedCommandError, type RunCommand } from '../../command.js';
 import { familyOf } from '../../plan/ip-address.js';
 import { type Rule, ruleKey, type Target, targetKey } from '../../plan/rule.js';
 
@@ -8,6 +8,11 @@ export interface Flow {
   readonly address: Ip;
   readonly port: Port;
   readonly target: Target;
+}
+
+interface Deletion extends Flow {
+  /** Whether to delete every UDP flow between the two IPs, whatever its ports. */
+  readonly allPorts: boolean;
 }
 
 /**
@@ -38,31 +43,59 @@ export class StaleFlows {
     this.#before = udp;
     this.#flushes = flushes;
     if (unchanged || udp.length === 0 || !this.#available) return;
-    try {
-      for (const family of new Set(udp.map(({ address }) => (familyOf(address) === 'IPv4' ? 'ipv4' : 'ipv6')))) {
+    const errors: unknown[] = [];
+    for (const family of new Set(udp.map(({ address }) => (familyOf(address) === 'IPv4' ? 'ipv4' : 'ipv6')))) {
+      try {
         const listed = await this.#run('conntrack', ['-L', '-f', family, '-p', 'udp']);
-        for (const flow of staleFlows(parseFlows(listed), udp)) await this.#delete(flow);
+        for (const deletion of planDeletions(parseFlows(listed), udp)) {
+          await this.#delete(deletion).catch((error: unknown) => {
+            // Stop after a timeout, because more of them would delay the next sync.
+            if (error instanceof InterruptedCommandError) throw error;
+            errors.push(error);
+          });
+        }
+      } catch (error) {
+        errors.push(error);
       }
-    } catch (error) {
-      this.#available = !(error instanceof CommandError && error.missing);
-      this.#before = []; // Forget the previous rules, so that the next sync retries the conntrack cleanup.
-      this.#log.warn(
-        { detail: errorMessage(error) },
-        'failed to delete conntrack entries, so UDP flows to removed endpoints last until they expire; check that conntrack is installed',
-      );
     }
+    if (errors.length === 0) return;
+    this.#available = !errors.some((error) => error instanceof CommandError && error.missing);
+    this.#before = []; // Forget the previous rules, so that the next sync retries the conntrack cleanup.
+    this.#log.warn(
+      { detail: errorMessage(errors[0]) },
+      'failed to delete conntrack entries, so UDP flows to removed endpoints last until they expire; check that conntrack is installed',
+    );
   }
 
-  async #delete({ address, port, target }: Flow): Promise<void> {
-    const original = ['--orig-dst', address, '--orig-port-dst', safe`${port}`] as const;
-    const reply = ['--reply-src', target.ip, '--reply-port-src', safe`${target.port}`] as const;
+  async #delete({ address, port, target, allPorts }: Deletion): Promise<void> {
+    const hosts = ['--orig-dst', address, '--reply-src', target.ip] as const;
+    const ports = ['--orig-port-dst', safe`${port}`, '--reply-port-src', safe`${target.port}`] as const;
     try {
-      await this.#run('conntrack', ['-D', '-p', 'udp', ...original, ...reply]);
+      if (allPorts) await this.#run('conntrack', ['-D', '-p', 'udp', ...hosts]);
+      else await this.#run('conntrack', ['-D', '-p', 'udp', ...hosts, ...ports]);
     } catch (error) {
       // Ignore the error that conntrack reports if the entry has expired since it was listed.
       if (!errorMessage(error).includes(' 0 flow entries')) throw error;
     }
   }
+}
+
+/**
+ * Each `conntrack -D` scans the whole table and delays the next sync. So if all flows from a Service address
+ * to an endpoint IP are stale, one command deletes them, however many ports the Service has.
+ */
+function planDeletions(flows: readonly Flow[], rules: readonly Rule[]): readonly Deletion[] {
+  const hostsOf = ({ address, target }: Flow) => `${address} ${target.ip}`;
+  const keyOf = (flow: Flow) => `${hostsOf(flow)} ${flow.port} ${flow.target.port}`;
+  const stale = new Map(staleFlows(flows, rules).map((flow) => [keyOf(flow), flow]));
+  const inUse = new Set(flows.filter((flow) => !stale.has(keyOf(flow))).map(hostsOf));
+  const deletions = new Map<string, Deletion>();
+  for (const [key, flow] of stale) {
+    // A flow that missed DNAT may share its IPs with the host's own traffic.
+    const allPorts = flow.address !== flow.target.ip && !inUse.has(hostsOf(flow));
+    deletions.set(allPorts ? hostsOf(flow) : key, { ...flow, allPorts });
+  }
+  return [...deletions.values()];
 }
 
 /** Parses `conntrack -L`. Each line has the original tuple, then the reply tuple. */
