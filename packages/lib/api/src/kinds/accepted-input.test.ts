@@ -46,3 +46,7 @@ test('a time zone abbreviation in a CronJob gets a warning that names the zone',
   assert.match(String(warnings('BST')), /treated as "Asia.Dhaka"/);
   for (const zone of ['UTC', 'CET', 'Europe/London', 'XYZ']) assert.deepEqual(warnings(zone), []);
 });
+
+test('warns about a Node that still has a configSource', () => {
+  assert.deepEqual(kinds.nodes.warnings?.({ spec: { configSource: {} } }), ['spec.configSource: the feature is removed']);
+});

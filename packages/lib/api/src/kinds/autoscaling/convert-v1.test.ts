@@ -113,3 +113,9 @@ test('a v1 HPA prints the same table row as v2', () => {
     row(kinds.horizontalPodAutoscalers, object),
   );
 });
+
+test('a v2 HPA loses the conversion annotations of v1', () => {
+  const draft = { metadata: { annotations: { mine: '1', [`${prefix}/conditions`]: '[]' } } };
+  kinds.horizontalPodAutoscalers.defaults?.(draft);
+  assert.deepEqual(draft.metadata.annotations, { mine: '1' });
+});

@@ -95,6 +95,14 @@ export function fromV1({
   };
 }
 
+/** Drops the conversion annotations of v1 from a v2 object, where they have no effect. */
+export function dropConversionAnnotations(draft: Draft<V2HorizontalPodAutoscaler>): void {
+  const { metadata } = draft;
+  if (metadata?.annotations === undefined) return;
+  metadata.annotations = withoutOurs(metadata.annotations);
+  if (Object.keys(metadata.annotations).length === 0) delete metadata.annotations;
+}
+
 type Annotations = Record<string, string | undefined>;
 
 function annotationsOf(told: Partial<Record<AnnotationName, unknown>>): Annotations {

@@ -6,7 +6,7 @@ import { nonNegative } from '../../validation/check.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultBehavior, validateBehavior } from './behavior.js';
-import { defaultMetrics } from './convert-v1.js';
+import { defaultMetrics, dropConversionAnnotations } from './convert-v1.js';
 import { groupProblem, validateMetric, validateReference, validateTargetVersion } from './metric-validation.js';
 import { targetsText } from './targets-text.js';
 
@@ -31,6 +31,7 @@ export const horizontalPodAutoscalers = define<V2HorizontalPodAutoscaler>({
   ],
 
   defaults(draft) {
+    dropConversionAnnotations(draft);
     draft.spec ??= {};
     draft.spec.minReplicas ??= 1;
     if ((draft.spec.metrics ?? []).length === 0) draft.spec.metrics = defaultMetrics();

@@ -59,6 +59,7 @@ export const nodes = define<Node>({
   validateStatusUpdate: validateNodeStatus,
 
   warnings: ({ spec = {} }) => [
+    ...(spec.configSource === undefined ? [] : ['spec.configSource: the feature is removed']),
     ...((spec.externalID ?? '') === '' ? [] : ['spec.externalID: this field is deprecated, and is unused by Kubernetes']),
     ...(spec.podCIDRs ?? []).flatMap((range, index) => warnOfCidr(range, `spec.podCIDRs[${index}]`)),
   ],

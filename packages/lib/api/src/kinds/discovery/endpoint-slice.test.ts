@@ -41,3 +41,11 @@ test('drops deprecatedTopology on create and update', () => {
   assert.deepEqual(Reflect.get(made, 'endpoints'), slice.endpoints);
   assert.deepEqual(Reflect.get(updated(kinds.endpointSlices, made, { endpoints: [endpoint] }), 'endpoints'), slice.endpoints);
 });
+
+test('an update moves a stored node name from deprecatedTopology to nodeName', () => {
+  const on = (node: string) => ({ addresses: ['10.0.0.1'], deprecatedTopology: { 'kubernetes.io/hostname': node } });
+  const old = Object.assign(created(kinds.endpointSlices, slice), { endpoints: [on('stored')] });
+  const result = updated(kinds.endpointSlices, old, { endpoints: [on('stored'), on('added')] });
+  const [plain] = slice.endpoints;
+  assert.deepEqual(Reflect.get(result, 'endpoints'), [{ ...plain, nodeName: 'stored' }, plain]);
+});

@@ -4,6 +4,7 @@ import { increment } from '../../exact-json.js';
 import type { EndpointSlice } from '../../generated/types.js';
 import { equalJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
+import { dns1123SubdomainProblems } from '../../validation/names.js';
 import { warnOfAddress } from '../../warnings/address-warnings.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -38,7 +39,10 @@ export const endpointSlices = define<EndpointSlice>({
 
   prepareForCreate: dropTopology,
   prepareForUpdate(draft, old) {
-    if (!equalJson(draft.endpoints ?? [], old.endpoints ?? [])) dropTopology(draft);
+    if (!equalJson(draft.endpoints ?? [], old.endpoints ?? [])) {
+      keepTopologyNodes(draft, old);
+      dropTopology(draft);
+    }
     const { labels = {}, generation = 0 } = old.metadata;
     draft.metadata ??= {};
     if (!equalJson(draft.metadata.labels ?? {}, labels)) draft.metadata.generation = increment(generation);
@@ -63,4 +67,14 @@ function warnOfAddresses({ metadata, endpoints = [] }: Draft<EndpointSlice>): st
 /** Drops `deprecatedTopology`, which is read-only in v1, where `nodeName` and `zone` replace it. */
 function dropTopology({ endpoints = [] }: Draft<EndpointSlice>): void {
   for (const endpoint of endpoints) delete endpoint.deprecatedTopology;
+}
+
+/** Copies the node names that the stored slice has in `deprecatedTopology` to `nodeName`. */
+function keepTopologyNodes({ endpoints = [] }: Draft<EndpointSlice>, old: EndpointSlice): void {
+  const key = 'kubernetes.io/hostname';
+  const stored = new Set((old.endpoints ?? []).map(({ deprecatedTopology }) => deprecatedTopology?.[key]));
+  for (const endpoint of endpoints) {
+    const name = endpoint.deprecatedTopology?.[key];
+    if (name !== undefined && stored.has(name) && dns1123SubdomainProblems(name).length === 0) endpoint.nodeName ??= name;
+  }
 }
