@@ -34,6 +34,7 @@ export class ClusterIps {
     const spec = service.spec ?? {};
     service.spec = spec;
     spec.clusterIP ||= spec.clusterIPs?.[0];
+    dropSecondaryFamily(spec, old);
     checkFamilies(service, old);
     const wanted = spec.clusterIP ?? '';
     // Check a requested cluster IP only if the Service had none, because validation rejects changing it.
@@ -41,7 +42,7 @@ export class ClusterIps {
     const address = wanted || (await this.#free());
     spec.clusterIP = address;
     if ((spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [address];
-    completeFamilies(spec, old);
+    completeFamilies(spec);
   }
 
   async #free(): Promise<string> {
@@ -70,13 +71,18 @@ function hasManualEndpoints({ clusterIP, selector = {} }: Draft<ServiceSpec>): b
   return clusterIP === 'None' && Object.keys(selector).length === 0;
 }
 
-/** Defaults `ipFamilyPolicy`, and adds or removes the secondary IP family to match it. */
-function completeFamilies(spec: Draft<ServiceSpec>, old: Service | undefined): void {
+/** An update to `SingleStack` that leaves `ipFamilies` unchanged keeps only the primary family. */
+function dropSecondaryFamily(spec: Draft<ServiceSpec>, old: Service | undefined): void {
+  const { ipFamilies = [], ipFamilyPolicy } = spec;
+  if (ipFamilyPolicy === 'SingleStack' && equalJson(ipFamilies, old?.spec.ipFamilies)) spec.ipFamilies = ipFamilies.slice(0, 1);
+}
+
+/** Defaults `ipFamilyPolicy` and `ipFamilies`. */
+function completeFamilies(spec: Draft<ServiceSpec>): void {
   const isManual = hasManualEndpoints(spec);
   spec.ipFamilyPolicy ??= isManual ? 'RequireDualStack' : 'SingleStack';
   const { ipFamilies = [] } = spec;
   const [primary = 'IPv4'] = ipFamilies;
-  if (spec.ipFamilyPolicy === 'SingleStack' && equalJson(ipFamilies, old?.spec.ipFamilies)) spec.ipFamilies = [primary];
   if (ipFamilies.length > 1) return;
   const isDualStack = isManual && spec.ipFamilyPolicy !== 'SingleStack';
   spec.ipFamilies = isDualStack ? [primary, primary === 'IPv4' ? 'IPv6' : 'IPv4'] : [primary];
@@ -90,6 +96,11 @@ function completeFamilies(spec: Draft<ServiceSpec>, old: Service | undefined): v
 function checkFamilies({ metadata, spec = {} }: Draft<Service>, old: Service | undefined): void {
   const { clusterIPs = [], ipFamilies = [], ipFamilyPolicy } = spec;
   if (hasManualEndpoints(spec)) return;
+  // A Service that still prefers dual-stack keeps its families, for example when it gains a selector.
+  const isUnchanged = (['ipFamilyPolicy', 'ipFamilies', 'clusterIPs'] as const).every((name) =>
+    equalJson(spec[name], old?.spec[name]),
+  );
+  if (ipFamilyPolicy === 'PreferDualStack' && isUnchanged) return;
   const errors = ipFamilies.flatMap((family, index) =>
     family === 'IPv6' ? [invalid(`spec.ipFamilies[${index}]`, family, 'not configured on this cluster')] : [],
   );

@@ -189,6 +189,17 @@ describe('Service cluster IPs and node ports', () => {
     assert.deepEqual(spec.ipFamilies, ['IPv4']);
   });
 
+  test('a headless Service with two IP families can gain a selector unless it requires dual-stack', async () => {
+    const select = async (name: string, ipFamilyPolicy: string) => {
+      await client.create(kinds.services, service(name, { clusterIP: 'None', selector: {}, ipFamilyPolicy: 'PreferDualStack' }));
+      const { spec } = await client.patch(kinds.services, name, { spec: { selector: { app: name }, ipFamilyPolicy } });
+      return spec.ipFamilies;
+    };
+    assert.deepEqual(await select('to-single', 'SingleStack'), ['IPv4']);
+    assert.deepEqual(await select('to-prefer', 'PreferDualStack'), ['IPv4', 'IPv6']);
+    await assert.rejects(select('to-require', 'RequireDualStack'), /not configured for dual-stack/);
+  });
+
   test('an address in clusterIPs is allocated or rejected, never ignored', async () => {
     const listed = await client.create(kinds.services, service('listed', { clusterIPs: ['10.96.0.7'] }));
     assert.equal(listed.spec.clusterIP, '10.96.0.7');
