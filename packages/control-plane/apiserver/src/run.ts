@@ -278,6 +278,6 @@ function handlersOf(
     ['pods/log', podLogHandler(registry, kubelets)],
     ['serviceaccounts/token', tokenRequestHandler(tokenIssuer(flags, registry, clock))],
     ...podStreamHandlers(registry, kubelets),
-    ...proxyHandlers(registry, kubelets, random),
+    ...proxyHandlers(registry, kubelets, random, flags.advertiseAddress),
   ]);
 }

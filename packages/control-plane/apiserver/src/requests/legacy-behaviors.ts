@@ -62,6 +62,12 @@ export const proxyToAnyEndpoint: LegacyBehavior = {
   effect: 'services/proxy connects to any address in an EndpointSlice, not only to pods of the namespace',
 };
 
+export const proxyToLocalAddresses: LegacyBehavior = {
+  name: 'proxy-to-local-addresses',
+  effect:
+    'the proxy subresources connect to loopback and link-local addresses, which expose the local services of control planes',
+};
+
 export const coarseClaimStatus: LegacyBehavior = {
   name: 'coarse-claim-status',
   effect:
@@ -83,6 +89,7 @@ export const legacyBehaviors: readonly LegacyBehavior[] = [
   resizeAddsResources,
   lenientValidatingPolicies,
   proxyToAnyEndpoint,
+  proxyToLocalAddresses,
   coarseClaimStatus,
 ];
 

@@ -167,7 +167,7 @@ export class TestServer {
         ['pods/log', podLogHandler(registry, kubelets)],
         ['serviceaccounts/token', tokenRequestHandler(tokenIssuer(flags, registry, systemClock))],
         ...podStreamHandlers(registry, kubelets),
-        ...proxyHandlers(registry, kubelets, tools.random),
+        ...proxyHandlers(registry, kubelets, tools.random, flags.advertiseAddress),
       ]),
       flowControl,
       tracer,

@@ -15,6 +15,10 @@ export interface KubeletTls {
 /** IP addresses come first, because host names may not resolve on the API server's host. */
 export const addressTypesByDefault = ['InternalIP', 'ExternalIP', 'Hostname', 'InternalDNS', 'ExternalDNS'];
 
+/** The key of the client that verifies no serving certificate. */
+const anyNode = Symbol('any node');
+type NodeKey = string | typeof anyNode;
+
 /** HTTPS connections to kubelets, authenticated with the API server's client certificate. */
 export class KubeletClient {
   /** Additional headers of every request to a kubelet. */
@@ -29,7 +33,7 @@ export class KubeletClient {
 
   readonly #material: ReloadingTls | undefined;
   readonly #ca: Buffer | undefined;
-  readonly #nodes = new Map<string, BackendClient>();
+  readonly #nodes = new Map<NodeKey, BackendClient>();
 
   /** @throws ConfigError when a file cannot be read */
   constructor(tls: KubeletTls, log: Logger, addressTypes: readonly string[] = addressTypesByDefault) {
@@ -48,7 +52,7 @@ export class KubeletClient {
    * Returns the client for one node's kubelet. Nodes do not share connections, because the serving
    * certificate is verified against the node's name.
    */
-  of(nodeName: string): BackendClient {
+  of(nodeName: NodeKey): BackendClient {
     const client = this.#nodes.get(nodeName) ?? this.#open(nodeName);
     this.#nodes.delete(nodeName);
     this.#nodes.set(nodeName, client);
@@ -60,18 +64,26 @@ export class KubeletClient {
     return client;
   }
 
+  /**
+   * Returns a client that authenticates to any kubelet without verifying it, for log requests with
+   * `insecureSkipTLSVerifyBackend`.
+   */
+  withoutVerification(): BackendClient {
+    return this.of(anyNode);
+  }
+
   async close(): Promise<void> {
     this.#material?.close();
     await Promise.all([...this.#nodes.values(), this.unverifiedClient].map((client) => client.close()));
   }
 
-  #open(nodeName: string): BackendClient {
+  #open(nodeName: NodeKey): BackendClient {
     const material = this.#material?.current();
-    const ca = material?.ca ?? this.#ca;
+    const ca = nodeName === anyNode ? undefined : (material?.ca ?? this.#ca);
     const client = new BackendClient({
       ...material,
       rejectUnauthorized: ca !== undefined,
-      ...(ca !== undefined && { ca, verify: (socket, host) => verifyKubelet(socket, host, nodeName, ca) }),
+      ...(ca !== undefined && { ca, verify: (socket, host) => verifyKubelet(socket, host, String(nodeName), ca) }),
     });
     client.moreHeaders = () => this.moreHeaders();
     return client;

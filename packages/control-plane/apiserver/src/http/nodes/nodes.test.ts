@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, request as httpsRequest } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
+import { TestAuthority } from '@flotilla/process/testing';
 import { WebSocket } from 'ws';
 import { TestServer, tlsOf } from '../../testing/api-servers.js';
 import { adminPair, serverPair } from '../../testing/certificates.js';
@@ -208,4 +209,19 @@ test("reports a refused kubelet connection with Go's error message", async () =>
   const { json } = await server.call(`${pods}/stuck/log`);
   const url = 'https://127.22.7.2:1/containerLogs/default/stuck/c';
   assert.deepEqual([json.code, json.message], [500, `Get "${url}": dial tcp 127.22.7.2:1: connect: connection refused`]);
+});
+
+test('reads logs from a kubelet with an untrusted certificate only with insecureSkipTLSVerifyBackend', async (t) => {
+  const { cert, key } = new TestAuthority('unknown').issue({ commonName: 'kubelet', hosts: [] });
+  const untrusted = createServer({ cert, key }, (_request, response) => response.end('a line'));
+  await once(untrusted.listen(0, '127.22.7.2'), 'listening');
+  t.after(() => untrusted.close().closeAllConnections());
+  const status = {
+    addresses: [{ type: 'InternalIP', address: '127.22.7.2' }],
+    daemonEndpoints: { kubeletEndpoint: { Port: (untrusted.address() as AddressInfo).port } },
+  };
+  await made('/api/v1/nodes', { metadata: { name: 'untrusted' }, status });
+  await made(pods, pod('stranded', 'untrusted', ['c']));
+  assert.equal((await server.call(`${pods}/stranded/log?insecureSkipTLSVerifyBackend=true`)).text, 'a line');
+  assert.equal((await server.call(`${pods}/stranded/log`)).code, 500);
 });

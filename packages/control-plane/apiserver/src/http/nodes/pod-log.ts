@@ -34,7 +34,9 @@ export function podLogHandler(registry: Registry, kubelets: KubeletClient): Subr
     const path = [info.namespace, info.name, container].map(encodeURIComponent).join('/');
     const base = await kubeletUrl(registry, kubelets, node, context);
     const query = parameters.size === 0 ? '' : `?${parameters}`;
-    const log = await open(exchange, kubelets.of(node), `${base}/containerLogs/${path}${query}`);
+    const skipsVerification = booleanParameter(exchange.query, 'insecureSkipTLSVerifyBackend') === true;
+    const kubelet = skipsVerification ? kubelets.withoutVerification() : kubelets.of(node);
+    const log = await open(exchange, kubelet, `${base}/containerLogs/${path}${query}`);
     if (exchange.upgrade !== undefined) return webSockets.send(exchange, log);
     response.setHeader('content-type', 'text/plain');
     response.setHeader('cache-control', 'no-cache, private');

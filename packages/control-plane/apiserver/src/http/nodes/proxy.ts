@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { type Definition, kinds, type Pod, type Service, statusErrors } from '@flotilla/api';
 import { errorMessage, pick, type Random } from '@flotilla/base';
 import type { SubresourceHandler } from '../../http/exchange.js';
-import { keepsLegacy, legacyWarning, proxyToAnyEndpoint } from '../../requests/legacy-behaviors.js';
+import { keepsLegacy, legacyWarning, proxyToAnyEndpoint, proxyToLocalAddresses } from '../../requests/legacy-behaviors.js';
 import type { Registry, RequestContext } from '../../requests/registry.js';
 import { endpointsOfPods, readyEndpoints } from '../../services/ready-endpoints.js';
 import type { Exchange } from '../exchange.js';
@@ -14,6 +14,7 @@ import type { BackendClient } from './backend-client.js';
 import type { KubeletClient } from './kubelet-client.js';
 import { kubeletUrl } from './node-location.js';
 import { type ProxiedPlace, proxiedLink, proxiedPage } from './proxied-links.js';
+import { isProxyable } from './proxy-address.js';
 
 /** The name segment of a proxy path, such as `https:web:8443`. Scheme and port are optional. */
 interface ProxyTarget {
@@ -36,6 +37,7 @@ export function proxyHandlers(
   registry: Registry,
   kubelets: KubeletClient,
   random: Random,
+  advertiseAddress?: string,
 ): readonly (readonly [string, SubresourceHandler])[] {
   const { unverifiedClient: client } = kubelets;
   const locate: Record<string, Locate> = {
@@ -51,9 +53,20 @@ export function proxyHandlers(
     async (exchange) => {
       const context = { user: exchange.user, signal: exchange.signal };
       const backend = await find(parseTarget(exchange.info.name, resource.replace(/s\/proxy$/, '')), exchange, context);
+      await checkAddress(registry, exchange, backend.url, advertiseAddress);
       await forward(exchange, backend);
     },
   ]);
+}
+
+/** @throws StatusError BadRequest if the address is not proxyable, ServiceUnavailable if it does not resolve */
+async function checkAddress(registry: Registry, exchange: Exchange, url: string, advertiseAddress?: string): Promise<void> {
+  const isAllowed = await isProxyable(url, advertiseAddress).catch((error: unknown) => {
+    throw statusErrors.serviceUnavailable(`error trying to reach service: ${errorMessage(error)}`);
+  });
+  if (isAllowed) return;
+  if (!(await keepsLegacy(registry, proxyToLocalAddresses))) throw statusErrors.badRequest('address not allowed');
+  exchange.warn(legacyWarning(proxyToLocalAddresses));
 }
 
 /**
