@@ -384,7 +384,7 @@ test('a list succeeds if its CRD changes while the watch cache is being filled',
     if (Buffer.from(request.key).toString() === `/registry/${group}/refills/` && request.countOnly !== true) {
       changed ??= change('refills', { '1/deprecated': true });
       await changed;
-      signal?.throwIfAborted();
+      if (signal?.aborted) throw signal.reason;
     }
     return range(request, signal);
   });
