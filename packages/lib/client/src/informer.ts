@@ -1,4 +1,4 @@
-import type { KubernetesObject, Persisted } from '@flotilla/api';
+import { equalJson, type KubernetesObject, type Persisted } from '@flotilla/api';
 import { byNamespace, byOwnerUid, namespaceIndex, ownerUidIndex } from './indexes.js';
 import { type IndexFunction, type ObjectReader, ObjectStore } from './object-store.js';
 import { type InformerOptions, reflect } from './reflector.js';
@@ -133,8 +133,8 @@ export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
 
   #set(object: Persisted<T>): void {
     const before = this.#store.get(keyOf(object));
-    if (before?.metadata.resourceVersion === object.metadata.resourceVersion && before.metadata.uid === object.metadata.uid)
-      return;
+    // Compare the contents too: an aggregated API may omit resourceVersions, and a restored store may reuse them.
+    if (before?.metadata.resourceVersion === object.metadata.resourceVersion && equalJson(before, object)) return;
     if (before !== undefined && before.metadata.uid !== object.metadata.uid) this.#delete(before);
     const replaced = this.#store.set(object);
     for (const handler of this.#handlers) {

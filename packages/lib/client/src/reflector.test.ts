@@ -39,3 +39,42 @@ test('lists again when watches keep ending without an event', async (t) => {
   cluster.storage.create(kinds.configMaps, 'default', map);
   await eventually('the object is cached', () => informer.size === 1);
 });
+
+for (const list of [{ metadata: {}, items: null }, { metadata: {} }, { items: [] }]) {
+  test(`syncs from the empty list ${JSON.stringify(list)}`, async (t) => {
+    const cluster = FakeCluster.onVirtualTime();
+    cluster.proxied = (line) => (line.includes('limit=') ? { kind: 'ConfigMapList', ...list } : undefined);
+    const informer = startInformer(t, cluster);
+    await eventually('the list is cached', () => informer.hasSynced);
+  });
+}
+
+test('caches and updates objects that have no resourceVersion', async (t) => {
+  const cluster = FakeCluster.onVirtualTime();
+  let value = 'old';
+  cluster.fault = (line) => (line.includes('watch=') ? { code: 405, reason: 'MethodNotAllowed' } : undefined);
+  cluster.proxied = (line) => (line.includes('limit=') ? { metadata: {}, items: [{ ...map, data: { value } }] } : undefined);
+  const informer = startInformer(t, cluster);
+  await eventually('the object is cached', () => informer.size === 1);
+  value = 'new';
+  await eventually('the object is updated', () => informer.get('default/a')?.data?.['value'] === 'new');
+});
+
+for (const event of [
+  null,
+  { items: [] },
+  { type: 'ADDED', object: {} },
+  { type: 'ERROR' },
+  { type: 'ERROR', object: { code: 501 } },
+]) {
+  test(`lists again when watches keep sending ${JSON.stringify(event)}`, async (t) => {
+    const cluster = FakeCluster.onVirtualTime();
+    const answer = cluster.answer.bind(cluster);
+    const watch = (send: (line: string) => void) => cluster.clock.after(1, () => send(JSON.stringify(event)));
+    cluster.answer = (request, fault) => (request.url.includes('watch=') ? { watch } : answer(request, fault));
+    const informer = startInformer(t, cluster);
+    await eventually('the first list is cached', () => informer.hasSynced);
+    cluster.storage.create(kinds.configMaps, 'default', map);
+    await eventually('the object is cached', () => informer.size === 1);
+  });
+}

@@ -77,8 +77,8 @@ export async function reflect<T extends KubernetesObject>(
       }
       // Warn only of errors that need an operator. A brief NotFound is normal after a CRD is deleted, and
       // the transport already logs an unreachable server.
-      const level =
-        hasReason(error, 'Forbidden', 'Unauthorized') || (hasReason(error, 'NotFound') && failures === 5) ? 'warn' : 'debug';
+      const isPersistent = hasReason(error, 'NotFound', 'InternalError') && failures === 5;
+      const level = isPersistent || hasReason(error, 'Forbidden', 'Unauthorized') ? 'warn' : 'debug';
       log[level]({ resource: resource.type.plural, error: error.message, failures }, 'list or watch failed; retrying');
     }
     await sleepUnlessAborted(clock, delayMs, signal);
@@ -143,7 +143,7 @@ function mustRelist(error: unknown): boolean {
  * allow watches. A list does not help while the server is unavailable or overloaded.
  */
 function mayBeStuck(error: Error): boolean {
-  return error instanceof SyntaxError || (error instanceof StatusError && [403, 405, 500].includes(error.code));
+  return error instanceof SyntaxError || (error instanceof StatusError && ![401, 404, 429, 502, 503].includes(error.code));
 }
 
 export interface InformerOptions {

@@ -1,5 +1,6 @@
 import {
   apiVersionOf,
+  isRecord,
   type KubernetesObject,
   type ListMeta,
   type Persisted,
@@ -57,6 +58,12 @@ export interface ResourceList<T extends KubernetesObject> {
   readonly items: readonly Persisted<T>[];
 }
 
+interface ListResponse<T extends KubernetesObject> {
+  readonly kind?: string;
+  readonly metadata?: ListMeta | null;
+  readonly items?: Persisted<T>[] | null;
+}
+
 const patchContentTypes: Record<PatchType, string> = {
   json: 'application/json-patch+json',
   merge: 'application/merge-patch+json',
@@ -90,12 +97,14 @@ export class ResourceClient<T extends KubernetesObject> {
   async list(options: ListOptions = {}): Promise<ResourceList<T>> {
     const { labelSelector, fieldSelector, limit, resourceVersion, resourceVersionMatch } = options;
     const query = { labelSelector, fieldSelector, limit, continue: options.continue, resourceVersion, resourceVersionMatch };
-    const list = await this.#call<ResourceList<T>>('GET', this.#path(options), query, options);
-    if (!Array.isArray(list?.items))
+    const list = await this.#call<ListResponse<T> | undefined>('GET', this.#path(options), query, options);
+    // An aggregated API server may encode an empty list's items as null, or omit them.
+    const items = list?.items ?? (list?.kind?.endsWith('List') ? [] : undefined);
+    if (!Array.isArray(items) || !items.every((item) => isRecord(item?.metadata)))
       throw new StatusError(500, 'InternalError', `unexpected response from the server: expected a list of ${this.type.plural}`);
     const apiVersion = apiVersionOf(this.type);
     const { kind } = this.type;
-    return { metadata: list.metadata, items: list.items.map((item) => ({ ...item, apiVersion, kind })) };
+    return { metadata: list?.metadata ?? {}, items: items.map((item) => ({ ...item, apiVersion, kind })) };
   }
 
   create(object: T, options: WriteOptions = {}): Promise<Persisted<T>> {

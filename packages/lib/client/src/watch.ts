@@ -1,4 +1,12 @@
-import { type KubernetesObject, type Persisted, parseJson, type Status, statusErrorFrom } from '@flotilla/api';
+import {
+  isRecord,
+  type KubernetesObject,
+  type Persisted,
+  parseJson,
+  type Status,
+  StatusError,
+  statusErrorFrom,
+} from '@flotilla/api';
 import { EventStream } from './event-stream.js';
 import type { Requester } from './requester.js';
 import { isStatus } from './status.js';
@@ -46,10 +54,16 @@ export async function* openWatch<T extends KubernetesObject>(
   }
 }
 
+const eventTypes: ReadonlySet<unknown> = new Set(['ADDED', 'MODIFIED', 'DELETED', 'BOOKMARK']);
+
+/** Checks the event's shape, so that a faulty aggregated API server cannot crash its watchers. */
 function eventOf<T extends KubernetesObject>(text: string): WatchEvent<T> {
-  // The cast is safe, because the API server sends watch events in this documented format.
-  const event = parseJson(text) as WatchEvent<T> | { type: 'ERROR'; object: Status };
-  if (event.type === 'ERROR') throw statusErrorFrom(event.object);
+  const event = parseJson(text);
   if (isStatus(event)) throw statusErrorFrom(event);
-  return event;
+  const type = isRecord(event) ? event['type'] : undefined;
+  const object = isRecord(event) ? event['object'] : undefined;
+  // The casts rely on the API's documented format for the remaining fields.
+  if (type === 'ERROR' && isRecord(object)) throw statusErrorFrom(object as unknown as Status);
+  if (eventTypes.has(type) && isRecord(object) && isRecord(object['metadata'])) return event as WatchEvent<T>;
+  throw new StatusError(500, 'InternalError', 'unexpected response from the server: expected a watch event');
 }
