@@ -13,6 +13,11 @@ export interface Clock {
   wallMs(): number;
   /** Calls `fn` once, no sooner than `delayMs` from now. */
   after(delayMs: number, fn: () => void): Cancel;
+  /**
+   * Calls `fn` once the event loop has polled for I/O, which `after(0)` does not guarantee. Virtual
+   * clocks omit it, because computing takes no time on them.
+   */
+  afterIo?(fn: () => void): void;
 }
 
 /**

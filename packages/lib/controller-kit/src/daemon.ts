@@ -13,6 +13,7 @@ import {
   servingOptions,
   zPages,
 } from '@flotilla/process';
+import { EventRecorder } from './event-recorder.js';
 import { runElected } from './leader-election.js';
 
 export interface ElectedDaemonFlags extends ServingFlags, LeaderElectionFlags {
@@ -61,9 +62,14 @@ export async function runElectedDaemon(
     log,
   });
   const election = { ...electionOf(flags), leases: leases.resource(resourceTypes.leases), leaseName: component };
+  const recorder = new EventRecorder({ events: client.resource(resourceTypes.events), component, clock, random, log });
   const close = () => Promise.all([health.close(), client.close(), leases.close()]);
   try {
-    await runElected({ ...election, clock, random, log, onLeading }, (leading) => lead(client, leading, options), signal);
+    await runElected(
+      { ...election, clock, random, log, onLeading, recorder },
+      (leading) => lead(client, leading, options),
+      signal,
+    );
   } catch (error) {
     // Do not await the close: a process that has stopped leading must exit even if a connection
     // hangs.

@@ -32,6 +32,11 @@ test('counts repeated events, records distinct ones separately, and limits flood
   assert.deepEqual(flood.toSorted(), ['(combined from similar events): 22', '0', '1', '2', '3', '4', '5', '6', '7', '8']);
   recorder.warning(map, 'Late', 'it broke later');
   await eventually('warnings have their own limit', async () => (await summary()).includes(`Warning Late 1 ${uid}`));
+  const long = 'x'.repeat(3_000);
+  recorder.warning(map, 'Long', long);
+  await eventually('a long message is kept whole', async () =>
+    (await events.list()).items.some(({ message }) => message === long),
+  );
   await cluster.stop();
 });
 

@@ -96,7 +96,7 @@ export class EventRecorder {
     const { object, type, reason } = report;
     const group = JSON.stringify([object.metadata.uid, type, reason]);
     const isCombined = this.#isOneOfMany(group, report.message);
-    const message = `${isCombined ? combined : ''}${report.message}`.slice(0, 1_024);
+    const message = `${isCombined ? combined : ''}${report.message}`;
     const key = isCombined ? group : JSON.stringify([object.metadata.uid, type, reason, report.fieldPath, message]);
     const now = timestamp(clock.wallMs());
     const name = eventName(object.metadata.name, clock, random);

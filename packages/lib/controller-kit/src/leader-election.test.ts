@@ -53,3 +53,21 @@ test('reads the Lease while lists fail', async (t) => {
   await lock.create({ holderIdentity: 'a' }, t.signal);
   assert.equal((await lock.get(t.signal))?.spec?.holderIdentity, 'a');
 });
+
+test('records an event on the Lease when it becomes leader', async (t) => {
+  const { options } = await setUp(t);
+  const events: string[] = [];
+  const normal = (object: { kind: string }, reason: string, message: string) => {
+    events.push(`${object.kind} ${reason} ${message}`);
+  };
+  await runElected({ ...options, enabled: true, recorder: { normal } }, async () => {}, t.signal);
+  assert.match(events.join(), /^Lease LeaderElection cp-1_\S+ became leader$/);
+});
+
+test('rejects a retry period of zero', async (t) => {
+  const { options } = await setUp(t);
+  await assert.rejects(
+    runElected({ ...options, enabled: true, retryPeriodMs: 0 }, async () => {}, t.signal),
+    RangeError,
+  );
+});

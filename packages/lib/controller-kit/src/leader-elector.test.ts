@@ -140,7 +140,7 @@ for (const watched of [true, false]) {
     assert.ok(a.ended instanceof LeadershipLostError);
     assert.ok(clock.monotonicMs() - cutMs <= 12_000, 'renew deadline');
     while (!b.leading) await pass(clock, 250);
-    assert.ok(clock.monotonicMs() - cutMs <= (watched ? 18_000 : 32_000), `took over after ${clock.monotonicMs() - cutMs} ms`);
+    assert.ok(clock.monotonicMs() - cutMs <= 18_000, `took over after ${clock.monotonicMs() - cutMs} ms`);
     b.stop.abort();
     await settled();
     assert.equal(clock.pending, 0);
@@ -242,5 +242,43 @@ test('renews again immediately after a renewal times out', async () => {
   lease.unanswered.clear();
   await pass(clock, 5_000);
   assert.notEqual(lease.current, unanswered);
+  assert.equal(leader.leading, true);
+});
+
+test('a standby without a watch acquires a released lease within one retry period', async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  lease.watched = false;
+  const leader = new Candidate('a', lease, clock);
+  await settled();
+  const standby = new Candidate('b', lease, clock);
+  await settled();
+  leader.stop.abort();
+  await pass(clock, 2_500);
+  assert.equal(standby.leading, true);
+});
+
+test('a standby that is stopped during a request ends immediately', async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  const get = (signal: AbortSignal) => sleep(clock, 1_000, signal).then(() => undefined);
+  const standby = new Candidate('a', lease, clock, { ...lease.lockFor('a'), get });
+  standby.stop.abort();
+  await settled();
+  assert.equal(standby.ended, 'clean');
+});
+
+test('renews again immediately after a connection error', async () => {
+  const clock = new ManualClock();
+  const lease = new FakeLease();
+  const leader = new Candidate('a', lease, clock);
+  await settled();
+  const acquired = lease.current;
+  lease.fault = async () => {
+    lease.fault = undefined;
+    throw new Error('connection reset');
+  };
+  await pass(clock, 2_000);
+  assert.notEqual(lease.current, acquired);
   assert.equal(leader.leading, true);
 });

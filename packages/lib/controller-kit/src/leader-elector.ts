@@ -1,7 +1,8 @@
 import { equalJson, hasReason, type Lease, type Persisted } from '@flotilla/api';
 import { type Clock, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
 import { microTimestamp } from './condition.js';
-import { DeadlineError, withDeadline } from './deadline.js';
+import { withDeadline } from './deadline.js';
+import type { EventRecorder } from './event-recorder.js';
 import type { LeaseLock } from './lease-lock.js';
 
 export interface LeaderElectorOptions {
@@ -17,6 +18,8 @@ export interface LeaderElectorOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  /** Records a `LeaderElection` event on the Lease when this process acquires it. */
+  readonly recorder?: Pick<EventRecorder, 'normal'>;
   onLeading?(leading: boolean): void;
 }
 
@@ -52,6 +55,7 @@ export class LeaderElector {
     this.#leaseDurationMs = options.leaseDurationMs ?? 15_000;
     this.#renewDeadlineMs = options.renewDeadlineMs ?? 10_000;
     this.#retryPeriodMs = options.retryPeriodMs ?? 2_000;
+    if (this.#retryPeriodMs <= 0) throw new RangeError('the retry period must be greater than zero');
     if (this.#leaseDurationMs <= this.#renewDeadlineMs || this.#renewDeadlineMs <= this.#retryPeriodMs * jitterFactor) {
       throw new RangeError('the lease duration must exceed the renew deadline, which must exceed 1.2 times the retry period');
     }
@@ -66,6 +70,8 @@ export class LeaderElector {
     if (!(await this.#acquire(signal))) return;
     const { log, lock, identity } = this.#options;
     log.info({ lease: lock.name, identity }, 'became leader');
+    if (this.#observed !== undefined)
+      this.#options.recorder?.normal(this.#observed, 'LeaderElection', `${identity} became leader`);
     this.#options.onLeading?.(true);
     const stop = new AbortController();
     const onAbort = () => stop.abort(signal.reason);
@@ -122,16 +128,24 @@ export class LeaderElector {
     }
   }
 
-  /** Waits until the observed lease can be acquired, but at least one retry period. */
+  /**
+   * Waits until the lease can be acquired, or the watch reports no renewal for one retry period.
+   * Without a working watch the candidate therefore polls, and sees the last renewal in time.
+   */
   async #waitForChance(signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
     const { clock, random } = this.#options;
     const retryMs = this.#retryPeriodMs * (1 + random.next() * (jitterFactor - 1));
     const wake = new AbortController();
     const onAbort = () => wake.abort();
     signal.addEventListener('abort', onAbort, { once: true });
     this.#wake = onAbort;
-    const delayMs = this.#canTake(this.#observed) ? retryMs : Math.max(retryMs, this.#expiresMs() - clock.monotonicMs());
-    await sleepUnlessAborted(clock, delayMs, wake.signal);
+    let seenMs: number;
+    do {
+      seenMs = this.#observedMs;
+      const delayMs = this.#canTake(this.#observed) ? retryMs : Math.min(retryMs, this.#expiresMs() - clock.monotonicMs());
+      await sleepUnlessAborted(clock, Math.ceil(delayMs), wake.signal);
+    } while (!wake.signal.aborted && this.#observedMs !== seenMs);
     this.#wake = undefined;
     signal.removeEventListener('abort', onAbort);
   }
@@ -213,10 +227,9 @@ export class LeaderElector {
     try {
       await this.#write(signal, (limited) => lock.update(last, this.#spec(last), limited));
       return true;
-    } catch (error) {
-      // An update that timed out may have been written.
-      const mayBeStale = error instanceof DeadlineError || hasReason(error, 'Conflict', 'NotFound');
-      return mayBeStale && !signal.aborted ? this.#attempt(signal) : false;
+    } catch {
+      // Read the lease before retrying: it may have changed, or the failed update may have been written.
+      return signal.aborted ? false : this.#attempt(signal);
     }
   }
 

@@ -105,3 +105,14 @@ test('keys that keep failing share a rate limit, which never exceeds the maximum
   clock.advance(70_000);
   assert.equal(failAll()[0], 320);
 });
+
+test('a worker with a backlog yields to I/O when its time slice is over', async () => {
+  const clock = Object.assign(new ManualClock(), { afterIo: (fn: () => void) => void setImmediate(fn) });
+  const queue = new WorkQueue({ clock });
+  for (const key of ['a', 'b', 'c']) queue.add(key);
+  await queue.take();
+  clock.advance(100);
+  const next = queue.take();
+  assert.equal(queue.length, 2);
+  assert.equal(await next, 'b');
+});

@@ -25,6 +25,12 @@ const defaultRetry: BackoffLimits = { baseMs: 5, maxMs: 60_000 };
  */
 const sharedRetries = { intervalMs: 100, burst: 100, exemptFailures: 5 } as const;
 
+/**
+ * How long workers may drain a backlog before they yield to the event loop. Reconciles that send no
+ * request never yield by themselves, and would delay Lease renewals, watches and health checks.
+ */
+const timeSliceMs = 20;
+
 interface Delayed {
   readonly dueMs: number;
   readonly cancel: Cancel;
@@ -48,6 +54,8 @@ export class WorkQueue {
   readonly #takers: ((key: string | undefined) => void)[] = [];
   /** When the shared rate limit's token bucket is full again. */
   #refilledAtMs = Number.NEGATIVE_INFINITY;
+  /** Set from when a worker finds a backlog until the event loop next polls for I/O. */
+  #timeSliceEndMs: number | undefined;
   #shutDown = false;
 
   constructor(options: WorkQueueOptions) {
@@ -130,6 +138,7 @@ export class WorkQueue {
     if (this.#shutDown) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       this.#takers.push(resolve);
+      if (this.#queue.size > 1) this.#startTimeSlice();
       this.#handOut();
     });
   }
@@ -152,7 +161,17 @@ export class WorkQueue {
     for (const take of this.#takers.splice(0)) take(undefined);
   }
 
+  #startTimeSlice(): void {
+    if (this.#timeSliceEndMs !== undefined || this.#clock.afterIo === undefined) return;
+    this.#timeSliceEndMs = this.#clock.monotonicMs() + timeSliceMs;
+    this.#clock.afterIo(() => {
+      this.#timeSliceEndMs = undefined;
+      this.#handOut();
+    });
+  }
+
   #handOut(): void {
+    if (this.#timeSliceEndMs !== undefined && this.#clock.monotonicMs() > this.#timeSliceEndMs) return;
     for (const key of this.#queue) {
       const take = this.#takers.shift();
       if (take === undefined) return;

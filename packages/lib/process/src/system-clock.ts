@@ -10,6 +10,9 @@ export const systemClock: Clock = {
     const timer = setTimeout(fn, delayMs);
     return () => clearTimeout(timer);
   },
+  afterIo(fn) {
+    setImmediate(fn);
+  },
 };
 
 function inParts(delayMs: number, fn: () => void): Cancel {
