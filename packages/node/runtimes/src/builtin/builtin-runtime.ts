@@ -372,7 +372,7 @@ export class BuiltinRuntime extends LocalRuntime {
 
   #imagesInUse(): readonly string[] {
     return [
-      ...this.containers.list().flatMap(({ record }) => [record.imageId ?? [], record.volumeImageIds ?? []].flat()),
+      ...this.containers.records().flatMap((record) => [record.imageId ?? [], record.volumeImageIds ?? []].flat()),
       ...this.sandboxes.list().flatMap(({ pause }) => pause?.imageId ?? []),
       ...[...this.#pendingImages.values()].flat(),
     ];

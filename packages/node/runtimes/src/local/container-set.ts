@@ -48,16 +48,19 @@ export class ContainerSet {
     return watched?.container;
   }
 
-  list(): ContainerProcess[] {
-    return [...this.#watched.values()].map((watched) => {
-      this.#refresh(watched);
-      return watched.container;
-    });
+  /** Lists the containers' records without reading their state. */
+  records(): ContainerRecord[] {
+    return Array.from(this.#watched.values(), ({ container }) => container.record);
   }
 
   listOf(podUid: string): ContainerProcess[] {
-    const own = [...this.#watched.values()].filter(({ container }) => container.record.podUid === podUid);
-    return own.map((watched) => {
+    return this.list((record) => record.podUid === podUid);
+  }
+
+  /** Lists the matching containers. Only their state is re-read, which takes several system calls each. */
+  list(matches: (record: ContainerRecord) => boolean = () => true): ContainerProcess[] {
+    const matching = [...this.#watched.values()].filter(({ container }) => matches(container.record));
+    return matching.map((watched) => {
       this.#refresh(watched);
       return watched.container;
     });
@@ -157,8 +160,14 @@ export class ContainerSet {
 
   /** If the watch fails, as at the inotify limit, the periodic relist still detects changes. */
   #watch(dir: string, onEvent: () => void): FSWatcher | undefined {
+    // Writing one file causes several events, so handle those of one event loop iteration together.
+    let pending: NodeJS.Immediate | undefined;
     try {
-      const watcher = watch(dir, { persistent: false }, onEvent);
+      const watcher = watch(dir, { persistent: false }, () => {
+        clearImmediate(pending);
+        pending = setImmediate(onEvent);
+      });
+      watcher.on('close', () => clearImmediate(pending));
       watcher.on('error', (error) => this.#log.warn({ err: error, dir }, 'the watch on a container directory failed'));
       return watcher;
     } catch (error) {

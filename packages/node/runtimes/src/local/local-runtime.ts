@@ -225,7 +225,7 @@ export abstract class LocalRuntime implements ContainerRuntime {
   }
 
   protected containersOf(sandboxId: string): ContainerProcess[] {
-    return this.containers.list().filter(({ record }) => record.sandboxId === sandboxId);
+    return this.containers.list((record) => record.sandboxId === sandboxId);
   }
 
   #requireRunning(containerId: string): ContainerProcess {

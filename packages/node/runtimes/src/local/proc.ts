@@ -30,7 +30,7 @@ function bootId(): string {
 export function readStat(pid: number): ProcessStat | undefined {
   let text: string;
   try {
-    text = readFileSync(`/proc/${pid}/stat`, 'latin1');
+    text = readFileSync(`/proc/${pid}/stat`, 'utf8'); // Node.js has a faster path for this encoding
   } catch {
     return undefined;
   }
