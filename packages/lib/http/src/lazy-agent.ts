@@ -10,10 +10,12 @@ export class LazyAgent {
     this.#options = options;
   }
 
+  /** Sends a request. Rejects as soon as its signal aborts, even while it waits for a connection. */
   async request(options: Dispatcher.RequestOptions): Promise<Dispatcher.ResponseData> {
     if (this.#closed) throw new Error('the HTTP client is closed');
     this.#agent ??= import('./undici.js').then((undici) => new undici.Agent(this.#options));
-    return (await this.#agent).request(options);
+    const response = (await this.#agent).request(options);
+    return options.signal instanceof AbortSignal ? unlessAborted(response, options.signal) : response;
   }
 
   /** Closes the connections after the pending requests have finished. */
@@ -27,6 +29,16 @@ export class LazyAgent {
     this.#closed = true;
     await (await this.#agent)?.destroy();
   }
+}
+
+/** undici reports an abort only after the TCP and TLS handshakes have completed or timed out. */
+function unlessAborted<T>(response: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise<T>((resolve, reject) => {
+    const abort = () => reject(signal.reason);
+    if (signal.aborted) abort();
+    else signal.addEventListener('abort', abort, { once: true });
+    void response.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
 }
 
 /**
