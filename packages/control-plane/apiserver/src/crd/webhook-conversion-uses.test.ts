@@ -4,7 +4,7 @@ import { until } from '@flotilla/testing';
 import { TestServer } from '../testing/api-servers.js';
 import { establish } from '../testing/custom-resources.js';
 import type { Loose } from '../testing/registries.js';
-import { WebhookServer } from '../testing/webhook-server.js';
+import { patchOf, WebhookServer } from '../testing/webhook-server.js';
 
 // Webhook conversion combined with admission, storage version changes, dry runs, scale, streaming
 // lists and metrics.
@@ -49,7 +49,7 @@ function crd(): Loose {
         version(
           'v1beta1',
           false,
-          { type: 'object', properties: { hands: { type: 'object', properties: { count } } } },
+          { type: 'object', properties: { hands: { type: 'object', properties: { count: { ...count, default: 12 } } } } },
           '.spec.hands.count',
         ),
       ],
@@ -156,6 +156,48 @@ test("a mutating webhook's patch is converted back to the request's version", as
     assert.deepEqual([code, json.spec], [201, { hands: { count: 9 } }], text);
   });
 });
+
+const betaRules = [{ operations: ['CREATE'], apiGroups: [group], apiVersions: ['v1beta1'], resources: ['boats'] }];
+const tryCreate = () => server.call(`${path('v1')}?dryRun=All`, { method: 'POST', body: boat('v1', 'tried', { crew: 2 }) });
+
+test("a mutating webhook's patch applies to the object that it was sent, and is defaulted in that version", async () => {
+  const webhook = {
+    name: 'reset.example.com',
+    sideEffects: 'None',
+    admissionReviewVersions: ['v1'],
+    clientConfig: hook.client(admitPath),
+    rules: betaRules,
+  };
+  hook.reset((review, asked) =>
+    asked.startsWith(admitPath) ? patchOf({ op: 'remove', path: '/spec/hands/count' }) : answer(review),
+  );
+  await having(`${admission}/mutatingwebhookconfigurations`, { metadata: { name: 'reset' }, webhooks: [webhook] }, async () => {
+    const { json, text } = await tryCreate();
+    assert.deepEqual(json.spec, { crew: 12 }, text);
+    assert.equal(conversions(), 2, 'one conversion in each direction');
+  });
+});
+
+for (const [failurePolicy, code] of [
+  ['Ignore', 201],
+  ['Fail', 403],
+] as const)
+  test(`a mutating policy with failurePolicy ${failurePolicy} yields ${code} if conversion to its version fails`, async () => {
+    const metadata = { name: 'beta' };
+    const spec = {
+      failurePolicy,
+      reinvocationPolicy: 'Never',
+      matchConstraints: { resourceRules: betaRules },
+      mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression: 'Object{}' } }],
+    };
+    hook.reset(() => '500 broken');
+    await having(`${admission}/mutatingadmissionpolicies`, { metadata, spec }, () =>
+      having(`${admission}/mutatingadmissionpolicybindings`, { metadata, spec: { policyName: 'beta' } }, async () => {
+        const reply = await tryCreate();
+        assert.equal(reply.code, code, reply.text);
+      }),
+    );
+  });
 
 test('a ValidatingAdmissionPolicy evaluates objects in the version of its matchConstraints', async () => {
   const policy = {

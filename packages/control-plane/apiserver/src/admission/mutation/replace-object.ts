@@ -12,7 +12,7 @@ import type { AdmissionRequest } from '../admission.js';
 
 /**
  * Decodes the output of a webhook or a policy, converts it to the request's version, makes it the
- * request's object and defaults it.
+ * request's object and defaults it in both versions.
  * @param shown the version of `patched`
  * @returns whether the object changed
  * @throws StatusError if `patched` cannot be decoded or converted
@@ -28,7 +28,8 @@ export async function replaceObject(
   const own = kind === undefined ? shown : { ...kind, model: kind.kind };
   // CONNECT options have no schema. Their handler validates them.
   const decoded = request.operation === 'CONNECT' ? patched : decodeObject(own, patched, { fieldValidation }).object;
-  // The cast is safe, because `decoded` is an API object of the matched kind.
+  // The casts are safe, because `decoded` is an API object of the matched kind.
+  if (kind === undefined && shown !== definition) applyDefaults(shown, decoded as Draft<KubernetesObject>);
   const changed = kind === undefined ? await convertObject(decoded as KubernetesObject, shown, definition) : decoded;
   if (equalJson(changed, object)) return false;
   // The cast to a mutable type is safe, because nothing else refers to `changed`.

@@ -59,8 +59,13 @@ async function matchPolicies(
   for (const { policy, bindings } of await boundPolicies(mutatingResources, compiled, reads)) {
     try {
       for await (const match of matchBindings(policy.spec, bindings, request, reads)) {
-        if ('error' in match) failures.add(policy, match.binding.name, match.error, 'Forbidden');
-        else invocations.push({ policy, binding: match.binding.name, subject: match.subject });
+        if ('error' in match) {
+          failures.add(policy, match.binding.name, match.error, 'Forbidden');
+          continue;
+        }
+        // Try the conversion here, so that `failurePolicy` applies while a conversion webhook is down.
+        await shownObjects(request, match.subject.shown);
+        invocations.push({ policy, binding: match.binding.name, subject: match.subject });
       }
     } catch (error) {
       if (!isConfigurationError(error)) throw error;

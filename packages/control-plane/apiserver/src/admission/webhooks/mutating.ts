@@ -1,6 +1,5 @@
-import { applyPatch, cloneJson, type Definition, jsonText, type KubernetesObject, patchTypes, statusErrors } from '@flotilla/api';
+import { applyPatch, type Definition, jsonText, patchTypes, statusErrors } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import { convertObject } from '../../catalogue/convert.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest, MutationPass } from '../admission.js';
 import { isExempt } from '../matching/rules.js';
 import { Reinvocation } from '../mutation/reinvocation.js';
@@ -65,20 +64,16 @@ async function runHook(
 /** @returns whether the patch changed the object */
 async function patchObject(
   { webhook }: Hook,
-  { patch }: AdmissionResponse,
+  { patch, reviewed }: AdmissionResponse,
   request: AdmissionRequest,
   shown: Definition,
 ): Promise<boolean> {
-  const { object, definition } = request;
-  if (object === undefined) {
+  if (reviewed === null) {
     const why = 'attempted to modify the object, which is not supported for this operation';
     throw statusErrors.internalError(`admission webhook ${JSON.stringify(webhook.name)} ${why}`);
   }
-  // The cast is safe, because the incoming object lacks only fields that the server sets later.
-  const before = cloneJson(object) as KubernetesObject;
   try {
-    const target = request.kind === undefined ? await convertObject(before, definition, shown) : before;
-    return await replaceObject(request, shown, applyPatch(shown, patchTypes.json, target, patch), 'Ignore');
+    return await replaceObject(request, shown, applyPatch(shown, patchTypes.json, reviewed, patch), 'Ignore');
   } catch (error) {
     // A bad patch is not the client's fault, so return 500. The cause tells the webhook's author
     // which operation failed.

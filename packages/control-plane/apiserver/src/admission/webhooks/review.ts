@@ -10,7 +10,7 @@ import {
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { AdmissionRequest } from '../admission.js';
-import { reviewRequest, shownObjects } from '../matching/review-request.js';
+import { reviewRequest, type ShownObjects, shownObjects } from '../matching/review-request.js';
 
 const versions: readonly string[] = ['v1', 'v1beta1'];
 
@@ -18,7 +18,7 @@ const versions: readonly string[] = ['v1', 'v1beta1'];
 export interface Review {
   readonly apiVersion: string;
   readonly kind: 'AdmissionReview';
-  readonly request: { readonly uid: string };
+  readonly request: ShownObjects & { readonly uid: string };
 }
 
 /** @returns undefined if the webhook accepts no supported AdmissionReview version */
@@ -42,6 +42,8 @@ export interface AdmissionResponse {
   readonly status: Rejection | undefined;
   /** The operations of a JSON Patch. Empty in a denial. */
   readonly patch: readonly unknown[];
+  /** The object that was sent. `patch` applies to it, because another conversion may order lists differently. */
+  readonly reviewed: ShownObjects['object'];
   readonly warnings: readonly string[];
   readonly auditAnnotations: Readonly<Record<string, string>>;
 }
@@ -79,6 +81,7 @@ export function readAdmissionResponse(review: Review, answer: unknown, mutating:
     // Decode the patch only if the request is allowed, so that an invalid patch cannot turn a denial into an
     // ignorable call failure.
     patch: allowed && patch !== undefined ? decodePatch(patch) : [],
+    reviewed: review.request.object,
     warnings: Array.isArray(warnings) ? warnings.filter((warning) => typeof warning === 'string' && warning !== '') : [],
     auditAnnotations: isRecord(auditAnnotations)
       ? Object.fromEntries(Object.entries(auditAnnotations).map(([key, value]) => [key, String(value ?? '')]))
