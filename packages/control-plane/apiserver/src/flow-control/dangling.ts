@@ -20,7 +20,6 @@ export class DanglingConditions {
   readonly #levels: ReadonlyMap<string, unknown>;
   /** The pending status updates, keyed by the FlowSchema's name, its resourceVersion and the condition's message. */
   readonly #writing = new Set<string>();
-  #tail: Promise<void> = Promise.resolve();
 
   /** @param levels a live view of the priority levels, by name */
   constructor(context: StatusWriterContext, levels: ReadonlyMap<string, unknown>) {
@@ -42,9 +41,9 @@ export class DanglingConditions {
     const id = `${name} ${resourceVersion} ${condition.message}`;
     if (this.#writing.has(id)) return;
     this.#writing.add(id);
-    this.#tail = this.#tail
-      .then(() => writeStatus(this.#context, definition, fieldManager, () => withCondition(schema, condition)))
-      .then(() => void this.#writing.delete(id));
+    // Writes run concurrently, because one that keeps failing is retried indefinitely.
+    const written = writeStatus(this.#context, definition, fieldManager, () => withCondition(schema, condition));
+    void written.then(() => this.#writing.delete(id));
   }
 
   #wanted({ spec }: FlowSchema): FlowSchemaCondition {

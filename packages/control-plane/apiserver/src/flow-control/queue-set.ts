@@ -135,7 +135,9 @@ export class QueueSet {
 
   #load(index: number): number {
     const queue = this.#queues.get(index);
-    return queue === undefined ? 0 : queue.waiting.reduce((seats, waiter) => seats + waiter.seats, queue.executing);
+    if (queue === undefined) return 0;
+    if (queue.waiting.length >= this.#limits.queueLengthLimit) return Number.POSITIVE_INFINITY;
+    return queue.waiting.reduce((seats, waiter) => seats + waiter.seats, queue.executing);
   }
 
   #queue(index: number): Queue {

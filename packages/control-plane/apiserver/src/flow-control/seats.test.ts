@@ -146,3 +146,10 @@ test('Retry-After doubles up to 32 s under sustained overload, and is 1 s for oc
   assert.deepEqual([...delays(0, 100)], [1, 2, 4, 8, 16, 32]);
   assert.deepEqual([...delays(200_000, 1_000)], [1]);
 });
+
+test('a request is not assigned to a full queue while another queue of its flow has room', () => {
+  const queues = new QueueSet({ queues: 2, handSize: 2, queueLengthLimit: 1 });
+  queues.enqueue(0, { seats: 1, dispatch() {} });
+  queues.started(1, 5);
+  assert.equal(queues.queueFor('flow'), 1);
+});

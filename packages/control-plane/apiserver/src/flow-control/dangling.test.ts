@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { ManualClock } from '@flotilla/base';
+import type { Loose } from '../testing/registries.js';
+import { DanglingConditions } from './dangling.js';
+import { mandatorySchemas } from './suggested.js';
+
+test('a stuck status update of one FlowSchema does not block the others', async () => {
+  const names: string[] = [];
+  const update = (_: unknown, { name }: Loose) => new Promise(() => names.push(name));
+  const context: Loose = { registry: { update }, clock: new ManualClock(), signal: new AbortController().signal };
+  new DanglingConditions(context, new Map()).sync(mandatorySchemas);
+  await setImmediate();
+  assert.deepEqual(names, ['exempt', 'catch-all']);
+});
