@@ -64,6 +64,8 @@ export const watchTimeoutMaxMs = 60 * 60_000;
  * then resumes or relists.
  */
 export const readerStallMs = 30_000;
+/** A buffered response is written in slices of this size, so that a stalled reader is detected. */
+export const responseSliceBytes = 256 * 1024;
 /** Unsent bytes of one watcher's WebSocket beyond which no more events are taken from its queue. */
 export const watchBufferBytesMax = 64 * 1024;
 
@@ -301,7 +303,7 @@ export const queueWaitMsMax = 60_000;
 export const seatAdjustPeriodMs = 10_000;
 /**
  * A list request takes one API Priority and Fairness seat per `objectsPerSeat` objects, up to
- * `seatsPerRequestMax`, as in Kubernetes.
+ * `seatsPerRequestMax`.
  */
 export const objectsPerSeat = 100;
 export const seatsPerRequestMax = 10;

@@ -62,7 +62,7 @@ export class Exchange {
   audit: RequestRecord | undefined;
   /** Set after authentication if the request is traced. */
   trace: ExchangeTrace | undefined;
-  /** Called when the headers of a long-running response, such as a watch, have been sent. The request pipeline sets it. */
+  /** Releases a watch's flow control seats. Idempotent. The request pipeline sets it. */
   onStarted: (() => void) | undefined;
   /** True once routing has found that the API server serves the requested resource. */
   known = false;
@@ -139,11 +139,14 @@ export class Exchange {
     return this.trace?.uidFor(object);
   }
 
-  /** Call when the headers of a long-running response have been sent. */
-  started(): void {
+  /**
+   * Call when the headers of a long-running response have been sent.
+   * With `keepsSeats`, the caller releases the flow control seats later, through `onStarted`.
+   */
+  started({ keepsSeats = false } = {}): void {
     this.audit?.started();
     this.trace?.end(this.response.statusCode); // export the span now, since the response may last for hours
-    this.onStarted?.();
+    if (!keepsSeats) this.onStarted?.();
   }
 
   /** Cancels the request from the server side. */

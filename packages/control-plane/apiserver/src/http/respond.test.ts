@@ -13,12 +13,12 @@ import { respondList } from './respond.js';
 
 const pieces = [randomBytes(200_000), randomBytes(200_000)];
 
-function startList(encoding: string) {
+function startList(encoding: string, chunks: readonly Uint8Array[] = pieces) {
   const clock = new ManualClock();
   const request = { url: '/api/v1/pods', headers: { 'accept-encoding': encoding }, socket: {} };
   const response = Object.assign(new PassThrough(), { setHeader() {}, writeHead() {} });
   const exchange = new Exchange(request as Loose, response as Loose, 'id', clock);
-  const sent = respondList(exchange, {} as Loose, { chunks: () => pieces.values() } as Loose);
+  const sent = respondList(exchange, {} as Loose, { chunks: () => chunks.values() } as Loose);
   return { clock, response, sent };
 }
 
@@ -37,3 +37,17 @@ for (const encoding of ['gzip', 'identity']) {
     assert.ok(response.destroyed);
   });
 }
+
+test('a large buffered response arrives whole under backpressure', async () => {
+  const body = randomBytes(900_000);
+  const { response, sent } = startList('identity', [body]);
+  assert.ok((await buffer(response)).equals(body));
+  await sent;
+});
+
+test('a large buffered response ends when its client stops reading', async () => {
+  const { clock, response, sent } = startList('identity', [randomBytes(900_000)]);
+  clock.advance(readerStallMs);
+  await assert.rejects(sent, ClientGoneError);
+  assert.ok(response.destroyed);
+});

@@ -15,7 +15,7 @@ import {
   tableOf,
 } from '@flotilla/api';
 import { stringifyYaml } from '@flotilla/yaml';
-import { gzipBytesMin, lingerMs } from '../limits.js';
+import { gzipBytesMin, lingerMs, responseSliceBytes } from '../limits.js';
 import type { ListAnswer, ObjectAnswer } from '../requests/registry.js';
 import { drained } from './drained.js';
 import type { Exchange } from './exchange.js';
@@ -203,7 +203,11 @@ export function respondText(
   return sendBytes(exchange, code, contentType, Buffer.from(text));
 }
 
-/** Sends a complete response, gzipped if it is large and the client accepts gzip. */
+/**
+ * Sends a complete response, gzipped if it is large and the client accepts gzip. A large response
+ * waits for its reader, so that flow control limits how many are held in memory.
+ * @throws ClientGoneError
+ */
 export async function sendBytes(
   exchange: Exchange,
   code: number,
@@ -227,6 +231,11 @@ export async function sendBytes(
   response.setHeader('content-length', body.length);
   response.writeHead(code);
   exchange.sentBytes = bytes.length;
+  while (exchange.method !== 'HEAD' && body.length > responseSliceBytes) {
+    exchange.throwIfClientGone(); // a closed response would never drain
+    if (!response.write(body.subarray(0, responseSliceBytes))) await drained(response, exchange.clock);
+    body = body.subarray(responseSliceBytes);
+  }
   response.end(exchange.method === 'HEAD' ? undefined : body);
 }
 

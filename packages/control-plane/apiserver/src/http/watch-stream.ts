@@ -69,12 +69,14 @@ export class WatchStreams {
         exchange.upgrade === undefined
           ? responseSink(exchange.response, this.#clock, isBinary)
           : await this.#accept(exchange, answer, isBinary);
-      exchange.started();
+      // Initial events cost as much as a list, so flow control must limit them too.
+      exchange.started({ keepsSeats: answer.hasInitialEvents === true });
       const sending = this.#metrics.watching(exchange.info);
       for await (const batch of answer) {
         const events = encode(batch);
         sending(events);
         const sent = sink.send(events);
+        if (answer.hasInitialEvents !== true) exchange.onStarted?.();
         if (sent !== undefined) await sent;
       }
       sink.end();

@@ -127,7 +127,7 @@ async function acquireCapacity(exchange: Exchange, options: PipelineOptions, bud
   if (flowControl === undefined) return;
   const entering = flowControl.enter(exchange, options.requestTimeoutMs);
   const seat = entering instanceof Promise ? await exchange.elsewhere(entering) : entering;
-  // A watch holds its API Priority and Fairness seat only until it is established.
+  // A watch holds its API Priority and Fairness seats only until it has sent its initial events.
   exchange.onStarted = () => seat?.release();
   cleanups.push(exchange.onStarted);
   const turn = budget?.take(seat.schema, seat.seats);
@@ -216,6 +216,6 @@ function fail(exchange: Exchange, error: unknown, log: Logger): void {
   const { response, upgrade } = exchange;
   // No error response can be sent once the client has disconnected or the connection has been upgraded.
   if (response.destroyed || (upgrade !== undefined && response.socket === null)) return;
-  if (error instanceof UnrecordedError) void respondText(exchange, 500, error.message);
+  if (error instanceof UnrecordedError) respondText(exchange, 500, error.message).catch(() => response.destroy());
   else respondError(exchange, error);
 }

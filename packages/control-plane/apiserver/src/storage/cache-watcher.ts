@@ -55,6 +55,10 @@ export class CacheWatcher implements WatchAnswer {
     return this.#ended;
   }
 
+  get hasInitialEvents(): boolean {
+    return this.#initialSent < this.#options.initial.length;
+  }
+
   get selection(): Selection {
     return this.#options.selection;
   }
@@ -129,7 +133,7 @@ export class CacheWatcher implements WatchAnswer {
    */
   #take(): readonly WatchEvent[] {
     const { initial, view, after } = this.#options;
-    if (this.#initialSent < initial.length) {
+    if (this.hasInitialEvents) {
       const chunk = initial.slice(this.#initialSent, this.#initialSent + watchBatchEventsMax);
       this.#initialSent += chunk.length;
       return chunk.map((object) => watchEvent('ADDED', view.of(object)));

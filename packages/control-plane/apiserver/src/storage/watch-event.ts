@@ -34,6 +34,8 @@ export interface WatchEvent {
  * A reader that falls behind is dropped: its last event is then an ERROR with 410 Expired.
  */
 export interface WatchAnswer extends AsyncIterable<readonly WatchEvent[]> {
+  /** Whether initial events remain. If so, the next batch is available without waiting. */
+  readonly hasInitialEvents?: boolean;
   close(): void;
   /** Sends a bookmark soon, if the client allows them and it has a newer revision to report. */
   requestBookmark?(): void;
