@@ -1,6 +1,8 @@
 import { resourceTypes } from '@flotilla/api';
+import { keyOf } from '@flotilla/client';
 import { matching, only, together } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
+import { referencedClaim } from '../../shared/referenced-claim.js';
 import { needsDeletion, needsProvisioning } from './plan.js';
 import { type ProvisionerDeps, provision, remove } from './reconcile.js';
 
@@ -15,11 +17,12 @@ export const localVolumeProvisioner: Controller = {
   start({ client, informers, recorder, newController }) {
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
     const volumes = informers.informer(resourceTypes.persistentVolumes);
+    const classes = informers.informer(resourceTypes.storageClasses);
     const deps: ProvisionerDeps = {
       claims,
       volumes,
       nodes: informers.informer(resourceTypes.nodes),
-      classes: informers.informer(resourceTypes.storageClasses),
+      classes,
       recorder: recorder('flotilla.local/folder'),
       askKubelet: (node, method, volume, signal) =>
         client.request<{ readonly path: string }>({ method, path: `/api/v1/nodes/${node}/proxy/localVolumes/${volume}`, signal }),
@@ -27,6 +30,8 @@ export const localVolumeProvisioner: Controller = {
     return together(
       newController(`${name}-claims`, { workers: 4 })
         .for(claims, matching(needsProvisioning))
+        .watches(classes, () => claims.list().filter(needsProvisioning).map(keyOf), only('create'))
+        .watches(volumes, referencedClaim, only('delete'))
         .complete((key, signal) => provision(key, deps, signal)),
       newController(`${name}-volumes`, { workers: 4 })
         .for(volumes, only('create', 'update'), matching(needsDeletion))

@@ -1,7 +1,7 @@
 import type { Node, Persisted, PersistentVolume, PersistentVolumeClaim, StorageClass } from '@flotilla/api';
 import { claimReference, volumeAnnotations } from '@flotilla/controller-kit';
 
-const provisioner = 'flotilla.local/folder';
+export const provisioner = 'flotilla.local/folder';
 const hostname = 'kubernetes.io/hostname';
 const singleNodeAccessModes = ['ReadWriteOnce', 'ReadWriteOncePod'];
 
@@ -13,7 +13,9 @@ export function needsProvisioning({ metadata, spec }: PersistentVolumeClaim): bo
 /** Whether this provisioner must delete the volume: it is Released, with the Delete policy. */
 export function needsDeletion({ metadata, spec, status }: PersistentVolume): boolean {
   const isOurs = metadata.annotations?.[volumeAnnotations.provisionedBy] === provisioner;
-  return isOurs && status?.phase === 'Released' && spec?.persistentVolumeReclaimPolicy === 'Delete';
+  // The phase is still Released for a moment after a user clears the claimRef to reuse the volume.
+  if (!spec?.claimRef?.uid) return false;
+  return isOurs && status?.phase === 'Released' && spec.persistentVolumeReclaimPolicy === 'Delete';
 }
 
 /** Why a node-local directory cannot satisfy the claim, or undefined if it can. */

@@ -7,6 +7,7 @@ import {
   type PersistentVolume,
   type PersistentVolumeClaim,
   type PersistentVolumeClaimSpec,
+  type PersistentVolumeSpec,
 } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
@@ -112,4 +113,93 @@ test('keeps the directory of a volume whose change to Retain is not in the cache
   await running.cluster.sleep(1_000);
   assert.equal(volumes()[0]?.status?.phase, 'Released');
   assert.ok(!running.cluster.requests.some((line) => /^DELETE .*localVolumes/.test(line)));
+});
+
+/** Restarts the provisioner without the binder, so that no volume changes its phase. */
+async function startWithoutBinder(): Promise<void> {
+  const { proxied } = running.cluster;
+  await running.stop();
+  running = await startControllers([localVolumeProvisioner]);
+  running.cluster.proxied = proxied;
+  running.cluster.storage.create(kinds.nodes, '', { metadata: { name: 'node-1' } });
+}
+
+/** Stores an unbound claim that is ready for provisioning. Its name and UID are both `data`. */
+async function putAnnotatedClaim(): Promise<void> {
+  const annotations = { [selectedNode]: 'node-1', 'volume.kubernetes.io/storage-provisioner': 'flotilla.local/folder' };
+  running.cluster.storage.put(kinds.persistentVolumeClaims, {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: 'data', namespace, uid: 'data', annotations },
+    spec: { storageClassName: 'standard', resources: { requests: { storage: '1Gi' } } },
+  });
+  await running.cluster.sleep(1_000);
+}
+
+function createClass(provisioner: string): void {
+  running.cluster.storage.create(kinds.storageClasses, '', { metadata: { name: 'standard' }, provisioner });
+}
+
+function putReleasedVolume(name: string, spec: PersistentVolumeSpec): void {
+  running.cluster.storage.put(kinds.persistentVolumes, {
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name, uid: name, annotations: { 'pv.kubernetes.io/provisioned-by': 'flotilla.local/folder' } },
+    spec: { persistentVolumeReclaimPolicy: 'Delete', ...spec },
+    status: { phase: 'Released' },
+  });
+}
+
+test('keeps a Released volume whose claimRef was cleared or points to a new claim', async () => {
+  await startWithoutBinder();
+  await putAnnotatedClaim();
+  putReleasedVolume('cleared', {});
+  putReleasedVolume('by-name', { claimRef: { namespace, name: 'next' } });
+  putReleasedVolume('by-uid', { claimRef: { namespace, name: 'data', uid: 'data' } });
+  await running.cluster.sleep(1_000);
+  assert.equal(volumes().length, 3);
+  running.cluster.storage.delete(kinds.persistentVolumeClaims, namespace, 'data', {});
+  await running.cluster.sleep(16_000);
+  assert.deepEqual(
+    volumes()
+      .map(({ metadata }) => metadata.name)
+      .sort(),
+    ['by-name', 'cleared'],
+  );
+});
+
+test('keeps the directory of a volume whose deletion is not in the cache yet', async () => {
+  await create('data', ['ReadWriteOnce'], 'node-1');
+  await eventually('it is bound', () => claims()[0]?.status?.phase === 'Bound');
+  running.cluster.proxied = (line) =>
+    /^GET .*persistentvolumes.*fieldSelector/.test(line) ? { metadata: {}, items: [] } : undefined;
+  await running.client.resource(kinds.persistentVolumeClaims).delete('data', { namespace });
+  await running.cluster.sleep(1_000);
+  assert.ok(!running.cluster.requests.some((line) => /^DELETE .*localVolumes/.test(line)));
+});
+
+test('provisions a pending claim when its class is recreated, and again if the volume is deleted', async () => {
+  await startWithoutBinder();
+  await putAnnotatedClaim();
+  createClass('flotilla.local/folder');
+  await eventually('it is provisioned', () => volumes().length === 1);
+  running.cluster.storage.delete(kinds.persistentVolumes, '', 'pvc-data', {});
+  await eventually('it is provisioned again', () => volumes().length === 1 && asked.length === 2);
+});
+
+test('ignores an annotated claim whose class now has another provisioner', async () => {
+  await startWithoutBinder();
+  createClass('example.com/replicated');
+  await running.cluster.sleep(1_000);
+  await putAnnotatedClaim();
+  assert.deepEqual(asked, []);
+});
+
+test('repeats the ProvisioningFailed event of an unsupported claim', async () => {
+  const count = () => list<Event>(kinds.events).find(({ reason }) => reason === 'ProvisioningFailed')?.count ?? 0;
+  await create('shared', ['ReadWriteMany'], 'node-1');
+  await running.cluster.sleep(10_000);
+  const before = count();
+  await running.cluster.sleep(11 * 60_000);
+  assert.ok(count() > before);
 });

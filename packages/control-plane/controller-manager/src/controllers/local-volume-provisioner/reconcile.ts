@@ -8,10 +8,15 @@ import {
   storageClassOf,
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import type { Informer, ObjectReader } from '@flotilla/client';
+import { type Informer, joinKey, type ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, volumeAnnotations } from '@flotilla/controller-kit';
 import { unlessGone } from '../../shared/not-found.js';
-import { needsDeletion, needsProvisioning, planVolume, refusalOf, volumeName } from './plan.js';
+import { needsDeletion, needsProvisioning, planVolume, provisioner, refusalOf, volumeName } from './plan.js';
+
+/** Events expire, so the reason why a claim is unsupported is repeated at this interval. */
+const refusalResyncMs = 10 * 60_000;
+/** How often to check a Released volume that a claim may still bind to. */
+const claimedResyncMs = 15_000;
 
 export interface ProvisionerDeps {
   readonly claims: Informer<PersistentVolumeClaim>;
@@ -35,6 +40,8 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   const claim = claims.get(key);
   const storageClass = claim && classes.get(storageClassOf(claim));
   if (claim === undefined || storageClass === undefined || !needsProvisioning(claim)) return done;
+  // The claim's annotation is outdated if the class was recreated with another provisioner.
+  if (storageClass.provisioner !== provisioner) return done;
   const failed = (why: string) =>
     recorder.warning(
       claim,
@@ -46,7 +53,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   const refusal = refusalOf(claim) ?? (nodeName === undefined ? 'its volumeBindingMode must be WaitForFirstConsumer' : undefined);
   if (refusal !== undefined || nodeName === undefined) {
     failed(refusal ?? '');
-    return done;
+    return { requeueAfterMs: refusalResyncMs };
   }
   const node = nodes.get(nodeName);
   if (node === undefined) {
@@ -82,6 +89,14 @@ async function reschedule(
   await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations } }, { signal });
 }
 
+/** Whether the claim in the volume's `claimRef` exists and is not bound to another volume. */
+function isClaimed({ metadata, spec }: PersistentVolume, { claims }: ProvisionerDeps): boolean {
+  const { namespace, name = '', uid } = spec?.claimRef ?? {};
+  const claim = claims.get(joinKey(namespace, name));
+  if (claim === undefined || claim.metadata.uid !== uid) return false;
+  return !claim.spec.volumeName || claim.spec.volumeName === metadata.name;
+}
+
 /**
  * Deletes the directory, unless its node no longer exists, and then the PersistentVolume.
  * @throws any error that needs a retry
@@ -93,6 +108,9 @@ export async function remove(key: string, deps: ProvisionerDeps, signal: AbortSi
   // The cache may not show yet that the volume was retained or bound again. The role allows list, but not get.
   const [live] = (await volumes.resource.list({ fieldSelector: `metadata.name=${key}`, signal })).items;
   if (live !== undefined && !needsDeletion(live)) return done;
+  // If the cache has missed the deletion, it may also have missed a change to Retain before it.
+  if (live === undefined && volume.metadata.deletionTimestamp === undefined) return done;
+  if (isClaimed(live ?? volume, deps)) return { requeueAfterMs: claimedResyncMs };
   const [here] = volume.spec?.nodeAffinity?.required?.nodeSelectorTerms?.[0]?.matchExpressions ?? [];
   const node = nodes.list().find(({ metadata }) => here?.values?.includes(metadata.labels?.[here.key] ?? metadata.name));
   try {

@@ -1,8 +1,9 @@
 import { type Persisted, type PersistentVolume, type PersistentVolumeClaim, type Pod, resourceTypes } from '@flotilla/api';
-import { joinKey, keyOf } from '@flotilla/client';
+import { keyOf } from '@flotilla/client';
 import { only, together } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { byClaim, claimIndex } from '../../shared/pods/claim-index.js';
+import { referencedClaim } from '../../shared/referenced-claim.js';
 import { type BinderDeps, reconcileClaim, reconcileVolume, requestProvisioning } from './reconcile.js';
 
 const name = 'persistentvolume-binder-controller';
@@ -59,7 +60,3 @@ export const persistentVolumeBinderController: Controller = {
     );
   },
 };
-
-function referencedClaim({ spec }: PersistentVolume): readonly string[] {
-  return spec?.claimRef?.name ? [joinKey(spec.claimRef.namespace, spec.claimRef.name)] : [];
-}

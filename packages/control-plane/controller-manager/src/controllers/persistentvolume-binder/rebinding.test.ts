@@ -179,3 +179,12 @@ test('binds claims to different volumes while the volume cache is behind', async
   await eventually('all are bound', () => names.every((name) => claim(name).status?.phase === 'Bound'));
   assert.equal(running.cluster.requests.filter((line) => /^PUT .*persistentvolumes\/.(?!\/)/.test(line)).length, names.length);
 });
+
+test('reports a failed reclaim only after the Failed phase is saved', async () => {
+  running.cluster.fault = (line) => (/^PUT .*disk\/status/.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
+  createVolume({ persistentVolumeReclaimPolicy: 'Recycle', claimRef: { namespace, name: 'gone', uid: 'gone' } });
+  await running.cluster.sleep(1_000);
+  assert.ok(!hasEvent(/^No recycler/));
+  running.cluster.fault = () => undefined;
+  await eventually('it reports the failure', () => hasEvent(/^No recycler/));
+});

@@ -232,6 +232,7 @@ export async function reconcileVolume(key: string, deps: BinderDeps, signal: Abo
     const kept = plan.unbind === 'uid' ? { ...spec, claimRef: reserved } : spec;
     free = await volumes.resource.update({ ...volume, metadata, spec: kept }, { signal });
   }
+  await writePhase(volumes, free, plan, signal);
   const { phase, message } = plan;
   if (message !== undefined && free.status?.phase !== phase) {
     recorder.warning(
@@ -240,6 +241,5 @@ export async function reconcileVolume(key: string, deps: BinderDeps, signal: Abo
       message,
     );
   }
-  await writePhase(volumes, free, plan, signal);
   return result;
 }

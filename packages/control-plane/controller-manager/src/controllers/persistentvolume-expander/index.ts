@@ -1,7 +1,7 @@
-import { compareQuantities, type PersistentVolume, type PersistentVolumeClaim, resourceTypes } from '@flotilla/api';
-import { joinKey } from '@flotilla/client';
+import { compareQuantities, type PersistentVolumeClaim, resourceTypes } from '@flotilla/api';
 import { changed, done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
+import { referencedClaim } from '../../shared/referenced-claim.js';
 import { writeStatus } from '../../shared/write-status.js';
 
 const name = 'persistentvolume-expander-controller';
@@ -21,8 +21,6 @@ export const persistentVolumeExpanderController: Controller = {
       status?.phase === 'Bound' &&
       status.capacity !== undefined &&
       compareQuantities(spec.resources?.requests?.['storage'] ?? '0', status.capacity['storage'] ?? '0') > 0;
-    const claimOfVolume = ({ spec }: PersistentVolume) =>
-      spec?.claimRef?.name ? [joinKey(spec.claimRef.namespace, spec.claimRef.name)] : [];
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const claim = claims.get(key);
@@ -51,7 +49,7 @@ export const persistentVolumeExpanderController: Controller = {
       )
       .watches(
         volumes,
-        claimOfVolume,
+        referencedClaim,
         changed(({ spec }) => spec?.claimRef?.uid ?? ''),
       )
       .complete(reconcile);
