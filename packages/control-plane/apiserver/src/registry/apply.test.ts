@@ -184,6 +184,48 @@ describe('server-side apply', () => {
     );
   });
 
+  test('scales a workload up without a conflict after it was scaled to zero', async () => {
+    await apply(kinds.deployments, deployment({ replicas: 3 }), 'ci');
+    for (const steps of [[0], [5, 0], [0, 1]]) {
+      for (const replicas of steps) {
+        await client.patch(kinds.deployments, 'web', { spec: { replicas } }, { subresource: 'scale', ...options('admin') });
+      }
+      assert.equal((await apply(kinds.deployments, deployment({ replicas: 3 }), 'ci')).spec.replicas, 3);
+    }
+  });
+
+  test('updates a workload whose image pull secret has an empty name', async () => {
+    for (const image of ['shop:1', 'shop:2']) {
+      const body = deployment({}, image);
+      body.spec.template.spec.imagePullSecrets = [{ name: '' }];
+      assert.equal((await apply(kinds.deployments, body, 'ci')).spec.template.spec.containers[0].image, image);
+    }
+  });
+
+  test('refreshes the last-applied annotation on create, but not for a Scale', async () => {
+    const key = 'kubectl.kubernetes.io/last-applied-configuration';
+    const body = { ...deployment({ replicas: 1 }), metadata: { name: 'web', annotations: { [key]: '{}' } } };
+    const { annotations } = (await apply(kinds.deployments, body, 'kubectl')).metadata;
+    assert.deepEqual(JSON.parse(annotations[key]).spec, body.spec);
+    const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'web' }, spec: { replicas: 2 } };
+    await apply(kinds.deployments, scale, 'kubectl', { subresource: 'scale', force: true });
+    assert.deepEqual((await client.get(kinds.deployments, 'web')).metadata.annotations, annotations);
+  });
+
+  test('does not conflict on pod fields that a subresource ignores', async () => {
+    const pod = (tier: string) => ({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'web', labels: { tier } },
+      spec: { hostname: tier, containers: [{ name: 'main', image: 'shop:1' }] },
+    });
+    const before = await apply(kinds.pods, pod('front'), 'ci');
+    for (const subresource of ['ephemeralcontainers', 'resize']) {
+      const after = await apply(kinds.pods, pod('back'), 'admin', { subresource });
+      assert.deepEqual(owners(after)['ci Apply'], owners(before)['ci Apply']);
+    }
+  });
+
   test('applies a Scale through the scale subresource', async () => {
     await client.create(kinds.deployments, deployment({ replicas: 1 }), options('kubectl'));
     const body = (replicas: number) => ({

@@ -99,8 +99,10 @@ async function applyAsCreate(
   await request.mayCreate?.();
   // The apply is merged into this empty object.
   const nothing = { metadata: {}, ...emptyObjectOf(definition) } as KubernetesObject;
-  const { managedFields } = await apply(context, definition, request, nothing, config);
-  return createObject(context, definition, { ...request, subresource: undefined, body: config }, { managedFields });
+  const { object, managedFields } = await apply(context, definition, request, nothing, config);
+  // The apply may have updated the last-applied annotation.
+  const body = { ...config, metadata: object['metadata'] };
+  return createObject(context, definition, { ...request, subresource: undefined, body }, { managedFields });
 }
 
 function apply(

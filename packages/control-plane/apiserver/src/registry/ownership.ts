@@ -22,7 +22,13 @@ import type { RegistryContext } from './registry-context.js';
  * How a write gets its managedFields. With `{ subresource }`, they are computed from the changed fields and
  * attributed to that subresource. With `decided`, the object to write already has the final ones.
  */
-export type Owners = { readonly subresource: string } | 'decided';
+export type Owners = ComputedOwners | 'decided';
+
+interface ComputedOwners {
+  readonly subresource: string;
+  /** Corrects the computed managedFields in place. */
+  adjust?(draft: Draft<KubernetesObject>): void;
+}
 
 type Convert = (object: KubernetesObject, from: Definition, to: Definition) => KubernetesObject;
 

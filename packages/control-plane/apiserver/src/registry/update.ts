@@ -83,6 +83,7 @@ export async function updateStep(
   if (owners !== 'decided') {
     const manager = request.options.fieldManager;
     await ownChanged(context, definition, owners.subresource, { draft, old, manager });
+    owners.adjust?.(draft);
   }
   const admitted = admissionRequest(definition, request, {
     operation: 'UPDATE',

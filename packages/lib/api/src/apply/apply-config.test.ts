@@ -216,3 +216,14 @@ test('a managedFields entry has its fields sorted, with list items ordered by th
     assert.match(JSON.stringify(entries?.[0]?.fieldsV1), /f:ports.*:80,.*:443,.*"\.":\{\},"f:name".*"f:port".*f:size/);
   }
 });
+
+test('an unchanged apply in a new API version keeps pruning after the old version is removed', () => {
+  const apiVersion = 'example.com/v2';
+  const body = (spec: object) => ({ ...nothing, apiVersion, spec });
+  const options = { manager: 'ci', force: false };
+  const live = { ...apply(nothing, { ...nothing, spec: { size: 1, list: ['a'] } }, 'ci'), apiVersion };
+  const v1 = { schema, hasSamePaths: true, from: (object: unknown) => object, back: (object: unknown) => object };
+  const moved = applyConfig({ ...ownership, apiVersion, version: () => v1 }, live, body({ size: 1, list: ['a'] }), options);
+  const { object } = applyConfig({ ...ownership, apiVersion }, stored(moved), body({ size: 1 }), options);
+  assert.deepEqual(object['spec'], { size: 1 });
+});

@@ -47,14 +47,19 @@ export function applyConfig(ownership: Ownership, live: KubernetesObject, config
   const merged = mergeApplied(schema, before, config);
   const pruned = prune(ownership, merged, last, [...managers.filter((manager) => manager !== last), applier]);
   const { conflicts, others } = settle(ownership, managers, before, pruned, by);
-  const serious = options.force ? [] : withoutAdopted(ownership, live, conflicts, options.manager);
+  // The last-applied annotation describes the whole object, so an applied Scale neither uses nor replaces it.
+  const isScale = subresource === 'scale';
+  const unforced = options.force ? [] : conflicts;
+  const serious = isScale ? unforced : withoutAdopted(ownership, live, unforced, options.manager);
   if (serious.length > 0) throw conflictError(serious);
   const fields = sortFields(difference(wanted, systemFields));
   // An apply that changes nothing keeps the manager's timestamp, or sets none for a new manager.
   const time = equalJson(before, pruned) ? last?.time : ownership.now;
-  const self = last !== undefined && time === last.time && equalSets(fields, last.fields) ? last : { ...identity, time, fields };
+  const isSame = last !== undefined && last.apiVersion === apiVersion && time === last.time && equalSets(fields, last.fields);
+  const self = isSame ? last : { ...identity, time, fields };
   const after = isEmptySet(fields) ? others : [...others, self];
-  const object = withLastApplied(isRecord(pruned) ? pruned : {}, config, options.manager);
+  const result = isRecord(pruned) ? pruned : {};
+  const object = isScale ? result : withLastApplied(result, config, options.manager);
   return { object, managedFields: managedFieldsOf(capUpdateManagers(after)) };
 }
 

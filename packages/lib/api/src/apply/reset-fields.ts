@@ -1,6 +1,7 @@
-import type { Definition } from '../definition.js';
+import { type Definition, metadataParts } from '../definition.js';
 import { apiVersionOf } from '../objects.js';
 import { zeroStruct } from '../schema/decode.js';
+import { modelSchema } from '../schema/schema.js';
 import type { ApplySchema } from './apply-schema.js';
 import { type FieldSet, noFields, setOf } from './field-set.js';
 import { modelApplySchema } from './model-apply-schema.js';
@@ -18,6 +19,7 @@ export function emptyObjectOf(definition: Definition): object {
 
 const status = setOf(['f:status']);
 const specAndMetadata = setOf(['f:spec'], ['f:metadata']);
+const specAndCertificate = setOf(['f:spec'], ['f:status', 'f:certificate']);
 
 /**
  * Returns the fields that a write to this subresource cannot change.
@@ -25,6 +27,10 @@ const specAndMetadata = setOf(['f:spec'], ['f:metadata']);
  */
 export function resetFieldsOf(definition: Definition, subresource: string): FieldSet {
   if (subresource === 'status') return resetByStatus(definition);
+  if (subresource === 'approval') return specAndCertificate;
+  if (subresource === 'finalize') return status;
+  if (subresource === 'ephemeralcontainers') return podFieldsExcept('ephemeralContainers');
+  if (subresource === 'resize') return podFieldsExcept('containers', 'initContainers', 'resources');
   return subresource === '' && definition.subresources.some(({ name }) => name === 'status') ? status : noFields;
 }
 
@@ -32,4 +38,11 @@ export function resetFieldsOf(definition: Definition, subresource: string): Fiel
 function resetByStatus({ schema, statusKeeps = [] }: Definition): FieldSet {
   if (schema !== undefined) return specAndMetadata;
   return setOf(['f:spec'], ...statusKeeps.map((name) => ['f:metadata', `f:${name}`]));
+}
+
+/** All fields of a pod except the named fields of its spec. */
+function podFieldsExcept(...writable: readonly string[]): FieldSet {
+  const names = [...modelSchema('PodSpec').fields.keys()].filter((name) => !writable.includes(name));
+  const metadata = metadataParts.map((name) => ['f:metadata', `f:${name}`]);
+  return setOf(...metadata, ['f:status'], ...names.map((name) => ['f:spec', `f:${name}`]));
 }

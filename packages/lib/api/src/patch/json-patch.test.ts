@@ -159,3 +159,7 @@ test('a merge patch is idempotent and does not mutate its arguments', () => {
     }),
   );
 });
+
+test('a null JSON patch changes nothing', () => {
+  assert.deepEqual(jsonPatch({ a: 1 }, null), { a: 1 });
+});

@@ -95,6 +95,8 @@ function move(document: unknown[], from: readonly string[], path: readonly strin
 }
 
 function parse(patch: unknown): readonly Operation[] {
+  // Go clients serialize an empty list of operations as null.
+  if (patch === null) return [];
   if (!Array.isArray(patch)) throw undecodable(patch, 'value of type []handlers.jsonPatchOp');
   if (patch.length > jsonPatchOperationsMax) {
     throw statusErrors.requestEntityTooLarge(

@@ -83,12 +83,14 @@ function mergeItems(before: readonly unknown[], patch: readonly Item[], merge: L
   return result;
 }
 
-function checked(item: unknown, { field }: ListMerge, mergeKey: string): Item {
+function checked(item: unknown, { field, before, order }: ListMerge, mergeKey: string): Item {
   if (!isRecord(item)) throw badPatch(`expected a list of objects for ${field}, found ${jsonText(item)}`);
   const directive = item['$patch'];
   if (directive === 'replace') return item;
   if (directive === 'merge') throw badPatch('merging list cannot yet be specified in the patch');
   if (directive !== undefined && directive !== 'delete') throw badPatch(`Unknown patch type found: ${jsonText(directive)}`);
+  // The items of a new list are not matched with anything, so they need no merge key.
+  if (!Array.isArray(before) && order === undefined) return item;
   if (!Object.hasOwn(item, mergeKey)) throw badPatch(`map: ${jsonText(item)} does not contain declared merge key: ${mergeKey}`);
   return item;
 }

@@ -167,7 +167,7 @@ const refused: readonly [string, object, RegExp][] = [
 for (const [name, patch, message] of refused) {
   test(`strategic merge patch rejects ${name}`, () => {
     assert.throws(
-      () => strategicMergePatch('Pod', {}, patch),
+      () => strategicMergePatch('Pod', containers(b), patch),
       (error) => error instanceof StatusError && error.reason === 'BadRequest' && message.test(error.message),
     );
   });
@@ -229,4 +229,13 @@ test('a new or replaced list keeps the order of items that share a merge key', (
   ];
   assert.deepEqual(strategicMergePatch('Container', b, { env })['env'], env);
   assert.deepEqual(strategicMergePatch('Container', a, { env: [...env, { $patch: 'replace' }] })['env'], env);
+});
+
+test('the items of a new list need no merge key', () => {
+  const patch = { imagePullSecrets: [{}] };
+  assert.deepEqual(strategicMergePatch('PodSpec', {}, patch), patch);
+});
+
+test('a null strategic merge patch changes nothing', () => {
+  assert.deepEqual(strategicMergePatch('Container', a, null), a);
 });

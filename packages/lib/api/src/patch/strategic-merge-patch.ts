@@ -15,8 +15,9 @@ import { badPatch, directives, type MergeMaps } from './patch-directives.js';
  * @throws StatusError BadRequest
  */
 export function strategicMergePatch(model: string, target: unknown, patch: unknown): Record<string, unknown> {
-  if (!isRecord(patch)) throw badPatch('json: cannot unmarshal array into Go value of type map[string]interface {}');
-  return mergeMaps(isRecord(target) ? target : {}, patch, { type: 'ref', model });
+  if (patch !== null && !isRecord(patch))
+    throw badPatch('json: cannot unmarshal array into Go value of type map[string]interface {}');
+  return mergeMaps(isRecord(target) ? target : {}, isRecord(patch) ? patch : {}, { type: 'ref', model });
 }
 
 const mergeMaps: MergeMaps = (target, patch, schema) => {

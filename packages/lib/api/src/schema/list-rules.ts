@@ -169,6 +169,8 @@ export const granularStructs: ReadonlySet<string> = new Set(['PersistentVolumeSp
 /** The defaults of `listMapKeys` fields that a list item may omit, by the item's API type. */
 export const keyDefaults: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   ContainerPort: { protocol: 'TCP' },
+  // Charts often render an image pull secret with an empty name, which is stored as `{}`.
+  LocalObjectReference: { name: '' },
   ServicePort: { protocol: 'TCP' },
 };
 

@@ -18,6 +18,7 @@ import type { NamedTarget, ObjectAnswer, WriteOptions } from '../../requests/reg
 import { handler } from '../subresource.js';
 import { admitScale } from './admit-scale.js';
 import { applyScale } from './apply-scale.js';
+import { releaseReplicas } from './release-replicas.js';
 import { patchScale, scaleDefinition, scaleOf, withReplicas } from './scale.js';
 
 /** `/scale`: reads and writes the replica count of any scalable kind as an autoscaling/v1 Scale. */
@@ -59,7 +60,10 @@ async function write(
     await admitScale(context, definition, request, target, old);
     const draft = withReplicas(definition, old, target);
     const self = { ...request, subresource: undefined, admitted: true };
-    return updateStep(context, definition, self, draft, old, { subresource: 'scale' });
+    return updateStep(context, definition, self, draft, old, {
+      subresource: 'scale',
+      adjust: (scaled) => releaseReplicas(scaled, old, target),
+    });
   });
   return plainAnswer(200, scaleOf(definition, written.object as KubernetesObject));
 }
