@@ -30,6 +30,7 @@ import { ensureDefaults } from './bootstrap/ensure.js';
 import { keepKubernetesService, leaveKubernetesService } from './bootstrap/kubernetes-service.js';
 import { markLegacyBehaviors } from './bootstrap/mark-legacy-behaviors.js';
 import { liveApiServers, MasterLeases } from './bootstrap/master-leases.js';
+import { writeAtStartup } from './bootstrap/write-at-startup.js';
 import { type Catalogue, LiveCatalogue } from './catalogue/catalogue.js';
 import { componentStatuses } from './component-statuses/component-statuses.js';
 import { componentProbes } from './component-statuses/probes.js';
@@ -175,9 +176,9 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       await waitForStore(store, flags.etcdServers, context);
       await refuseForeignData(connection.store, flags.etcdPrefix);
       await markLegacyBehaviors(store, flags.etcdPrefix, log);
-      await ensureDefaults(registry, signal);
+      await writeAtStartup('the default namespaces, priority classes and roles', () => ensureDefaults(registry, signal), context);
       await keepAuthenticationInfo({ ...background, authentication, tls, signal });
-      await ensureFlowConfig(registry, signal);
+      await writeAtStartup('the default FlowSchemas and priority levels', () => ensureFlowConfig(registry, signal), context);
       await Promise.all([
         load(background),
         customResources.load(),

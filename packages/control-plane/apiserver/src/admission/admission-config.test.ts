@@ -79,7 +79,10 @@ const podSecurityConfig = (fields: object) => ({
 
 test('PodSecurity applies its defaults to namespaces without labels, and its exemptions', async () => {
   const exemptions = { namespaces: ['kube-system'], usernames: ['root'], runtimeClasses: ['kata'] };
-  const plugin = podSecurity(config(podSecurityConfig({ defaults: { enforce: 'baseline' }, exemptions })).PodSecurity);
+  const plugin = podSecurity(
+    new ManualClock(),
+    config(podSecurityConfig({ defaults: { enforce: 'baseline' }, exemptions })).PodSecurity,
+  );
   const spec = { hostPID: true };
   await assert.rejects(admit(plugin, 'default', spec), /violates PodSecurity "baseline:latest"/);
   await admit(plugin, 'open', spec);

@@ -65,7 +65,7 @@ function mappingOf(node: ConfigNode): ClaimMapping {
   const groups = mappings.node('groups');
   return {
     username: claimOf(username),
-    groups: groups?.text('claim') || groups?.has('prefix') ? claimOf(groups) : undefined,
+    groups: groups?.text('claim') || groups?.text('prefix') ? claimOf(groups) : undefined,
     uidClaim: mappings.node('uid')?.text('claim') || undefined,
     required: Object.fromEntries(
       node.nodes('claimValidationRules').map((rule) => [rule.requiredText('claim'), rule.text('requiredValue') ?? '']),

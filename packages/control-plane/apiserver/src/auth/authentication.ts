@@ -15,6 +15,7 @@ import type { TokenAuthenticator } from './authenticators/authenticator.js';
 import { bootstrapTokenAuthenticator } from './authenticators/bootstrap-token/index.js';
 import type { FrontProxyOptions } from './authenticators/front-proxy/index.js';
 import { type OidcOptions, oidcAuthenticator } from './authenticators/oidc/index.js';
+import { withoutAccountTokens } from './authenticators/oidc/without-account-tokens.js';
 import { serviceAccountAuthenticator } from './authenticators/service-account/index.js';
 import { lastUseRecorder } from './authenticators/service-account/last-used.js';
 import { staticTokenAuthenticator } from './authenticators/static-token/index.js';
@@ -59,14 +60,13 @@ interface Tools {
  */
 export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   const { tokenAuthFile, authenticationConfig, anonymousAuth } = flags;
-  const config = authenticationConfig === undefined ? undefined : readAuthenticationConfig(authenticationConfig);
+  const config = authenticationConfig ? readAuthenticationConfig(authenticationConfig) : undefined;
   if (config?.anonymous !== undefined && anonymousAuth !== undefined) {
     throw new ConfigError(
       '--anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file',
     );
   }
-  const fixed =
-    tokenAuthFile === undefined ? [] : [staticTokenAuthenticator(readConfigText(tokenAuthFile), tokenAuthFile, tools.log)];
+  const fixed = tokenAuthFile ? [staticTokenAuthenticator(readConfigText(tokenAuthFile), tokenAuthFile, tools.log)] : [];
   const issuers = oidcFlags(flags);
   const keys = flags.serviceAccountKeyFile.flatMap((path) => readPublicKeys(readConfigText(path), path));
   const proxyAuthority = proxyAuthorityOf(flags, tools.log);
@@ -76,7 +76,8 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   warnOfUnusedOidcFlags(flags, tools.log);
   for (const { issuerUrl } of [...issuers, ...(config?.jwt ?? [])]) {
     if (!flags.serviceAccountIssuer.includes(issuerUrl)) continue;
-    const problem = 'an OIDC issuer is also a --service-account-issuer, so revoked tokens may be accepted as ID tokens';
+    const problem =
+      'an OIDC issuer is also a --service-account-issuer, so its service account tokens are not accepted as ID tokens';
     tools.log.warn({ issuer: issuerUrl }, `${problem}; use different issuers`);
   }
   const configured = authenticationConfig && config ? [reloadingIssuers(authenticationConfig, config, tools)] : [];
@@ -90,14 +91,17 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
       void webhook?.close();
     },
     issuerDocuments:
-      keys.length === 0 ? undefined : issuerDocuments(flags.serviceAccountIssuer[0] ?? '', flags.serviceAccountJwksUri, keys),
+      keys.length === 0
+        ? undefined
+        : issuerDocuments(flags.serviceAccountIssuer[0] ?? '', flags.serviceAccountJwksUri || undefined, keys),
     tokens(registry) {
       const accounts = keys.length === 0 ? [] : [accountTokens(flags, keys, registry, tools)];
+      const providers = [...ofIssuers(issuers, tools), ...configured];
       return [
         ...agnostic(fixed),
         ...accounts,
         ...agnostic(ofBootstrap(flags, registry, tools.clock)),
-        ...agnostic([...ofIssuers(issuers, tools), ...configured]),
+        ...agnostic(providers.map((oidc) => withoutAccountTokens(oidc, flags.serviceAccountIssuer))),
         ...(webhook === undefined ? [] : [webhookAuthenticator(webhook, apiAudiences(flags), tools.log)]),
       ];
     },
@@ -195,7 +199,7 @@ function ofIssuers(issuers: readonly OidcOptions[], tools: Tools): readonly Toke
 }
 
 function proxyAuthorityOf({ requestheaderClientCaFile: path }: AuthenticationFlags, log: Logger): ReloadingFile | undefined {
-  return path === undefined ? undefined : reloadingCaBundle(path, log);
+  return path ? reloadingCaBundle(path, log) : undefined;
 }
 
 function frontProxyOf(flags: AuthenticationFlags, authority: ReloadingFile): FrontProxyOptions {

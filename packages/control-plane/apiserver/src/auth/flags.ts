@@ -105,7 +105,7 @@ export function checkAuthenticationFlags(flags: AuthenticationFlags): void {
   if ((oidcIssuerUrl === undefined) !== (oidcClientId === undefined)) {
     throw new ConfigError('oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set');
   }
-  if (authenticationConfig !== undefined && oidcIssuerUrl !== undefined) {
+  if (authenticationConfig && oidcIssuerUrl !== undefined) {
     throw new ConfigError('authentication-config file and oidc-* flags are mutually exclusive');
   }
   if (!['v1', 'v1beta1'].includes(flags.authenticationTokenWebhookVersion))
@@ -114,7 +114,7 @@ export function checkAuthenticationFlags(flags: AuthenticationFlags): void {
   if (lifetimeMs !== 0 && (lifetimeMs < tokenExpirationMinMs || lifetimeMs > 2 ** 32 * 1_000)) {
     throw new ConfigError('the service-account-max-token-expiration must be between 1 hour and 2^32 seconds');
   }
-  if (flags.requestheaderClientCaFile !== undefined && flags.requestheaderUsernameHeaders.length === 0) {
+  if (flags.requestheaderClientCaFile && flags.requestheaderUsernameHeaders.length === 0) {
     throw new ConfigError('empty value for --requestheader-username-headers: it is required with --requestheader-client-ca-file');
   }
 }

@@ -132,3 +132,9 @@ test('a returning user of the impersonate verb skips the constrained checks, but
   granted = /user-info/;
   assert.equal((await run())?.constraint, 'impersonate:user-info');
 });
+
+test('merges the values of extra headers whose keys differ only in escaping', async () => {
+  const granted = ['impersonate users alice', 'impersonate userextras/a.authn 1', 'impersonate userextras/a.authn 2'];
+  const result = await listPods(deputy, { ...alice, 'extra-a': ['1'], 'extra-%61': ['2'] }, granted);
+  assert.deepEqual(result?.user.extra['a'], ['1', '2']);
+});

@@ -101,7 +101,9 @@ function wantedUser({ request }: Exchange): UserInfo | undefined {
   const { headersDistinct } = request;
   const extra: Record<string, readonly string[]> = Object.create(null);
   for (const [name, values] of Object.entries(headersDistinct)) {
-    if (name.startsWith(extraPrefix)) extra[unescapeKey(name.slice(extraPrefix.length))] = values?.map(fromHeader) ?? [];
+    if (!name.startsWith(extraPrefix)) continue;
+    const key = unescapeKey(name.slice(extraPrefix.length));
+    extra[key] = [...(extra[key] ?? []), ...(values ?? []).map(fromHeader)];
   }
   return { username, uid, groups: headersDistinct['impersonate-group']?.map(fromHeader) ?? [], extra };
 }

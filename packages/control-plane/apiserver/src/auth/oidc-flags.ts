@@ -24,8 +24,8 @@ export function oidcFlags(flags: AuthenticationFlags): readonly OidcOptions[] {
     {
       issuerUrl,
       audiences: [oidcClientId],
-      authority: oidcCaFile === undefined ? undefined : readConfigText(oidcCaFile),
-      algorithms: flags.oidcSigningAlgs,
+      authority: oidcCaFile ? readConfigText(oidcCaFile) : undefined,
+      algorithms: flags.oidcSigningAlgs.length > 0 ? flags.oidcSigningAlgs : ['RS256'],
       mapping: {
         username: { claim, prefix: usernamePrefix(flags, issuerUrl) },
         groups: oidcGroupsClaim === undefined ? undefined : { claim: oidcGroupsClaim, prefix: flags.oidcGroupsPrefix ?? '' },
@@ -51,7 +51,7 @@ function usernamePrefix(
 function requiredClaim(text: string): readonly [string, string] {
   const at = text.indexOf('=');
   if (at < 1) throw new ConfigError(`--oidc-required-claim: "${text}" must be formatted as key=value`);
-  return [text.slice(0, at), text.slice(at + 1)];
+  return [text.slice(0, at).trim(), text.slice(at + 1).trim()];
 }
 
 /** The other `--oidc-…` flags apply only to the issuer of `--oidc-issuer-url`. */

@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Clock, type Logger, retry } from '@flotilla/base';
-import { ConfigError, reloadingFile } from '@flotilla/process';
+import { ConfigError, type Metrics, reloadingFile } from '@flotilla/process';
 import { oidcDiscoveryRetryMs } from '../limits.js';
 import { type AuthenticationConfig, readAuthenticationConfig } from './authentication-config.js';
 import type { TokenAuthenticator } from './authenticators/authenticator.js';
 import { authenticateToken } from './authenticators/bearer-token.js';
 import { type OidcAuthenticator, type OidcOptions, oidcAuthenticator } from './authenticators/oidc/index.js';
+import { jwksMetrics } from './authenticators/oidc/jwks-metrics.js';
 
 /**
  * Authenticates the JWT issuers of `--authentication-config`, and follows edits of the file. An
@@ -15,7 +16,7 @@ import { type OidcAuthenticator, type OidcOptions, oidcAuthenticator } from './a
 export function reloadingIssuers(
   path: string,
   initial: AuthenticationConfig,
-  tools: { readonly clock: Clock; readonly log: Logger },
+  tools: { readonly clock: Clock; readonly log: Logger; readonly metrics?: Metrics },
 ): TokenAuthenticator & { close(): void } {
   let current = new Map<string, OidcAuthenticator>();
   let pending: AbortController | undefined;
@@ -35,7 +36,9 @@ export function reloadingIssuers(
       return oidcDiscoveryRetryMs;
     };
     await retry(() => Promise.all(changed.map(([, issuer]) => issuer.fetchKeys())), delayMs, tools.clock, signal);
-    if (!signal.aborted) current = next;
+    if (signal.aborted) return;
+    current = next;
+    if (tools.metrics !== undefined) jwksMetrics(tools.metrics).retain(issuers.map(({ issuerUrl }) => issuerUrl));
   };
   current = authenticatorsOf(initial.jwt);
   const file = reloadingFile(path, tools.log);

@@ -3,16 +3,18 @@ import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
-import { createMetrics, systemClock } from '@flotilla/process';
+import { createMetrics, metricsText, systemClock } from '@flotilla/process';
 import { until } from '@flotilla/testing';
 import { Command } from 'commander';
 import { type ApiServerFlags, addFlags } from '../config.js';
+import type { Registry } from '../requests/registry.js';
 import { testCaFile } from '../testing/certificates.js';
 import { testFile } from '../testing/files.js';
 import { startOidcIssuer } from '../testing/oidc-issuer.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
 import { readAuthentication } from './authentication.js';
 import { readAuthenticationConfig } from './authentication-config.js';
+import { authenticateToken as authenticateWith } from './authenticators/bearer-token.js';
 import { staticTokenAuthenticator } from './authenticators/static-token/index.js';
 import { reloadingIssuers } from './reloading-issuers.js';
 import { readPublicKeys } from './service-account-keys.js';
@@ -42,7 +44,7 @@ test('accepts a webhook kubeconfig without a kind, and treats its empty fields a
 test('treats empty fields of an AuthenticationConfiguration as unset', () => {
   const jwt = {
     issuer: { url: 'https://id.example.com', audiences: ['a'], discoveryURL: '' },
-    claimMappings: { username: { claim: 'sub', prefix: '' }, groups: {}, uid: {} },
+    claimMappings: { username: { claim: 'sub', prefix: '' }, groups: { claim: '', prefix: '' }, uid: {} },
   };
   const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', jwt: [jwt] };
   const [issuer] = readAuthenticationConfig(testFile('empty.yaml', JSON.stringify(config))).jwt;
@@ -79,7 +81,8 @@ test('keeps the previous issuers while the keys of an edited one cannot be fetch
   };
   const path = write('old:', provider.caFile);
   const clock = new ManualClock();
-  const issuers = reloadingIssuers(path, readAuthenticationConfig(path), { clock, log: silentLogger });
+  const metrics = createMetrics();
+  const issuers = reloadingIssuers(path, readAuthenticationConfig(path), { clock, log: silentLogger, metrics });
   t.after(() => issuers.close());
   const username = async () => (await issuers.authenticateToken(await provider.sign({}), []))?.user.username;
   write('wrong:', testCaFile);
@@ -88,4 +91,35 @@ test('keeps the previous issuers while the keys of an edited one cannot be fetch
   write('new:', provider.caFile);
   await until(async () => (await username()) === 'new:u-1');
   assert.equal(clock.pending, 0, 'the superseded edit is not retried');
+  const hasSeries = async () => (await metricsText(metrics)).includes('jwt_issuer_hash=');
+  assert.ok(await hasSeries());
+  testFile('issuers.yaml', JSON.stringify({ apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration' }));
+  await until(async () => !(await hasSeries()));
+});
+
+test('OIDC flags', async (t) => {
+  const provider = await startOidcIssuer();
+  t.after(() => provider.close());
+  const identify = async (claims: Record<string, unknown>, more: readonly string[], audiences: readonly string[] = []) => {
+    const command = new Command();
+    addFlags(command);
+    const oidc = [`--oidc-issuer-url=${provider.url}`, `--oidc-ca-file=${provider.caFile}`, '--oidc-client-id=flotilla'];
+    command.parse([...oidc, ...more], { from: 'user' });
+    const tools = { clock: systemClock, log: silentLogger, metrics: createMetrics() };
+    const tokens = readAuthentication(command.opts<ApiServerFlags>(), tools).tokens({} as Registry);
+    return authenticateWith(tokens, await provider.sign(claims), audiences);
+  };
+  await t.test("this cluster's service account tokens are never ID tokens", async () => {
+    const shared = [`--service-account-issuer=${provider.url}`];
+    assert.equal(await identify({ 'kubernetes.io': {} }, shared), undefined);
+    assert.ok(await identify({}, shared));
+    assert.ok(await identify({ 'kubernetes.io': {} }, []));
+  });
+  await t.test('empty flags are unset, and required claims are trimmed', async () => {
+    const empty = ['--token-auth-file=', '--authentication-config=', '--requestheader-client-ca-file=', '--oidc-signing-algs='];
+    assert.ok(await identify({ team: 'a' }, [...empty, '--oidc-required-claim=team = a']));
+  });
+  await t.test('audiences keep the requested order', async () => {
+    assert.deepEqual((await identify({}, ['--api-audiences=a,b'], ['b', 'c', 'a']))?.audiences, ['b', 'a']);
+  });
 });

@@ -6,6 +6,7 @@ import { follow } from '../auth/followed-resource.js';
 import { authenticationInfoCheckMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import { authenticationInfoName, ensureAuthenticationInfo } from './ensure.js';
+import { writeAtStartup } from './write-at-startup.js';
 
 export interface AuthenticationInfoOptions {
   readonly registry: Registry;
@@ -25,7 +26,7 @@ export interface AuthenticationInfoOptions {
 export async function keepAuthenticationInfo(options: AuthenticationInfoOptions): Promise<void> {
   const { registry, authentication, tls, clock, log, signal } = options;
   const publish = () => ensureAuthenticationInfo(registry, authentication.info(tls.current().ca), clock.wallMs(), signal);
-  await publish();
+  await writeAtStartup('the ConfigMap extension-apiserver-authentication', publish, options);
   let told = Promise.resolve();
   const again = () => {
     told = told.then(publish).catch((error: unknown) => {

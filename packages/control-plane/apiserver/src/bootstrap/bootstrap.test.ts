@@ -10,13 +10,14 @@ import { missingRules } from '../auth/authorizers/rbac/covers.js';
 import { allow, events, readWrite } from '../auth/policy/notation.js';
 import { Registries } from '../testing/registries.js';
 import { compactPeriodically } from './compaction.js';
-import { ensureDefaults } from './ensure.js';
+import { ensureDefaults, ensureObjects } from './ensure.js';
 import { keepKubernetesService, leaveKubernetesService } from './kubernetes-service.js';
 import { MasterLeases } from './master-leases.js';
 import { roleBindings } from './policy/bindings.js';
 import { controllerRoles } from './policy/controller-roles.js';
 import { defaultPolicy } from './policy/policy.js';
 import { autoupdate, reconcilePolicy } from './policy/reconcile.js';
+import { writeAtStartup } from './write-at-startup.js';
 
 const never = new AbortController().signal;
 
@@ -273,4 +274,32 @@ test('does not restore anonymous access if an administrator manages the discover
   }
   const { subjects } = await client.get(kind, 'system:public-info-viewer');
   assert.deepEqual(subjects, (await client.get(kind, 'system:discovery')).subjects);
+});
+
+test('a default role is restored despite a conflict and the failure of earlier writes', async (t) => {
+  const registries = new Registries();
+  t.after(() => registries.close());
+  const client = registries.at();
+  const definition = kinds.clusterRoles as unknown as Definition;
+  const stale = await client.create(kinds.clusterRoles, role([]));
+  await client.patch(kinds.clusterRoles, 'r', { rules: [list] });
+  t.mock.method(client.registry, 'cached', () => ({ get: (_: string, name: string) => (name === 'r' ? stale : undefined) }));
+  const invalid = Array.from({ length: 20 }, (_, i) => role([{}], { name: `invalid-${i}` }));
+  const wanted = [...invalid, role([get])].map((object) => ({ definition, object }));
+  await assert.rejects(ensureObjects(client.registry, wanted, reconcilePolicy, never), { code: 422 });
+  assert.deepEqual((await client.get(kinds.clusterRoles, 'r')).rules, [list, get]);
+});
+
+test('a failing write delays startup for 30 s, and is then retried in the background', async () => {
+  const clock = new ManualClock();
+  let attempts = 0;
+  const write = async () => {
+    if (++attempts < 3) throw new Error('the webhook is down');
+  };
+  const started = writeAtStartup('defaults', write, { clock, log: silentLogger, signal: never }).then(() => attempts);
+  await until(() => clock.pending === 1);
+  clock.advance(30_000);
+  assert.equal(await started, 2);
+  clock.advance(30_000);
+  await until(() => attempts === 3);
 });

@@ -24,6 +24,9 @@ const systemNamespaces = ['kube-system', 'kube-public', 'kube-node-lease', 'defa
  */
 const batchSize = 16;
 
+/** The attempts to write one object while other writers change it. */
+const attemptsMax = 5;
+
 const options = { dryRun: false, fieldValidation: 'Strict', fieldManager: 'kube-apiserver' } as const;
 
 /** Decides how to reconcile a default object that already exists. */
@@ -109,6 +112,7 @@ export async function ensureAuthenticationInfo(
 
 /**
  * Creates missing objects, and keeps, updates or recreates existing ones as `reconcile` decides.
+ * @throws the first error, after every object has been attempted
  */
 export async function ensureObjects(
   registry: Registry,
@@ -120,51 +124,56 @@ export async function ensureObjects(
   for (const item of wanted) {
     const { namespace = '', name } = item.object.metadata;
     const existing = (await registry.cached(item.definition)).get(namespace, name);
-    if (existing === undefined) {
-      work.push(() => create(registry, item, signal));
-      continue;
+    if (existing === undefined || reconcile(existing, item.object) !== 'keep') {
+      work.push(() => ensureObject(registry, item, existing, reconcile, signal));
     }
-    const todo = reconcile(existing, item.object);
-    if (todo === 'recreate') work.push(() => recreate(registry, item, existing, signal));
-    else if (todo !== 'keep') work.push(() => update(registry, item, todo.update, signal));
   }
+  const errors: unknown[] = [];
   for (let from = 0; from < work.length; from += batchSize) {
-    await Promise.all(work.slice(from, from + batchSize).map((run) => run()));
+    signal.throwIfAborted();
+    await Promise.all(work.slice(from, from + batchSize).map((run) => run().catch((error: unknown) => errors.push(error))));
   }
+  if (errors.length > 0) throw errors[0];
 }
 
-async function create(registry: Registry, { definition, object }: Wanted, signal: AbortSignal): Promise<void> {
-  const { namespace } = object.metadata;
-  await another(registry.create(definition, { user: apiServerUser, signal, namespace, body: object, options }), 'AlreadyExists');
-}
-
-async function update(
+/** After a conflict, reads the object again, because the other writer may not have made the same change. */
+async function ensureObject(
   registry: Registry,
   { definition, object }: Wanted,
-  body: KubernetesObject,
+  cached: KubernetesObject | undefined,
+  reconcile: Reconcile,
   signal: AbortSignal,
 ): Promise<void> {
   const { namespace, name } = object.metadata;
-  await another(
-    registry.update(definition, { user: apiServerUser, signal, namespace, name, body, options }),
-    'Conflict',
-    'NotFound',
-  );
-}
+  const request = { user: apiServerUser, signal, namespace };
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await write(attempt === 1 ? cached : await read());
+    } catch (error) {
+      if (attempt === attemptsMax || !hasReason(error, 'AlreadyExists', 'Conflict', 'NotFound')) throw error;
+    }
+  }
 
-async function recreate(registry: Registry, item: Wanted, existing: KubernetesObject, signal: AbortSignal): Promise<void> {
-  const { namespace, name } = item.object.metadata;
-  const preconditions = { uid: existing.metadata.uid };
-  const request = { user: apiServerUser, signal, namespace, name, options: { dryRun: false, preconditions } };
-  await another(registry.delete(item.definition, request), 'Conflict', 'NotFound');
-  await create(registry, item, signal);
-}
+  async function read(): Promise<KubernetesObject | undefined> {
+    try {
+      return (await registry.get(definition, { ...request, name, resourceVersion: '' })).object;
+    } catch (error) {
+      if (hasReason(error, 'NotFound')) return undefined;
+      throw error;
+    }
+  }
 
-/** Ignores the errors that mean another API server made the same write concurrently. */
-async function another(write: Promise<unknown>, ...reasons: Parameters<typeof hasReason>[1][]): Promise<void> {
-  try {
-    await write;
-  } catch (error) {
-    if (!hasReason(error, ...reasons)) throw error;
+  async function write(existing: KubernetesObject | undefined): Promise<void> {
+    if (existing !== undefined) {
+      const todo = reconcile(existing, object);
+      if (todo === 'keep') return;
+      if (todo !== 'recreate') {
+        await registry.update(definition, { ...request, name, body: todo.update, options });
+        return;
+      }
+      const preconditions = { uid: existing.metadata.uid };
+      await registry.delete(definition, { ...request, name, options: { dryRun: false, preconditions } });
+    }
+    await registry.create(definition, { ...request, body: object, options });
   }
 }

@@ -92,7 +92,12 @@ test('CertificateSigning requires the permission to sign for any change of the c
 
 test('PodSecurity warns about an enforce label on an exempt namespace, but not about existing pods with an exempt RuntimeClass', async () => {
   const defaults = podSecurityPolicyOf({}).policy;
-  const plugin = podSecurity({ defaults, exemptNamespaces: ['exempt'], exemptUsernames: [], exemptRuntimeClasses: ['kata'] });
+  const plugin = podSecurity(new ManualClock(), {
+    defaults,
+    exemptNamespaces: ['exempt'],
+    exemptUsernames: [],
+    exemptRuntimeClasses: ['kata'],
+  });
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
   const definition = kinds.namespaces;
   assert.deepEqual(await admit(plugin, { definition, object: { metadata: { name: 'exempt', labels } } }, {}), [
@@ -135,9 +140,9 @@ test('AlwaysPullImages keeps the policy of every container when one image change
 test('PodSecurity rejects new containers, but not other updates, if the namespace is gone', async () => {
   const reads = cacheOf([], { live: async () => undefined });
   const update = { operation: 'UPDATE', old: pod('p') };
-  await admit(podSecurity(), { ...update, object: pod('p') }, reads);
+  await admit(podSecurity(new ManualClock()), { ...update, object: pod('p') }, reads);
   const object = pod('p', { spec: { ephemeralContainers: [{ name: 'debug', image: 'i' }] } });
-  await assert.rejects(admit(podSecurity(), { ...update, object }, reads), /namespaces "ns" not found/);
+  await assert.rejects(admit(podSecurity(new ManualClock()), { ...update, object }, reads), /namespaces "ns" not found/);
 });
 
 test('RuntimeClass reads each toleration a bounded number of times', async () => {
@@ -180,4 +185,21 @@ test('DenyServiceExternalIPs allows only addresses that the Service already has'
   const object = { spec: { externalIPs: ['192.0.2.1'] } };
   await admit(denyServiceExternalIps(), { object, old: object }, {});
   await assert.rejects(admit(denyServiceExternalIps(), { object }, {}), /external IPs is denied/);
+});
+
+test('RuntimeClass adds a node selector whose key is "constructor"', async () => {
+  const nodeSelector = { constructor: 'acme' };
+  const object: Loose = pod('p', { spec: { runtimeClassName: 'r' } });
+  await admit(runtimeClass(), { object }, cacheOf([{ scheduling: { nodeSelector } }]));
+  assert.deepEqual(object.spec.nodeSelector, nodeSelector);
+});
+
+test('PodSecurity admits a stricter level with a warning if listing the pods fails or hangs', async () => {
+  const clock = new ManualClock();
+  const object = { metadata: { name: 'ns', labels: { 'pod-security.kubernetes.io/enforce': 'baseline' } } };
+  const request = { operation: 'UPDATE', definition: kinds.namespaces, object, old: { metadata: {} } };
+  const hang = () => new Promise(() => setImmediate(() => clock.advance(1_000)));
+  for (const cached of [() => Promise.reject(new Error('unavailable')), hang]) {
+    assert.match((await admit(podSecurity(clock), request, { cached })).join(), /failed to list pods/);
+  }
 });

@@ -83,7 +83,7 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
     nodeRestriction(access),
     taintNodesByCondition(),
     alwaysPullImages(),
-    podSecurity(options.admissionConfig?.PodSecurity),
+    podSecurity(clock, options.admissionConfig?.PodSecurity),
     podNodeSelector(options.admissionConfig?.PodNodeSelector),
     priority(),
     defaultTolerationSeconds({

@@ -8,7 +8,7 @@ export function audienceAgnostic(sort: TokenAuthenticator, apiAudiences: readonl
   return {
     name: sort.name,
     async authenticateToken(token, wanted) {
-      const audiences = wanted.length === 0 ? apiAudiences : apiAudiences.filter((audience) => wanted.includes(audience));
+      const audiences = wanted.length === 0 ? apiAudiences : wanted.filter((audience) => apiAudiences.includes(audience));
       if (audiences.length === 0 && wanted.length > 0) return undefined;
       const identity = await sort.authenticateToken(token, wanted);
       return identity === undefined ? undefined : { user: identity.user, audiences };

@@ -5,25 +5,42 @@ import {
   podSecurityViolations,
   violationReasons,
 } from '@flotilla/api';
+import { type Clock, sleep } from '@flotilla/base';
 
 /** The maximum number of pods checked when a namespace's labels change, as in Kubernetes. */
 const checkedPodsMax = 3_000;
+/** The time limit for listing and checking them. */
+const checkTimeoutMs = 1_000;
 
 /** Returns warnings about existing pods that violate a new enforce level. They are not evicted. */
-export function warningsOnPods(namespace: string, level: LevelVersion, found: Iterable<KubernetesObject>): readonly string[] {
+export async function warningsOnPods(
+  namespace: string,
+  level: LevelVersion,
+  listing: Promise<readonly KubernetesObject[]>,
+  clock: Clock,
+): Promise<readonly string[]> {
+  const deadlineMs = clock.monotonicMs() + checkTimeoutMs;
+  const listed = new AbortController();
+  const timeout = sleep(clock, checkTimeoutMs, listed.signal).then(() => undefined);
+  // The check only warns, so its failure must not prevent a stricter level.
+  const found = await Promise.race([listing, timeout]).catch(() => undefined);
+  listed.abort();
+  if (found === undefined) return ['failed to list pods while checking new PodSecurity enforce level'];
   const pods = oneOfEachControllerFirst(found);
-  const checked = pods.slice(0, checkedPodsMax);
+  let checked = 0;
   const namesByReason = new Map<string, string[]>();
-  for (const pod of checked) {
+  for (const pod of pods) {
+    if (checked === checkedPodsMax || clock.monotonicMs() > deadlineMs) break;
+    checked++;
     // The cast is safe, because the caller passes only pods.
     const reason = violationReasons(podSecurityViolations(level, pod as object));
     if (reason !== '') namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), pod.metadata.name ?? '']);
   }
   const shown = JSON.stringify(levelVersionText(level));
   return [
-    ...(checked.length === pods.length
+    ...(checked === pods.length
       ? []
-      : [`new PodSecurity enforce level only checked against the first ${checked.length} of ${pods.length} existing pods`]),
+      : [`new PodSecurity enforce level only checked against the first ${checked} of ${pods.length} existing pods`]),
     ...(namesByReason.size === 0
       ? []
       : [`existing pods in namespace ${JSON.stringify(namespace)} violate the new PodSecurity enforce level ${shown}`]),

@@ -13,6 +13,7 @@ import {
   type Violation,
   violationDetails,
 } from '@flotilla/api';
+import type { Clock } from '@flotilla/base';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { podPartsOf, templateHolders } from '../pod-templates.js';
 import { refused } from '../rejection.js';
@@ -35,7 +36,7 @@ const otherSubresources: ReadonlySet<string> = new Set([
  * Enforces the Pod Security Standards that a namespace's labels select, and warns about workloads
  * whose pod templates violate them.
  */
-export function podSecurity(config?: PodSecurityConfig): AdmissionPlugin {
+export function podSecurity(clock: Clock, config?: PodSecurityConfig): AdmissionPlugin {
   return {
     name: 'PodSecurity',
     handles({ operation, definition, subresource }) {
@@ -45,7 +46,7 @@ export function podSecurity(config?: PodSecurityConfig): AdmissionPlugin {
     },
 
     async validate(request, reads) {
-      if (request.definition.storagePath === 'namespaces') return checkNamespace(request, reads, config);
+      if (request.definition.storagePath === 'namespaces') return checkNamespace(request, reads, clock, config);
       const exemption = config === undefined ? undefined : exemptionOf(request, config);
       if (exemption !== undefined) request.notes?.annotate(`${annotationPrefix}exempt`, exemption);
       else await checkPod(request, reads, config?.defaults);
@@ -64,7 +65,12 @@ function hasExemptRuntimeClass(storagePath: string, object: object | undefined, 
   return runtimeClass !== '' && config?.exemptRuntimeClasses.includes(runtimeClass) === true;
 }
 
-async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads, config?: PodSecurityConfig): Promise<void> {
+async function checkNamespace(
+  request: AdmissionRequest,
+  reads: AdmissionReads,
+  clock: Clock,
+  config?: PodSecurityConfig,
+): Promise<void> {
   const { object, old, notes } = request;
   // The cast is safe, because the request is for a Namespace.
   const labels = (object as Draft<Namespace>).metadata?.labels ?? {};
@@ -88,8 +94,9 @@ async function checkNamespace(request: AdmissionRequest, reads: AdmissionReads, 
     return;
   }
   if (old === undefined) return;
-  const found = [...(await reads.cached(pods)).list(name)].filter((pod) => !hasExemptRuntimeClass('pods', pod, config));
-  for (const warning of warningsOnPods(name, policy.enforce, found)) notes?.warn(warning);
+  const list = async () =>
+    [...(await reads.cached(pods)).list(name)].filter((pod) => !hasExemptRuntimeClass('pods', pod, config));
+  for (const warning of await warningsOnPods(name, policy.enforce, list(), clock)) notes?.warn(warning);
 }
 
 async function checkPod(request: AdmissionRequest, reads: AdmissionReads, defaults?: PodSecurityPolicy): Promise<void> {

@@ -71,7 +71,7 @@ function addScheduling(request: TypedRequest<Draft<Pod> | Pod>, pod: Draft<Pod>,
   const { spec } = pod;
   const nodeSelector = { ...spec.nodeSelector };
   for (const [key, value] of Object.entries(scheduling.nodeSelector ?? {})) {
-    const own = nodeSelector[key];
+    const own = Object.hasOwn(nodeSelector, key) ? nodeSelector[key] : undefined;
     if (own !== undefined && own !== value) {
       const wants = `runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${own}`;
       throw refused(request, `conflict: ${wants}`);

@@ -35,7 +35,7 @@ export function oidcAuthenticator(
 ): OidcAuthenticator {
   const { issuerUrl: url, discoveryUrl, authority } = options;
   let keys: Promise<IssuerKeys> | undefined;
-  const onFetch = metrics && jwksMetrics(metrics);
+  const onFetch = metrics && jwksMetrics(metrics).observe;
   const load = async () => new (await import('./issuer-keys.js')).IssuerKeys({ url, discoveryUrl, authority, clock, onFetch });
   return {
     name: 'oidc',

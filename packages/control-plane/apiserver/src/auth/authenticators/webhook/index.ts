@@ -21,7 +21,7 @@ export function webhookAuthenticator(client: ReviewClient, apiAudiences: readonl
       if (status?.['authenticated'] !== true || !isRecord(user) || text(user['username']) === '') return undefined;
       // If the webhook returns no audiences, the token is valid for those of the API server.
       const reported = texts(status['audiences']);
-      const audiences = wanted.filter((audience) => (reported.length === 0 ? apiAudiences : reported).includes(audience));
+      const audiences = (reported.length === 0 ? apiAudiences : reported).filter((audience) => wanted.includes(audience));
       if (audiences.length === 0 && wanted.length > 0) return undefined;
       const extra = Object.entries(isRecord(user['extra']) ? user['extra'] : {});
       return {
