@@ -347,3 +347,45 @@ test('a pod stops waiting if its chosen volume is deleted just as its claim is b
   cluster.storage.bind('data', 'disk');
   await eventually('the binding fails', () => cluster.failures[0]?.message === 'persistentvolume "disk" not found');
 });
+
+test('a pod with a ResourceClaim is not bound and preempts nothing', async (t) => {
+  const cluster = setUp(t, ['a']);
+  const spec = { priority: 9, resourceClaims: [{ name: 'gpu', resourceClaimName: 'gpu' }] };
+  cluster.create(running('victim', 'a'), makePod('large', { cpu: '4', spec }), makePod('small', { spec }));
+  await cluster.settle();
+  assert.deepEqual([cluster.evicted, cluster.bindings], [[], []]);
+  assert.match(cluster.failures[0]?.message ?? '', /dynamic resource allocation is not supported/);
+});
+
+test('a change of taints retries a pod that another plugin rejected', async (t) => {
+  const cluster = setUp(t, ['a']);
+  cluster.create(makePod('p', { cpu: '9' }));
+  await cluster.settle();
+  cluster.scheduler.nodeChanged(makeNode('a'), makeNode('a', { spec: { taints: [{ key: 'x', effect: 'NoSchedule' }] } }));
+  assert.equal(cluster.scheduler.queue.sizes.backoff, 1);
+});
+
+test('the reporter tracks a status patch until it ends', async () => {
+  const reporter = apiReporter({ ...recordingDeps(), metrics: {} as SchedulerMetrics });
+  const pod = makePod('p');
+  reporter.failed(pod, 'Unschedulable', 'no room');
+  const patching = reporter.patchesInFlight?.(pod.metadata.uid);
+  assert.notEqual(patching, undefined);
+  await patching;
+  assert.equal(reporter.patchesInFlight?.(pod.metadata.uid), undefined);
+});
+
+test('a binding waits for a status patch that is in flight', async (t) => {
+  const cluster = setUp(t, ['a']);
+  let respond = () => {};
+  cluster.statusPatch = new Promise<void>((resolve) => {
+    respond = resolve;
+  });
+  cluster.create(makePod('p'));
+  await eventually('the pod is assumed', () => cluster.scheduler.cache.assumedCount === 1);
+  await setImmediate();
+  const nodeBeforeResponse = cluster.nodeOf('p');
+  respond();
+  await cluster.settle();
+  assert.deepEqual([nodeBeforeResponse, cluster.nodeOf('p')], ['', 'a']);
+});

@@ -5,6 +5,7 @@ import {
   FitError,
   type Framework,
   fitMessage,
+  hasHardSpread,
   type NamedRejection,
   type NodeInfo,
   noNodesMessage,
@@ -29,10 +30,12 @@ export class NodeFinder {
   readonly #framework: Framework;
   readonly #nominator: Nominator;
   readonly #random: Random;
+  readonly #percentageToScore: number | undefined;
   /** Where the last search stopped, so that partial searches cover all nodes in turn. */
   #start = 0;
 
-  constructor(framework: Framework, nominator: Nominator, random: Random) {
+  constructor(framework: Framework, nominator: Nominator, random: Random, percentageToScore?: number) {
+    this.#percentageToScore = percentageToScore;
     this.#framework = framework;
     this.#nominator = nominator;
     this.#random = random;
@@ -81,7 +84,7 @@ export class NodeFinder {
       let fullState = state;
       // PreFilter scans the whole cluster, so rerun it only if a nominated pod may exclude this
       // pod.
-      if (promised.some((other) => mayExclude(other, pod))) {
+      if (promised.some((other) => mayExclude(other, pod, state))) {
         fullState = new CycleState();
         const { rejection } = this.#framework.preFilter(fullState, pod, withNode(snapshot, full));
         if (rejection !== undefined) return rejection;
@@ -107,7 +110,7 @@ export class NodeFinder {
     snapshot: Snapshot,
     rejections: Map<string, NamedRejection>,
   ): readonly NodeInfo[] {
-    const enough = nodesToFind(nodes.length);
+    const enough = nodesToFind(nodes.length, this.#percentageToScore);
     const feasible: NodeInfo[] = [];
     const rejected: [string, NamedRejection][] = [];
     let looked = 0;
@@ -147,16 +150,16 @@ function preFilterRejection(narrowedBy: readonly string[]): NamedRejection {
 }
 
 /** Whether a nominated pod may exclude `pod` by anti-affinity, spreading or an exclusive claim. */
-function mayExclude(nominated: PodInfo, { pod, requiredAntiAffinity }: PodInfo): boolean {
+function mayExclude(nominated: PodInfo, { pod, requiredAntiAffinity }: PodInfo, state: CycleState): boolean {
   if (nominated.requiredAntiAffinity.length + requiredAntiAffinity.length > 0) return true;
   if (nominated.pod.metadata.namespace !== pod.metadata.namespace) return false;
   const claims = claimNamesOf(nominated.pod);
-  return (pod.spec.topologySpreadConstraints ?? []).length > 0 || claimNamesOf(pod).some((name) => claims.includes(name));
+  return hasHardSpread(state) || claimNamesOf(pod).some((name) => claims.includes(name));
 }
 
-/** How many feasible nodes to score: all in a small cluster, and 50 % to 5 % in a large one. */
-export function nodesToFind(nodeCount: number): number {
+/** How many feasible nodes to score: all in a small cluster, and by default 50 % to 5 % in a large one. */
+export function nodesToFind(nodeCount: number, percentageToScore?: number): number {
   if (nodeCount < feasibleNodesMin) return nodeCount;
-  const percent = Math.max(feasiblePercentMin, 50 - Math.floor(nodeCount / 125));
+  const percent = percentageToScore ?? Math.max(feasiblePercentMin, 50 - Math.floor(nodeCount / 125));
   return Math.max(feasibleNodesMin, Math.floor((nodeCount * percent) / 100));
 }

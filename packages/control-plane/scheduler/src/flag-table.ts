@@ -28,7 +28,7 @@ export const componentConfig: ComponentConfig = {
     profiles: { readByDaemon: true },
     extenders: { readByDaemon: true },
     parallelism: { ignored: 'nodes are filtered and scored on one thread' },
-    percentageOfNodesToScore: { ignored: 'the number of nodes to score depends on the size of the cluster' },
+    percentageOfNodesToScore: { readByDaemon: true },
     podInitialBackoffSeconds: fixedBackoff,
     podMaxBackoffSeconds: fixedBackoff,
     delayCacheUntilActive: { ignored: 'caches are always filled only after winning the election' },

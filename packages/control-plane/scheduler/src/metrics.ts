@@ -1,5 +1,6 @@
 import { Buckets, type Metrics, readHistogram } from '@flotilla/process';
 import { Counter, exponentialBuckets, Gauge, Histogram } from 'prom-client';
+import { defaultSchedulerName } from './config/read-config.js';
 import type { SchedulingQueue } from './queue/scheduling-queue.js';
 
 const searchBuckets = exponentialBuckets(0.001, 2, 15);
@@ -76,8 +77,8 @@ export class SchedulerMetrics {
     buckets.observe(seconds);
   }
 
-  attempted(result: string, seconds: number): void {
-    const labels = { result, profile: 'default-scheduler' };
+  attempted(result: string, seconds: number, profile = defaultSchedulerName): void {
+    const labels = { result, profile };
     this.#attempts.inc(labels);
     this.#durations.observe(labels, seconds);
   }

@@ -18,8 +18,10 @@ export interface Reporter {
   nominated(pod: Persisted<Pod>, nodeName: string): Promise<void>;
   /** Clears the pod's `nominatedNodeName`, because its binding failed or a higher-priority pod was nominated to that node. */
   nominationCleared(pod: Persisted<Pod>): void;
+  /** Resolves when the pod's current status requests have ended. Undefined if there are none. */
+  patchesInFlight?(uid: string): Promise<unknown> | undefined;
   /** Records the result and duration of a scheduling attempt. */
-  attempted(result: 'scheduled' | 'unschedulable' | 'error', seconds: number): void;
+  attempted(result: 'scheduled' | 'unschedulable' | 'error', seconds: number, profile?: string): void;
   /** Records the duration of the node search for one pod. */
   searched(seconds: number): void;
   /** Records metrics for a bound pod: its number of scheduling attempts and the time since it was first queued. */
@@ -40,13 +42,22 @@ export interface ReporterDeps {
  * scheduling.
  */
 export function apiReporter({ pods, events, metrics, clock, log, signal }: ReporterDeps): Reporter {
+  const inFlight = new Map<string, Promise<void>>();
+  const track = (uid: string, request: Promise<unknown>): void => {
+    const ended: Promise<void> = Promise.allSettled([inFlight.get(uid), request]).then(() => {
+      if (inFlight.get(uid) === ended) inFlight.delete(uid);
+    });
+    inFlight.set(uid, ended);
+  };
   const send = async ({ metadata: { name, namespace = '', uid, resourceVersion } }: Persisted<Pod>, patch: object) => {
     for (let retries = 0; ; retries++) {
       // The UID keeps the patch from reaching a new pod with the same name. The resourceVersion keeps
       // a late retry from overwriting a newer status.
       const metadata = retries === 0 ? { uid } : { uid, resourceVersion };
       try {
-        return await pods.patchStatus(name, { ...patch, metadata }, { namespace, type: 'strategic', signal });
+        const request = pods.patchStatus(name, { ...patch, metadata }, { namespace, type: 'strategic', signal });
+        track(uid, request);
+        return await request;
       } catch (error) {
         const delayMs = statusRetriesMs[retries];
         if (delayMs === undefined || !isTransientError(error)) throw error;
@@ -77,7 +88,8 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
       if (pod.status?.nominatedNodeName !== nominatedNodeName) await write(pod, { status: { nominatedNodeName } });
     },
     nominationCleared: (pod) => void write(pod, { status: { nominatedNodeName: null } }),
-    attempted: (result, seconds) => metrics.attempted(result, seconds),
+    patchesInFlight: (uid) => inFlight.get(uid),
+    attempted: (result, seconds, profile) => metrics.attempted(result, seconds, profile),
     searched: (seconds) => metrics.searched(seconds),
     placed: (attempts, seconds) => metrics.placed(attempts, seconds),
   };

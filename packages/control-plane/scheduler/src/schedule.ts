@@ -12,7 +12,7 @@ import { PodEvents } from './pod-events.js';
 import { apiReporter } from './reporter.js';
 import { Scheduler, type SchedulerDeps } from './scheduler.js';
 
-interface ScheduleTools extends Omit<SchedulerDeps, 'profiles' | 'reporter'> {
+interface ScheduleTools extends Omit<SchedulerDeps, 'config' | 'profiles' | 'reporter'> {
   /** The reporting instance of events. */
   readonly hostName: string;
 }
@@ -36,6 +36,7 @@ export async function schedule(
   const hold = (uid: string, evictions: Promise<unknown>): void => void scheduler.queue.holdUntil(uid, evictions);
   const cancelBinding = (uid: string): Promise<boolean> => scheduler.cancelBinding(uid);
   const scheduler: Scheduler = new Scheduler({
+    config,
     profiles: profilesOf(config, {
       writeBinding: bindingWriter(bindingApi(client), { clock, random }),
       namespaceLabels: (name) => informers.namespaces.get(name)?.metadata.labels,

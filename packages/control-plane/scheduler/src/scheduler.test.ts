@@ -211,5 +211,8 @@ test('preemption evicts only as many pods as needed, and none of equal priority'
 
 test('searches for only a percentage of the nodes in clusters of more than 100', () => {
   const sizes = [3, 99, 100, 200, 1_000, 5_000, 10_000];
-  assert.deepEqual(sizes.map(nodesToFind), [3, 99, 100, 100, 420, 500, 500]);
+  assert.deepEqual(
+    sizes.map((count) => nodesToFind(count)),
+    [3, 99, 100, 100, 420, 500, 500],
+  );
 });

@@ -13,7 +13,7 @@ import {
   waitsForOthers,
 } from '@flotilla/scheduling';
 import type { Span, Tracer } from '@flotilla/tracing';
-import { defaultSchedulerName } from './config/read-config.js';
+import { defaultSchedulerName, type SchedulerConfig } from './config/read-config.js';
 import { NodeFinder, type NoFit } from './find-node.js';
 import { bindingsInFlightMax, podsPerTurnMax } from './limits.js';
 import { Nominator } from './nominator.js';
@@ -24,6 +24,8 @@ import type { Reporter } from './reporter.js';
 export interface SchedulerDeps {
   /** The factory for each scheduling profile's plugins, by `schedulerName`. */
   readonly profiles: Readonly<Record<string, (trial: Trial) => readonly ProfilePlugin[]>>;
+  /** The source of each profile's `percentageOfNodesToScore`. */
+  readonly config?: SchedulerConfig;
   readonly reporter: Reporter;
   readonly clock: Clock;
   readonly random: Random;
@@ -80,7 +82,8 @@ export class Scheduler {
           rejection: (pod, node, snapshot) => finder.rejection(pod, node, snapshot),
         };
         const framework = new Framework(profile(trial));
-        const finder: NodeFinder = new NodeFinder(framework, this.#nominator, deps.random);
+        const settings = deps.config?.profiles.find(({ schedulerName }) => schedulerName === name);
+        const finder: NodeFinder = new NodeFinder(framework, this.#nominator, deps.random, settings?.percentageOfNodesToScore);
         return [name, { framework, finder }];
       }),
     );
@@ -228,7 +231,7 @@ export class Scheduler {
       this.#renominate(info, { nodeName: undefined });
       this.queue.requeueAfterError(item);
       this.#deps.reporter.failed(info.pod, 'SchedulerError', errorMessage(error), '');
-      this.#deps.reporter.attempted('error', (this.#deps.clock.monotonicMs() - startMs) / 1_000);
+      this.#deps.reporter.attempted('error', (this.#deps.clock.monotonicMs() - startMs) / 1_000, info.pod.spec.schedulerName);
     }
   }
 
@@ -275,6 +278,9 @@ export class Scheduler {
     span?.set({ 'k8s.node.name': nodeName });
     try {
       const { framework } = this.#profileOf(info.pod);
+      // A slow status patch from an earlier attempt would otherwise mark the bound pod as unschedulable.
+      const patching = reporter.patchesInFlight?.(info.uid);
+      if (patching !== undefined) await patching;
       if (state.read(waitsForOthers) === true) await reporter.nominated(info.pod, nodeName);
       await framework.permit(state, info, nodeName);
       const bind = () => framework.bind(state, info, nodeName, signal, cancelled);
@@ -282,13 +288,13 @@ export class Scheduler {
       this.queue.done(item);
       reporter.scheduled(info.pod, nodeName);
       const nowMs = clock.monotonicMs();
-      reporter.attempted('scheduled', (nowMs - startMs) / 1_000);
+      reporter.attempted('scheduled', (nowMs - startMs) / 1_000, info.pod.spec.schedulerName);
       reporter.placed(item.attempts, (nowMs - (item.firstQueuedMs ?? startMs)) / 1_000);
       log.debug({ pod: info.key, node: nodeName }, 'bound');
     } catch (error) {
       span?.fail(errorMessage(error));
       this.#bindingFailed(item, state, nodeName, error, signal);
-      reporter.attempted('error', (clock.monotonicMs() - startMs) / 1_000);
+      reporter.attempted('error', (clock.monotonicMs() - startMs) / 1_000, info.pod.spec.schedulerName);
     } finally {
       this.#cancellable.delete(info.uid);
       span?.end();
@@ -354,7 +360,7 @@ export class Scheduler {
     }
     this.queue.requeueUnschedulable(item, error.rejectedBy);
     reporter.failed(info.pod, 'Unschedulable', message, nominated ?? '');
-    reporter.attempted('unschedulable', (clock.monotonicMs() - startMs) / 1_000);
+    reporter.attempted('unschedulable', (clock.monotonicMs() - startMs) / 1_000, info.pod.spec.schedulerName);
   }
 
   #profileOf({ spec }: Pod): RunningProfile {

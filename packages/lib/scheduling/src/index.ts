@@ -20,6 +20,6 @@ export {
   type ScoringStrategy,
 } from './plugins/node-resources-fit/scoring.js';
 export { systemDefaults } from './plugins/pod-topology-spread/constraints.js';
-export type { DefaultSelector } from './plugins/pod-topology-spread/index.js';
+export { type DefaultSelector, hasHardSpread } from './plugins/pod-topology-spread/index.js';
 export { defaultProfile, type ProfileDeps } from './profile.js';
 export { apiStorage } from './storage/api-storage.js';

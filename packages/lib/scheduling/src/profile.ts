@@ -4,6 +4,7 @@ import { defaultArgs } from './plugin-args.js';
 import { defaultBinder, type WriteBinding } from './plugins/default-binder/index.js';
 import type { Budgets } from './plugins/default-preemption/budgets.js';
 import { defaultPreemption, type Evict } from './plugins/default-preemption/index.js';
+import { dynamicResources } from './plugins/dynamic-resources/index.js';
 import { imageLocality } from './plugins/image-locality/index.js';
 import { interPodAffinity } from './plugins/inter-pod-affinity/index.js';
 import { nodeAffinityWith } from './plugins/node-affinity/index.js';
@@ -50,6 +51,7 @@ export function defaultProfile(deps: ProfileDeps, trial: Trial, args = defaultAr
     { plugin: volumeZone(deps.storage), weight: 0 },
     { plugin: podTopologySpread(deps.defaultSelector, args.spreadDefaults), weight: 2 },
     { plugin: interPodAffinity(deps.namespaceLabels, args.affinityWeights), weight: 2 },
+    { plugin: dynamicResources, weight: 0 },
     { plugin: nodeDeclaredFeatures, weight: 0 },
     { plugin: nodeResourcesBalancedAllocation, weight: 1 },
     { plugin: imageLocality, weight: 1 },

@@ -22,7 +22,7 @@ const all = 'multiPoint';
 /**
  * Applies a profile's configuration to the default plugins: disables plugins at some or all
  * extension points, and changes weights.
- * @throws ConfigError for an unknown plugin or extension point
+ * @throws ConfigError for an unknown plugin or extension point, or if no plugin binds pods
  */
 export function applyProfile(
   defaults: readonly ProfilePlugin[],
@@ -31,15 +31,14 @@ export function applyProfile(
   const fail = (problem: string) => new ConfigError(`--config: profile ${JSON.stringify(schedulerName)}: ${problem}`);
   for (const [point, set] of Object.entries(plugins)) {
     if (point !== all && points[point] === undefined) throw fail(`unknown extension point ${JSON.stringify(point)}`);
-    // Neither is a plugin here: the queue always sorts by priority, and devices are never allocated.
+    // PrioritySort is not a plugin here: the queue always sorts by priority.
     const enabled = (set.enabled ?? []).filter(({ name }) => name !== 'PrioritySort');
-    const disabled = (set.disabled ?? []).filter(({ name }) => name !== 'DynamicResources');
-    for (const { name } of [...enabled, ...disabled]) {
+    for (const { name } of [...enabled, ...(set.disabled ?? [])]) {
       if (name !== '*' && !defaults.some(({ plugin }) => plugin.name === name))
         throw fail(`unknown plugin ${JSON.stringify(name)}`);
     }
   }
-  return defaults.flatMap(({ plugin, weight }) => {
+  const profile = defaults.flatMap(({ plugin, weight }) => {
     const of = (point: string): PluginSet => plugins[point] ?? {};
     const off = Object.keys(points).filter((point) => {
       if (isNamed(of(point).enabled, plugin.name)) return false;
@@ -47,9 +46,12 @@ export function applyProfile(
       return isOff(of(all), plugin.name) && !isNamed(of(all).enabled, plugin.name);
     });
     if (off.length === Object.keys(points).length) return [];
-    const given = [of('score'), of(all)].map(({ enabled }) => enabled?.find(({ name }) => name === plugin.name)?.weight ?? 0);
-    return [{ plugin: without(plugin, off), weight: given.find((one) => one > 0) ?? weight }];
+    // Listing a plugin replaces its default weight, with 1 if the entry has none.
+    const entry = [of('score'), of(all)].flatMap(({ enabled }) => enabled ?? []).find(({ name }) => name === plugin.name);
+    return [{ plugin: without(plugin, off), weight: entry === undefined ? weight : Math.max(1, entry.weight ?? 1) }];
   });
+  if (profile.every(({ plugin }) => plugin.bind === undefined)) throw fail('no plugin binds pods; enable DefaultBinder');
+  return profile;
 }
 
 function isNamed(list: readonly { readonly name: string }[] | undefined, name: string): boolean {
@@ -64,7 +66,10 @@ function without(plugin: Plugin, off: readonly string[]): Plugin {
   if (off.length === 0) return plugin;
   const left = { ...plugin };
   // A filter that lacks the state computed by its preFilter would accept every node.
-  const removed = off.includes('filter') ? off : off.filter((point) => point !== 'preFilter');
+  const removed = new Set(off);
+  if (!removed.has('filter')) removed.delete('preFilter');
+  // Likewise, a score without its preScore would be the same for every node.
+  if (!removed.has('score')) removed.delete('preScore');
   for (const point of removed) for (const method of points[point] ?? []) delete left[method];
   return left;
 }

@@ -86,6 +86,7 @@ for (const [text, problem] of [
   [`${head}extenders: [{urlPrefix: "http://127.0.0.1:1"}]`, /extenders is not supported/],
   [`${head}profiles: [{}, {}]`, /two profiles have the schedulerName "default-scheduler"/],
   [`${head}profiles: [{plugins: {filter: {disabled: [{name: Nope}]}}}]`, /unknown plugin "Nope"/],
+  [`${head}profiles: [{plugins: {bind: {disabled: [{name: '*'}]}}}]`, /no plugin binds pods/],
   [`${head}profiles: [{plugins: {sort: {}}}]`, /unknown extension point "sort"/],
   [
     `${head}profiles: [{pluginConfig: [{name: NodeResourcesFit, args: {ignoredResources: []}}]}]`,

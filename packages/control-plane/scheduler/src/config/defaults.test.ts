@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { defined } from '@flotilla/base';
-import { Cache, type PluginArgs, podInfo } from '@flotilla/scheduling';
+import { Cache, type PluginArgs, type ProfileDeps, podInfo } from '@flotilla/scheduling';
 import { makeNode, makePod, user } from '@flotilla/scheduling/testing';
 import { SimulatedCluster } from '../testing/simulated-cluster.js';
 import { readPluginArgs } from './plugin-args.js';
-import { checkProfiles } from './profiles.js';
+import { checkProfiles, profilesOf } from './profiles.js';
 import { apiVersion, configKind, defaultConfig, readSchedulerConfig, type SchedulerConfig } from './read-config.js';
 
 function readProfiles(t: TestContext, profiles: readonly object[]): Promise<SchedulerConfig> {
@@ -67,4 +67,51 @@ test('a shape with a score above 10 is rejected at startup', () => {
   const requestedToCapacityRatio = { shape: [{ utilization: 100, score: 100 }] };
   const scoringStrategy = { type: 'RequestedToCapacityRatio', requestedToCapacityRatio };
   assert.throws(() => readArgs('NodeResourcesFit', { scoringStrategy }), /scores from 0 to 10/);
+});
+
+test('a plugin that is enabled only for scoring has weight 1 and keeps its preScore', async (t) => {
+  const only = [{ name: 'PodTopologySpread' }];
+  const config = await readProfiles(t, [{ plugins: { multiPoint: { disabled: only }, score: { enabled: only } } }]);
+  const profile = profilesOf(config, {} as ProfileDeps)['default-scheduler']?.({ fits: () => false });
+  const spread = profile?.find(({ plugin }) => plugin.name === 'PodTopologySpread');
+  assert.deepEqual([spread?.weight, typeof spread?.plugin.preScore], [1, 'function']);
+});
+
+test('percentageOfNodesToScore 100 finds the best node of a large cluster', async (t) => {
+  const cluster = new SimulatedCluster(1, undefined, await readProfiles(t, [{ percentageOfNodesToScore: 100 }]));
+  t.after(() => cluster.stop());
+  for (let i = 0; i < 120; i++) {
+    cluster.scheduler.nodeAppeared(makeNode(`n${i}`, { spec: { taints: [{ key: 'old', effect: 'PreferNoSchedule' }] } }));
+  }
+  cluster.scheduler.nodeAppeared(makeNode('best'));
+  cluster.create(makePod('p'));
+  await cluster.settle();
+  assert.equal(cluster.nodeOf('p'), 'best');
+});
+
+test('default DoNotSchedule constraints count nominated pods', async (t) => {
+  const defaultConstraints = [{ maxSkew: 1, topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'DoNotSchedule' }];
+  const pluginConfig = [{ name: 'PodTopologySpread', args: { defaultingType: 'List', defaultConstraints } }];
+  const config = await readProfiles(t, [{ pluginConfig }]);
+  const cluster = new SimulatedCluster(1, () => [{ key: 'app', operator: '=', values: ['web'] }], config);
+  t.after(() => cluster.stop());
+  cluster.scheduler.nodeAppeared(makeNode('a'));
+  cluster.scheduler.nodeAppeared(makeNode('b', { spec: { unschedulable: true } }));
+  const labels = { app: 'web' };
+  const spec = { schedulingGates: [{ name: 'later' }] };
+  cluster.create(makePod('nominee', { labels, spec, status: { nominatedNodeName: 'a' } }), makePod('p', { labels }));
+  await cluster.settle();
+  assert.match(cluster.failures[0]?.message ?? '', /topology spread constraints/);
+});
+
+test('a linear shape scores every utilization exactly', () => {
+  const cache = new Cache();
+  cache.setNode(makeNode('a'));
+  const node = defined(cache.get('a'), 'the node exists');
+  const requestedToCapacityRatio = { shape: [{ score: 10 }, { utilization: 100 }] };
+  const scoringStrategy = { type: 'RequestedToCapacityRatio', requestedToCapacityRatio, resources: [{ name: 'cpu' }] };
+  const { scoring } = readArgs('NodeResourcesFit', { scoringStrategy });
+  for (let percent = 1; percent < 100; percent++) {
+    assert.equal(scoring(podInfo(makePod('p', { cpu: `${percent * 40}m` })), node), 100 - percent);
+  }
 });

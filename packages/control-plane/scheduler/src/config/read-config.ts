@@ -9,6 +9,8 @@ export interface SchedulerConfig {
 
 export interface ProfileConfig {
   readonly schedulerName: string;
+  /** The search stops once this percentage of nodes is feasible. If unset, it depends on the size of the cluster. */
+  readonly percentageOfNodesToScore?: number;
   /** The enabled and disabled plugins, by extension point name. `multiPoint` applies to all extension points. */
   readonly plugins: Readonly<Record<string, PluginSet>>;
   /** Plugin arguments, by plugin name. */
@@ -22,6 +24,7 @@ export interface PluginSet {
 
 interface GivenProfile {
   readonly schedulerName?: string;
+  readonly percentageOfNodesToScore?: number;
   readonly plugins?: Readonly<Record<string, PluginSet>>;
   readonly pluginConfig?: readonly { readonly name?: string; readonly args?: Readonly<Record<string, unknown>> }[];
 }
@@ -30,6 +33,7 @@ interface GivenConfig {
   readonly apiVersion?: string;
   readonly kind?: string;
   readonly profiles?: readonly GivenProfile[];
+  readonly percentageOfNodesToScore?: number | null;
   readonly extenders?: readonly unknown[] | null;
 }
 
@@ -65,11 +69,17 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   if (given.extenders?.length)
     throw fail('extenders is not supported: pods would be bound without their filters; remove the field');
   const listed: readonly GivenProfile[] = given.profiles?.length ? withoutNulls(given.profiles) : [{}];
-  const profiles = listed.map(({ schedulerName = defaultSchedulerName, plugins = {}, pluginConfig = [] }) => ({
-    schedulerName,
-    plugins,
-    args: new Map(pluginConfig.map(({ name = '', args = {} }) => [name, args])),
-  }));
+  const sharedPercentage = given.percentageOfNodesToScore ?? 0;
+  const profiles = listed.map((profile): ProfileConfig => {
+    const { schedulerName = defaultSchedulerName, plugins = {}, pluginConfig = [] } = profile;
+    const { percentageOfNodesToScore = sharedPercentage } = profile;
+    return {
+      schedulerName,
+      plugins,
+      args: new Map(pluginConfig.map(({ name = '', args = {} }) => [name, args])),
+      ...(percentageOfNodesToScore > 0 && { percentageOfNodesToScore }),
+    };
+  });
   const names = profiles.map(({ schedulerName }) => schedulerName);
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw fail(`two profiles have the schedulerName ${JSON.stringify(twice)}`);

@@ -6,9 +6,12 @@ export interface QueuedPod {
   info: PodInfo;
   /** When the pod was last queued. Among pods of equal priority, the earliest goes first. */
   queuedMs: number;
-  /** When the pod was queued for its first scheduling attempt. Undefined until that attempt begins. */
+  /** When the pod first entered the active queue. Undefined while it has scheduling gates. */
   firstQueuedMs: number | undefined;
   attempts: number;
+  /** Rejections and errors back off separately, so that a long-pending pod is retried promptly after one error. */
+  rejections: number;
+  consecutiveErrors: number;
   /**
    * The plugins that rejected the pod in the last attempt; empty if it failed for another reason.
    */
@@ -24,6 +27,8 @@ export function queuedPod(info: PodInfo, nowMs: number): QueuedPod {
     queuedMs: nowMs,
     firstQueuedMs: undefined,
     attempts: 0,
+    rejections: 0,
+    consecutiveErrors: 0,
     rejectedBy: new Set(),
     gate: undefined,
     backoffUntilMs: 0,

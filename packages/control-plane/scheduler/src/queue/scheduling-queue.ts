@@ -119,7 +119,9 @@ export class SchedulingQueue {
   requeueUnschedulable(item: QueuedPod, rejectedBy: ReadonlySet<string>): void {
     if (!this.#taken.delete(item.info.uid)) return; // the pod was deleted during its scheduling attempt
     item.rejectedBy = rejectedBy;
-    this.#failed(item);
+    item.consecutiveErrors = 0;
+    item.rejections++;
+    this.#failed(item, item.rejections);
     this.#unschedulable.set(item.info.uid, item);
     this.#flushLater();
   }
@@ -130,7 +132,8 @@ export class SchedulingQueue {
   requeueAfterError(item: QueuedPod): void {
     if (!this.#taken.delete(item.info.uid)) return;
     item.rejectedBy = new Set();
-    this.#failed(item);
+    item.consecutiveErrors++;
+    this.#failed(item, item.consecutiveErrors);
     this.#retry(item);
   }
 
@@ -175,9 +178,9 @@ export class SchedulingQueue {
     return this.#taken.get(uid) ?? this.#active.get(uid) ?? this.#backoff.get(uid) ?? this.#unschedulable.get(uid);
   }
 
-  #failed(item: QueuedPod): void {
+  #failed(item: QueuedPod, failures: number): void {
     item.queuedMs = this.#now();
-    item.backoffUntilMs = this.#now() + backoffAfter(item.attempts);
+    item.backoffUntilMs = this.#now() + backoffAfter(failures);
   }
 
   #retry(item: QueuedPod): void {
@@ -195,13 +198,13 @@ export class SchedulingQueue {
       this.#unschedulable.set(item.info.uid, item);
       return;
     }
+    item.firstQueuedMs ??= this.#now();
     this.#active.push(item);
     this.#wake?.();
     this.#wake = undefined;
   }
 
   #beginAttempt(item: QueuedPod): QueuedPod {
-    item.firstQueuedMs ??= item.queuedMs;
     item.attempts++;
     this.#taken.set(item.info.uid, item);
     return item;

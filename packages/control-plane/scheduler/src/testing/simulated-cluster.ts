@@ -41,6 +41,8 @@ export class SimulatedCluster {
   readonly bindingFaults: ('refused' | 'lost')[] = [];
   /** If set, bindings block until this promise resolves. */
   bindingGate: Promise<void> | undefined;
+  /** If set, a status patch is in flight until this promise resolves. */
+  statusPatch: Promise<void> | undefined;
   /** Bound pods whose informer event has not been delivered yet. */
   readonly #undelivered = new Map<string, Persisted<Pod>>();
   readonly #stop = new AbortController();
@@ -48,6 +50,7 @@ export class SimulatedCluster {
 
   constructor(seed = 1, defaultSelector: DefaultSelector = () => undefined, config = defaultConfig, tracer?: Tracer) {
     this.scheduler = new Scheduler({
+      config,
       profiles: profilesOf(config, {
         writeBinding: bindingWriter(this.#api(), { clock: this.clock, random: seededRandom(seed) }),
         namespaceLabels: () => ({}),
@@ -62,6 +65,7 @@ export class SimulatedCluster {
         scheduled: () => {},
         nominated: async (pod, nodeName) => void this.nominations.push(`${pod.metadata.name} → ${nodeName}`),
         nominationCleared: (pod) => void this.displaced.push(pod.metadata.name),
+        patchesInFlight: () => this.statusPatch,
         attempted: () => {},
         searched: () => {},
         placed: () => {},

@@ -70,3 +70,11 @@ test('the number of nodes that have an image follows node updates and removals',
   cache.removeNode('n2');
   assert.equal(cache.imageNodes('example/app:1'), 0);
 });
+
+test('nodes with only the beta zone label alternate between zones', () => {
+  const cache = new Cache();
+  for (const name of ['a1', 'a2', 'b1']) {
+    cache.setNode(makeNode(name, { labels: { 'failure-domain.beta.kubernetes.io/zone': name.slice(0, 1) } }));
+  }
+  assert.equal(cache.nodes.map(({ name }) => name).join(), 'a1,b1,a2');
+});

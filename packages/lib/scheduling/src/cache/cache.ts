@@ -11,9 +11,6 @@ interface Placed {
   readonly assumed: boolean;
 }
 
-const zoneLabel = 'topology.kubernetes.io/zone';
-const regionLabel = 'topology.kubernetes.io/region';
-
 /**
  * Nodes and their pods as reported by the informers, plus assumed pods whose bindings are in
  * progress. Derived data is updated incrementally, so a scheduling cycle copies nothing.
@@ -127,7 +124,9 @@ export class Cache implements Snapshot {
 
 function zoneOf(node: Node): string {
   const labels = node.metadata.labels ?? {};
-  return `${labels[regionLabel] ?? ''}/${labels[zoneLabel] ?? ''}`;
+  const label = (name: string) =>
+    labels[`failure-domain.beta.kubernetes.io/${name}`] ?? labels[`topology.kubernetes.io/${name}`] ?? '';
+  return `${label('region')}/${label('zone')}`;
 }
 
 /**

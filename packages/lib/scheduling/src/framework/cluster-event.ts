@@ -22,3 +22,9 @@ export function nodeOf(event: ClusterEvent): Persisted<Node> | undefined {
       return undefined;
   }
 }
+
+/** Whether the event adds a node that passes a check, or makes a node pass that failed it before. */
+export function nodeStartsToPass(event: ClusterEvent, passes: (node: Persisted<Node>) => boolean): boolean {
+  if (event.type === 'nodeUpdated') return passes(event.after) && !passes(event.before);
+  return event.type === 'nodeAdded' && passes(event.node);
+}

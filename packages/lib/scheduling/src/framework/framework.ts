@@ -1,4 +1,4 @@
-import type { Pod } from '@flotilla/api';
+import { equalJson, type Pod } from '@flotilla/api';
 import { assert, defined } from '@flotilla/base';
 import type { NodeInfo } from '../cache/node-info.js';
 import type { PodInfo } from '../cache/pod-info.js';
@@ -60,6 +60,8 @@ export class Framework {
   }
 
   wakes(rejectedBy: ReadonlySet<string>, event: ClusterEvent, pod: PodInfo): boolean {
+    // A node that fails or recovers changes its taints. That retries every pod, in case a hint missed an event.
+    if (event.type === 'nodeUpdated' && !equalJson(event.before.spec?.taints ?? [], event.after.spec?.taints ?? [])) return true;
     for (const name of rejectedBy) if (this.#byName.get(name)?.wakes?.(event, pod) === true) return true;
     return false;
   }

@@ -1,6 +1,6 @@
 import type { Node, NodeAffinity, Persisted, Pod } from '@flotilla/api';
 import { matchesRequiredNodes, matchesTerm } from '@flotilla/controller-kit';
-import { nodeOf } from '../../framework/cluster-event.js';
+import { nodeStartsToPass } from '../../framework/cluster-event.js';
 import { normalizeToMax } from '../../framework/normalize.js';
 import type { Plugin } from '../../framework/plugin.js';
 import { namedNodes } from './named-nodes.js';
@@ -23,10 +23,7 @@ export function nodeAffinityWith(added: NodeAffinity): Plugin {
   return {
     name: 'NodeAffinity',
     shape: ({ pod: { spec } }) => [spec.nodeSelector, spec.affinity?.nodeAffinity],
-    wakes(event, { pod }) {
-      const node = nodeOf(event);
-      return node !== undefined && suitsProfile(node) && matchesRequiredNodes(pod, node);
-    },
+    wakes: (event, { pod }) => nodeStartsToPass(event, (node) => suitsProfile(node) && matchesRequiredNodes(pod, node)),
     /** Restricts the candidate nodes if the node affinity selects them by `metadata.name`, as it does for DaemonSet pods. */
     preFilter(_state, { pod }) {
       const nodeNames = namedNodes(pod);

@@ -1,5 +1,5 @@
 import { featuresToRun, undeclaredFeatures } from '@flotilla/api';
-import { nodeOf } from '../../framework/cluster-event.js';
+import { nodeStartsToPass } from '../../framework/cluster-event.js';
 import type { Plugin } from '../../framework/plugin.js';
 
 const rejection = { reasons: ["node(s) didn't match Pod's required features"], unresolvable: true };
@@ -8,10 +8,7 @@ const rejection = { reasons: ["node(s) didn't match Pod's required features"], u
 export const nodeDeclaredFeatures: Plugin = {
   name: 'NodeDeclaredFeatures',
   shape: ({ pod }) => featuresToRun(pod.spec),
-  wakes(event, { pod }) {
-    const node = nodeOf(event);
-    return node !== undefined && undeclaredFeatures(node, featuresToRun(pod.spec)).length === 0;
-  },
+  wakes: (event, { pod }) => nodeStartsToPass(event, (node) => undeclaredFeatures(node, featuresToRun(pod.spec)).length === 0),
   filter: (_state, { pod }, { node }) =>
     node !== undefined && undeclaredFeatures(node, featuresToRun(pod.spec)).length > 0 ? rejection : undefined,
 };

@@ -31,8 +31,10 @@ export function requestedToCapacityRatio(
     const [low, high] = next < 0 ? [shape.at(-1), shape.at(-1)] : [shape[Math.max(0, next - 1)], shape[next]];
     if (low === undefined || high === undefined) return 0;
     const span = high.utilization - low.utilization;
-    const score = span === 0 ? high.score : low.score + ((high.score - low.score) * (percent - low.utilization)) / span;
-    return Math.floor((score * nodeScoreMax) / 10);
+    const scale = nodeScoreMax / 10;
+    if (span === 0) return high.score * scale;
+    // Divide last, because floating-point errors would otherwise lower some scores by one.
+    return low.score * scale + Math.trunc(((high.score - low.score) * scale * (percent - low.utilization)) / span);
   };
   // With this strategy, a resource that scores 0 is left out of the mean.
   return weightedMean(resources, (used, all) => scoreOf(used, all) || undefined, Math.round);

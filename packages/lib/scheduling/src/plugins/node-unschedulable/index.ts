@@ -1,6 +1,6 @@
 import type { Node, Pod } from '@flotilla/api';
 import { tolerates } from '@flotilla/controller-kit';
-import { nodeOf } from '../../framework/cluster-event.js';
+import { nodeStartsToPass } from '../../framework/cluster-event.js';
 import type { Plugin } from '../../framework/plugin.js';
 
 const rejection = { reasons: ['node(s) were unschedulable'], unresolvable: true };
@@ -10,10 +10,7 @@ const taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' } 
 export const nodeUnschedulable: Plugin = {
   name: 'NodeUnschedulable',
   shape: ({ pod }) => pod.spec.tolerations,
-  wakes(event, { pod }) {
-    const node = nodeOf(event);
-    return node !== undefined && isOpen(node, pod);
-  },
+  wakes: (event, { pod }) => nodeStartsToPass(event, (node) => isOpen(node, pod)),
   filter: (_state, { pod }, { node }) => (node !== undefined && isOpen(node, pod) ? undefined : rejection),
 };
 

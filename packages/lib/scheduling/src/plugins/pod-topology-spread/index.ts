@@ -1,5 +1,5 @@
 import { equalJson, type Pod } from '@flotilla/api';
-import { stateKey } from '../../framework/cycle-state.js';
+import { type CycleState, stateKey } from '../../framework/cycle-state.js';
 import type { Plugin } from '../../framework/plugin.js';
 import { constraintsOf, type DefaultSelector, systemDefaults } from './constraints.js';
 import { SiblingCounter } from './count-siblings.js';
@@ -10,6 +10,11 @@ export type { DefaultSelector } from './constraints.js';
 
 const hard = stateKey<HardSpread>('PodTopologySpread/filter');
 const soft = stateKey<SoftSpread>('PodTopologySpread/score');
+
+/** Whether PreFilter found `DoNotSchedule` constraints for the pod, either its own or the profile's defaults. */
+export function hasHardSpread(state: CycleState): boolean {
+  return state.read(hard) !== undefined;
+}
 
 /** Whether an update may change which constraints count the pod. A status update does not. */
 function affectsSpreadCounts(before: Pod, after: Pod): boolean {

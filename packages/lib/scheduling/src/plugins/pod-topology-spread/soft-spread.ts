@@ -33,8 +33,8 @@ export function countSoftSpread(
   const counted = counter.count(constraints, !system, pod, snapshot).flatMap((siblings, i): readonly CountedConstraint[] => {
     const constraint = constraints[i];
     if (constraint === undefined) return [];
+    // Nodes without the label count as one more domain.
     const domains = new Set(scored.map(({ labels }) => labels[constraint.topologyKey]));
-    domains.delete(undefined);
     return [{ constraint, siblings, weight: weightOf(domains.size) }];
   });
   return { counted, ignored };

@@ -1,5 +1,5 @@
 import { hardEffects, tolerates, untoleratedTaint } from '@flotilla/controller-kit';
-import { nodeOf } from '../../framework/cluster-event.js';
+import { nodeStartsToPass } from '../../framework/cluster-event.js';
 import { normalizeToMax } from '../../framework/normalize.js';
 import type { Plugin } from '../../framework/plugin.js';
 
@@ -10,10 +10,8 @@ export const untolerated = 'node(s) had untolerated taint(s)';
 export const taintToleration: Plugin = {
   name: 'TaintToleration',
   shape: ({ pod }) => pod.spec.tolerations,
-  wakes(event, { pod }) {
-    const node = nodeOf(event);
-    return node !== undefined && untoleratedTaint(node.spec?.taints, pod.spec.tolerations, hardEffects) === undefined;
-  },
+  wakes: (event, { pod }) =>
+    nodeStartsToPass(event, (node) => untoleratedTaint(node.spec?.taints, pod.spec.tolerations, hardEffects) === undefined),
   filter(_state, { pod }, { node }) {
     const taint = untoleratedTaint(node?.spec?.taints, pod.spec.tolerations, hardEffects);
     return taint === undefined ? undefined : { reasons: [untolerated], unresolvable: true };

@@ -1,0 +1,13 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { makeNode, makePod } from '../../testing/objects.js';
+import { runScore } from '../../testing/run-plugin.js';
+import { podTopologySpread } from './index.js';
+
+test('default spreading counts nodes without a zone as one more zone', () => {
+  const plugin = podTopologySpread(() => [{ key: 'app', operator: '=', values: ['web'] }]);
+  const web = (name: string) => makePod(name, { labels: { app: 'web' } });
+  const zoned = makeNode('zoned', { labels: { 'topology.kubernetes.io/zone': 'east' } });
+  // The raw scores are 2 × ln 4 + 6, rounded to 9, and 2.
+  assert.deepEqual(runScore(plugin, web('new'), [[zoned, [web('old')]], [makeNode('bare')]]), { zoned: 22, bare: 100 });
+});
