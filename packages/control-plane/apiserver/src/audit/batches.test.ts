@@ -18,6 +18,12 @@ describe('audit events in batches', () => {
   const settle = () => new Promise((resolve) => setImmediate(resolve));
   const add = (batches: Batches, lines: string) => [...lines].map((line) => batches.add(line));
 
+  test('fills a batch that is larger than the buffer', async () => {
+    add(open({ bufferSize: 1 }), 'abc');
+    await settle();
+    assert.deepEqual(sent, ['abc']);
+  });
+
   test('sends a full batch immediately and a partial one after waitMaxMs', async () => {
     const batches = open();
     add(batches, 'abcd');

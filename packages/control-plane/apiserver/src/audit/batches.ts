@@ -1,7 +1,7 @@
-import { BoundedQueue, type Cancel, type Clock, sleep } from '@flotilla/base';
+import { BoundedQueue, type Cancel, type Clock, sleepUnlessAborted } from '@flotilla/base';
 
 export interface BatchLimits {
-  /** The maximum number of buffered lines. Additional ones are dropped. */
+  /** The maximum number of buffered lines, raised to `batchMax` so that a batch can fill. Additional ones are dropped. */
   readonly bufferSize: number;
   readonly batchMax: number;
   /** How long to wait before sending a batch that is not full. */
@@ -21,29 +21,29 @@ export class Batches {
   #filledMs: number;
   #cancel: Cancel | undefined;
   #running: Promise<void> | undefined;
-  #closed = false;
+  readonly #closed = new AbortController();
 
   /** @param send delivers one batch of audit events; its promise must not reject */
   constructor(limits: BatchLimits, clock: Clock, send: (lines: readonly string[]) => Promise<void>) {
     this.#limits = limits;
     this.#clock = clock;
     this.#send = send;
-    this.#waiting = new BoundedQueue(limits.bufferSize);
+    this.#waiting = new BoundedQueue(Math.max(limits.bufferSize, limits.batchMax));
     this.#tokens = limits.throttle?.burst ?? 0;
     this.#filledMs = clock.monotonicMs();
   }
 
   /** @returns false if the line was dropped because the buffer is full or closed */
   add(line: string): boolean {
-    if (this.#closed || !this.#waiting.push(line)) return false;
+    if (this.#closed.signal.aborted || !this.#waiting.push(line)) return false;
     if (this.#waiting.size >= this.#limits.batchMax) void this.#run();
     else if (this.#running === undefined) this.#cancel ??= this.#clock.after(this.#limits.waitMaxMs, () => void this.#run());
     return true;
   }
 
-  /** Sends all buffered lines and waits for their delivery. */
+  /** Sends all buffered lines without throttling, because shutdown has a deadline, and waits for their delivery. */
   async close(): Promise<void> {
-    this.#closed = true;
+    this.#closed.abort();
     while (this.#waiting.size > 0 || this.#running !== undefined) await this.#run();
     this.#cancel?.();
     await Promise.all(this.#sending);
@@ -52,7 +52,7 @@ export class Batches {
   #run(): Promise<void> {
     this.#running ??= this.#sendDue().finally(() => {
       this.#running = undefined;
-      if (this.#waiting.size > 0 && !this.#closed)
+      if (this.#waiting.size > 0 && !this.#closed.signal.aborted)
         this.#cancel ??= this.#clock.after(this.#limits.waitMaxMs, () => void this.#run());
     });
     return this.#running;
@@ -76,12 +76,12 @@ export class Batches {
     const { throttle } = this.#limits;
     if (throttle === undefined) return;
     const { perSecond, burst } = throttle;
-    for (;;) {
+    while (!this.#closed.signal.aborted) {
       const nowMs = this.#clock.monotonicMs();
       this.#tokens = Math.min(burst, this.#tokens + ((nowMs - this.#filledMs) / 1_000) * perSecond);
       this.#filledMs = nowMs;
       if (this.#tokens >= 1) break;
-      await sleep(this.#clock, Math.ceil(((1 - this.#tokens) / perSecond) * 1_000));
+      await sleepUnlessAborted(this.#clock, Math.ceil(((1 - this.#tokens) / perSecond) * 1_000), this.#closed.signal);
     }
     this.#tokens--;
   }

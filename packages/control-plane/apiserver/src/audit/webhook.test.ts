@@ -84,7 +84,10 @@ test('an event that overflows the webhook buffer is counted and still written to
     `--audit-policy-file=${testFile('both.yaml', policy)}`,
     `--audit-webhook-config-file=${testFile('both.kubeconfig', hook.kubeconfig('/audit'))}`,
     `--audit-log-path=${log}`,
-    '--audit-webhook-batch-buffer-size=2',
+    '--audit-webhook-batch-buffer-size=1',
+    '--audit-webhook-batch-max-size=1',
+    '--audit-webhook-batch-throttle-burst=1',
+    '--audit-webhook-batch-throttle-qps=0.001',
   );
   hook.reset(() => '200 {}');
   for (const name of ['one', 'two', 'three']) {
@@ -95,7 +98,7 @@ test('an event that overflows the webhook buffer is counted and still written to
       .split('\n')
       .filter((line) => line !== '')
       .map((line) => (JSON.parse(line) as Loose).objectRef.name);
-  await until(async () => logged().length === 3);
+  await until(async () => logged().length === 3 && names().length === 1);
   assert.match((await both.call('/metrics')).text, /^apiserver_audit_error_total\{plugin="buffered"\} 1$/m);
   await both.close();
   assert.deepEqual(
