@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { kinds, StatusError } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
@@ -78,3 +79,12 @@ for (const event of [
     await eventually('the object is cached', () => informer.size === 1);
   });
 }
+
+test('does not resume from the resourceVersion of a synthetic ADDED event', async (t) => {
+  const cluster = FakeCluster.onVirtualTime();
+  cluster.storage.create(kinds.configMaps, 'default', map);
+  cluster.proxied = (line) => (line.includes('limit=') ? { metadata: {}, items: [] } : undefined);
+  const informer = startInformer(t, cluster);
+  await eventually('the object is cached', () => informer.size === 1);
+  assert.equal(informer.resourceVersion, '');
+});

@@ -49,9 +49,11 @@ export async function reflect<T extends KubernetesObject>(
       for await (const { type, object } of watchFrom(resource, options, resourceVersion, signal)) {
         if (type === 'DELETED') target.delete(object);
         else if (type !== 'BOOKMARK') target.set(object);
+        backoff.watchWorked();
+        // A watch from no particular version starts with the existing objects, which are not in version order.
+        if (type === 'ADDED' && (resourceVersion === '' || resourceVersion === '0')) continue;
         resourceVersion = object.metadata.resourceVersion;
         target.reached(resourceVersion);
-        backoff.watchWorked();
       }
       const durationMs = clock.monotonicMs() - startedMs;
       if (durationMs >= shortWatchMs) {

@@ -1,9 +1,10 @@
+import { setMaxListeners } from 'node:events';
 import type { ClientHttp2Stream } from 'node:http2';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { jsonText } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import { randomInt, sleep } from '@flotilla/base';
-import { Agent, requestWith, type Wire } from '@flotilla/http';
+import { Agent, requestWith, unlessAborted, type Wire } from '@flotilla/http';
 import { ConnectionError, mayHaveBeenSent } from './connection-error.js';
 import { type ConnectionConfig, loadKubeconfig, sameConnection } from './kubeconfig.js';
 import {
@@ -272,7 +273,8 @@ export class Transport {
     const payload = !hasBody || typeof body === 'string' || Buffer.isBuffer(body) ? body : jsonText(body);
     if (this.wire !== undefined) return this.wire.request({ server, method, url, headers, body: payload?.toString() }, request);
     const agent = request.streaming === true ? this.#streams : this.#agent;
-    const response = await requestWith(agent, {
+    if (signal !== undefined) setMaxListeners(0, signal); // Requests share signals, and each adds two listeners.
+    const pending = requestWith(agent, {
       origin: server,
       path: url,
       method,
@@ -281,6 +283,11 @@ export class Transport {
       ...(signal !== undefined && { signal }),
       ...(request.streaming === true && { bodyTimeout: 0 }),
     });
+    // A connection attempt outlives an aborted request, and its failure must still cause a failover.
+    pending.catch((error: unknown) => {
+      if (signal?.aborted && !mayHaveBeenSent(error)) this.failed(server);
+    });
+    const response = await (signal === undefined ? pending : unlessAborted(pending, signal));
     return { code: response.statusCode, headers: response.headers, body: response.body, server };
   }
 }

@@ -1,3 +1,4 @@
+import { hasCause, hasReason } from '@flotilla/api';
 import { BoundedQueue, type Clock, type Logger } from '@flotilla/base';
 import { type ApiClient, ConnectionError } from '@flotilla/client';
 
@@ -50,7 +51,7 @@ export class EventSender {
       try {
         await write();
       } catch (error) {
-        this.#log.debug({ err: error }, 'failed to record an event');
+        this.#log[isRejection(error) ? 'warn' : 'debug']({ err: error }, 'failed to record an event');
         if (error instanceof ConnectionError && this.#retryLater(write)) break;
       }
       this.#failed = undefined;
@@ -70,4 +71,9 @@ export class EventSender {
     this.#recovery.reachability.onNextSuccess(this.#resume);
     return true;
   }
+}
+
+/** Whether the server rejected an event for a reason that an operator must fix. */
+function isRejection(error: unknown): boolean {
+  return hasReason(error, 'Forbidden', 'Unauthorized', 'Invalid', 'BadRequest') && !hasCause(error, 'NamespaceTerminating');
 }

@@ -1,5 +1,5 @@
 export { endToEndHeaderList, endToEndHeaders, type HeaderList, headerObject } from './hop-by-hop.js';
-export { connectToOrigin, LazyAgent } from './lazy-agent.js';
+export { connectToOrigin, LazyAgent, unlessAborted } from './lazy-agent.js';
 export { keepConnection, requestWith } from './request.js';
 export { Agent, Client } from './undici.js';
 export { upgradeResponse } from './upgrade-response.js';

@@ -32,7 +32,7 @@ export class LazyAgent {
 }
 
 /** undici reports an abort only after the TCP and TLS handshakes have completed or timed out. */
-function unlessAborted<T>(response: Promise<T>, signal: AbortSignal): Promise<T> {
+export function unlessAborted<T>(response: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     const abort = () => reject(signal.reason);
     if (signal.aborted) abort();
