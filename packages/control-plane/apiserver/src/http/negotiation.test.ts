@@ -10,6 +10,8 @@ for (const [accept, expected] of [
   ['', 'json'],
   ['*/*', 'json'],
   ['application/*', 'json'],
+  ['*', 'json'],
+  ['*/*, application/*, application/yaml', 'yaml'],
   ['application/json', 'json'],
   ['application/json, */*', 'json'],
   ['application/vnd.kubernetes.protobuf,application/json', 'protobuf'],

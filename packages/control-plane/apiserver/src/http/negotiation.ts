@@ -77,13 +77,17 @@ function choose(accept: string | undefined, offer: Offer): Rendering {
   throw statusErrors.notAcceptable(offer.protobuf ? Object.values(contentTypes) : [jsonType, yamlType]);
 }
 
-/** The media ranges of an Accept header, the preferred first. */
+/** The media ranges of an Accept header, by quality and then by specificity. */
 export function parseAccept(accept: string): readonly MediaRange[] {
   return accept
     .split(',')
     .map(parseRange)
     .filter((range) => range.quality > 0)
-    .sort((a, b) => b.quality - a.quality);
+    .sort((a, b) => b.quality - a.quality || wildcardsOf(a) - wildcardsOf(b));
+}
+
+function wildcardsOf({ type }: MediaRange): number {
+  return type.split('*').length - 1;
 }
 
 function parseRange(text: string): MediaRange {
@@ -94,7 +98,7 @@ function parseRange(text: string): MediaRange {
     if (equals > 0) parameters[parameter.slice(0, equals).toLowerCase()] = parameter.slice(equals + 1).replace(/^"(.*)"$/, '$1');
   }
   const quality = parameters['q'] === undefined ? 1 : Number(parameters['q']);
-  return { type: type.toLowerCase(), parameters, quality: Number.isFinite(quality) ? quality : 0 };
+  return { type: type === '*' ? '*/*' : type.toLowerCase(), parameters, quality: Number.isFinite(quality) ? quality : 0 };
 }
 
 function renderingOf({ type, parameters }: MediaRange, offer: Offer): Rendering | undefined {

@@ -51,3 +51,9 @@ test('a large buffered response ends when its client stops reading', async () =>
   await assert.rejects(sent, ClientGoneError);
   assert.ok(response.destroyed);
 });
+
+test('a list is not compressed if gzip has a quality of 0', async () => {
+  const { response, sent } = startList('identity, gzip;q=0');
+  assert.ok((await buffer(response)).equals(Buffer.concat(pieces)));
+  await sent;
+});

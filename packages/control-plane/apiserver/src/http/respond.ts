@@ -20,7 +20,7 @@ import type { ListAnswer, ObjectAnswer } from '../requests/registry.js';
 import { drained } from './drained.js';
 import type { Exchange } from './exchange.js';
 import type { Response } from './message.js';
-import { jsonType, negotiate, negotiateResource, plainJson, type Rendering } from './negotiation.js';
+import { jsonType, negotiate, negotiateResource, parseAccept, plainJson, type Rendering } from './negotiation.js';
 import type { TypeMeta } from './protobuf/envelope.js';
 import { encodeList, encodeObject, modelOf } from './protobuf/responses.js';
 import { setWarnings } from './warning-header.js';
@@ -304,7 +304,7 @@ function* inOrder(begun: readonly Uint8Array[], rest: Iterator<Uint8Array>): Gen
 }
 
 function acceptsGzip(exchange: Exchange): boolean {
-  return /(^|[\s,])gzip($|[\s,;])/.test(exchange.header('accept-encoding') ?? '');
+  return parseAccept(exchange.header('accept-encoding') ?? '').some(({ type }) => type === 'gzip');
 }
 
 /** True for `?pretty=true`. As in Kubernetes, it is the default for curl, wget and browsers. */

@@ -99,6 +99,11 @@ for (const [way, open] of Registries.configurations)
       await client.delete(kinds.configMaps, 'cm-09');
       const past = { namespace: 'default', resourceVersion: before.metadata.resourceVersion, resourceVersionMatch: 'Exact' };
       assert.deepEqual(names(await client.list(kinds.configMaps, past)), names(before));
+      const named = (name: string) =>
+        client.list(kinds.configMaps, { ...past, limit: 1, fieldSelector: `metadata.name=${name}` });
+      assert.deepEqual(names(await named('cm-09')), ['cm-09']);
+      assert.deepEqual(names(await named('cm-0')), []);
+      assert.deepEqual((await named('cm-00')).metadata, { resourceVersion: past.resourceVersion });
       const { metadata } = await client.create(kinds.configMaps, configMap('cm-09'));
       const recent = { namespace: 'default', resourceVersion: metadata.resourceVersion, resourceVersionMatch: 'NotOlderThan' };
       assert.ok(names(await registries.at(1).list(kinds.configMaps, recent)).includes('cm-09'));

@@ -131,6 +131,13 @@ async function pageFromStore(
   const objects: StoredObject[] = [];
   let revision = wantedRevision;
   try {
+    if (selection.key !== undefined && why === 'exact') {
+      // The key sorts first among those that it is a prefix of.
+      const page = await store.page(selection.key, selection.key, 1, revision);
+      await selection.prepare?.(page.objects);
+      const named = page.objects.filter((object) => selection.matches(object));
+      return { objects: named, revision: revision === present ? page.revision : revision, more: false };
+    }
     for (let start = startKey; ; ) {
       // With a selector the number of matches is unknown, so read full pages.
       const wanted = limit === 0 || selection.filtered ? rangePageObjectsMax : limit - objects.length;

@@ -158,6 +158,19 @@ describe('pods/eviction and disruption budgets', () => {
     assert.equal((await client.get(kinds.pods, 'db-0')).metadata.deletionTimestamp, undefined);
   });
 
+  test('fails with 429 if a pending pod changes during every attempt', async () => {
+    await client.create(kinds.pods, pod('busy', { spec: { nodeName: 'n' } }));
+    let changes = 0;
+    const change = async (): Promise<void> => {
+      await client.patch(kinds.pods, 'busy', { metadata: { labels: { change: String(changes++) } } });
+      interfere = change;
+    };
+    interfere = change;
+    const message = await failure(evict('busy'));
+    interfere = undefined;
+    assert.match(message, /^429 .*keeps changing/);
+  });
+
   test('validates deleteOptions as for a delete, and honors orphanDependents', async () => {
     await running('options', 'options');
     const evictWith = (deleteOptions: Loose) =>

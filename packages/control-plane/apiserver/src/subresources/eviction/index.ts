@@ -19,7 +19,7 @@ import { deleteObject } from '../../registry/delete.js';
 import { checkPreconditions } from '../../registry/deletion.js';
 import { getObject } from '../../registry/get.js';
 import { writeOptionsObject } from '../../registry/options-object.js';
-import { type RegistryContext, resourceOf } from '../../registry/registry-context.js';
+import type { RegistryContext } from '../../registry/registry-context.js';
 import { writeLoop } from '../../registry/write-loop.js';
 import { decodeBody, fitToTarget } from '../../requests/decode-body.js';
 import type { DeleteOptions, Target } from '../../requests/registry.js';
@@ -57,7 +57,8 @@ export const eviction = handler({
     for (let attempt = 1; attempt <= updateAttemptsMax; attempt++) {
       if (await tryEviction(context, definition, target, deletion)) return createdStatus();
     }
-    throw statusErrors.serverTimeout(resourceOf(definition), 'evict', 1);
+    // `kubectl drain` keeps retrying only after a 429.
+    throw statusErrors.tooManyRequests('Cannot evict the pod because it keeps changing. Try again later.', 1);
   },
 });
 
