@@ -3,6 +3,7 @@ import {
   type Draft,
   defaultPodTemplate,
   equalJson,
+  equalSpecs,
   type GroupVersionKind,
   hasReason,
   increment,
@@ -66,12 +67,13 @@ export function templateOf({ data }: ControllerRevision): PodTemplateSpec {
 /**
  * Whether a revision has this template once today's defaults are applied to it. The API server defaults a stored template on every
  * read but not a revision's opaque data, so without this check a new default would restart every pod.
+ * Quantities are compared by value.
  */
 function isEquivalent(revision: Revision, template: PodTemplateSpec): boolean {
   try {
-    return equalJson(normalized(templateOf(revision)), normalized(template));
+    return equalSpecs(normalized(templateOf(revision)), normalized(template));
   } catch (error) {
-    if (error instanceof TypeError) return false; // the data is not a pod template
+    if (error instanceof TypeError || error instanceof RangeError) return false; // the data is not a valid pod template
     throw error;
   }
 }
@@ -127,6 +129,21 @@ export async function reviseHistory<O extends Revised>(
   if (known.revision === number) return { update: known, all, collisionCount };
   const update = await revisions.resource.update({ ...known, revision: number }, { signal });
   return { update, all: [...all.filter((one) => one !== known), update], collisionCount };
+}
+
+/**
+ * Awaits a status write whose failure must not prevent trimming the history.
+ * @returns the write's error, if any
+ * @throws Conflict or NotFound, because a stale owner does not show which revisions are in use
+ */
+export async function deferStatusError(write: Promise<unknown>): Promise<unknown> {
+  try {
+    await write;
+    return undefined;
+  } catch (error) {
+    if (hasReason(error, 'Conflict', 'NotFound')) throw error;
+    return error;
+  }
 }
 
 /** Deletes the oldest revisions that are not in use, beyond the history limit. */

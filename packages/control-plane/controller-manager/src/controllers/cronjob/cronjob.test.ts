@@ -188,3 +188,11 @@ test("a Job's cronjob-scheduled-timestamp annotation uses spec.timeZone, or UTC 
   });
   assert.deepEqual(timestamps, ['1970-01-01T00:00:00Z', '1970-01-01T01:00:00+01:00']);
 });
+
+test('Replace records FailedGet and starts no Job if the running one cannot be read', async (t) => {
+  const { cluster, jobs, reasons, stop } = await run({ concurrencyPolicy: 'Replace' }, ['tick-1']);
+  t.after(stop);
+  cluster.fault = (line) => (/^GET .*\/jobs\/tick-1/.test(line) ? { code: 403, reason: 'Forbidden' } : undefined);
+  await eventually('the warning', () => reasons().includes('FailedGet'));
+  assert.equal(jobs().length, 1);
+});

@@ -137,7 +137,10 @@ async function start(
   try {
     if (concurrencyPolicy === 'Replace') {
       for (const { name = '', namespace } of active) {
-        const running = await unlessGone(jobs.resource.get(name, { namespace, signal }));
+        const running = await unlessGone(jobs.resource.get(name, { namespace, signal })).catch((error: unknown) => {
+          if (!signal.aborted) recorder.warning(cronJob, 'FailedGet', `Get job: ${errorMessage(error)}`);
+          throw error;
+        });
         if (running !== undefined) await remove(cronJob, running, deps, signal);
       }
       active = [];

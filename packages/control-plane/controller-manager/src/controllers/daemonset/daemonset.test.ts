@@ -118,3 +118,38 @@ test('failed pods are replaced after their own backoff while status writes fail'
   await cluster.sleep(12_000);
   assert.equal(failed.size, 5); // the first pod, and replacements after 0, 1, 2 and 4 s
 });
+
+test('old revisions are deleted while status writes fail', async (t) => {
+  const { cluster, client, stop } = await startControllers([daemonSetController]);
+  t.after(stop);
+  cluster.fault = (line) => (line.includes('/lamp/status') ? { code: 403, reason: 'Forbidden' } : undefined);
+  const sets = client.resource(kinds.daemonSets);
+  await sets.create(lamp('one'));
+  await cluster.sleep(5_000);
+  await sets.patch('lamp', { spec: { ...lamp('two').spec, revisionHistoryLimit: 0 } }, { namespace, type: 'merge' });
+  await cluster.sleep(5_000);
+  assert.deepEqual(
+    cluster.storage.list(kinds.controllerRevisions, namespace).map(({ revision }) => revision),
+    [2],
+  );
+});
+
+test('changing only the notation of quantities creates no revision', async (t) => {
+  const { cluster, client, stop } = await startControllers([daemonSetController]);
+  t.after(stop);
+  const sets = client.resource(kinds.daemonSets);
+  await sets.create(lamp('one'));
+  const revisionsWith = async (memory: string, divisor: string) => {
+    const env = [{ name: 'LIMIT', valueFrom: { resourceFieldRef: { resource: 'limits.memory', divisor } } }];
+    const spec = {
+      containers: [{ name: 'c', image: 'one', env, resources: { limits: { memory } } }],
+      volumes: [{ name: 'cache', emptyDir: { sizeLimit: memory } }],
+    };
+    await sets.patch('lamp', { spec: { template: { spec } } }, { namespace, type: 'merge' });
+    await cluster.sleep(5_000);
+    return cluster.storage.list(kinds.controllerRevisions, namespace).length;
+  };
+  const before = await revisionsWith('2Mi', '1Mi');
+  assert.equal(await revisionsWith('2097152', '1024Ki'), before);
+  assert.equal(await revisionsWith('3Mi', '1Mi'), before + 1);
+});

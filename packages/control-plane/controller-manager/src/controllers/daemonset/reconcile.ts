@@ -3,7 +3,7 @@ import { type Clock, type Random, shuffled } from '@flotilla/base';
 import type { ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, type WorkQueue } from '@flotilla/controller-kit';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
-import { type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
+import { deferStatusError, type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
 import { writeStatus } from '../../shared/write-status.js';
 import type { FailureBackoff } from './failure-backoff.js';
 import { hashLabel, nodeOf, podFor } from './placement.js';
@@ -51,12 +51,13 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
   // Schedule the requeues before anything throws, so that the retry backoff does not delay them.
   if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
   if (outcome?.waitMs !== undefined) deps.queue.addAfter(key, Math.max(1, outcome.waitMs));
-  await writeStatus(pods.owners.resource, set, status, signal);
+  const statusError = await deferStatusError(writeStatus(pods.owners.resource, set, status, signal));
   if (outcome?.error !== undefined) throw outcome.error;
 
   const live = new Set([hash, ...owned.map(({ metadata }) => metadata.labels?.[hashLabel])]);
   const isLive = ({ metadata }: { metadata: Pod['metadata'] }) => live.has(metadata.labels?.[hashLabel]);
   await trimHistory(all, isLive, set.spec.revisionHistoryLimit ?? 10, history.revisions.resource, signal);
+  if (statusError !== undefined) throw statusError;
   return caughtUp ? done : { requeueAfterMs: recheckMs };
 }
 

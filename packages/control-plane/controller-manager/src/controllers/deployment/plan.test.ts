@@ -258,3 +258,30 @@ test('the revision history annotation drops its oldest entries beyond 2,000 char
   const current = { ...set('new', 'new', 0), metadata: meta('new', { annotations }) };
   assert.equal(newestAnnotations(deployment(1), current, 1_402n)[name], revisions.slice(1).join());
 });
+
+function written(d: Persisted<Deployment>, sets: readonly Persisted<ReplicaSet>[]): readonly string[] {
+  const step = planStep(d, familyOf(d, sets), []);
+  return step.do === 'update' ? step.changes.map(({ replicaSet }) => replicaSet.metadata.name) : [];
+}
+
+test('proportional scaling writes the largest ReplicaSet first', () => {
+  assert.deepEqual(written(deployment(8), [set('old', 'old', 2), set('new', 'new', 3, 3, 4, 2)]), ['new', 'old']);
+});
+
+test('a rollback records its revision before it scales down', () => {
+  assert.deepEqual(written(deployment(4, recreate), [set('new', 'new', 0), set('old', 'old', 4, 4, 4, 2)]), ['new', 'old']);
+});
+
+test('a ReplicaSet that keeps its size is written only if its desired-replicas annotation is outdated', () => {
+  assert.deepEqual(written(deployment(4, limits(3, 0)), [set('new', 'new', 4)]), []);
+  assert.deepEqual(written(deployment(4), [set('new', 'new', 4, 4, 3)]), ['new']);
+});
+
+test('a terminating Deployment has no progress deadline', () => {
+  const progressing = { type: 'Progressing', status: 'True', lastUpdateTime: '2026-01-01T00:00:00Z' };
+  const metadata = meta('d', { deletionTimestamp: '2026-01-01T00:01:00Z' });
+  const d = { ...deployment(4, {}, { conditions: [progressing] }), metadata };
+  const status = statusOf(d, familyOf(d, []), {}, nowMs);
+  assert.deepEqual(status.conditions?.[0], progressing);
+  assert.equal(msUntilDeadline(d, status, nowMs), undefined);
+});

@@ -1,6 +1,6 @@
 import { type Deployment, equalJson, type Persisted, type Pod, type ReplicaSet } from '@flotilla/api';
 import { podIsTerminal } from '@flotilla/controller-kit';
-import { newestAnnotations, revisionOf, sizeAnnotations } from './annotations.js';
+import { desiredReplicasOf, newestAnnotations, revisionOf, sizeAnnotations } from './annotations.js';
 import { desiredReplicas, isRolling, rolloutLimits } from './rollout-limits.js';
 import { allOf, type Family, isScaling, newestSize, noSizes, replicasOf, rescale, type Sizes, shrinkOld } from './sizes.js';
 import { equivalentTemplate, sameTemplate } from './template.js';
@@ -85,15 +85,20 @@ function createNewest(deployment: Deployment, family: Family): Step {
 
 /** Builds the step that applies new replica counts and annotations to ReplicaSets, omitting those that need no change. */
 function changeSizes(deployment: Deployment, family: Family, sizes: Sizes): Step {
-  const size = sizeAnnotations(desiredReplicas(deployment), rolloutLimits(deployment).maxSurge);
+  const desired = desiredReplicas(deployment);
+  const size = sizeAnnotations(desired, rolloutLimits(deployment).maxSurge);
   const changes: ReplicaSetChange[] = [];
-  for (const replicaSet of allOf(family)) {
+  for (const replicaSet of writeOrder(family, sizes)) {
     const replicas = sizes.get(replicaSet) ?? replicasOf(replicaSet);
     const old = replicaSet.metadata.annotations ?? {};
     const current = replicaSet === family.newest;
+    // Proportional scaling also annotates a ReplicaSet whose share of the change is zero.
+    const isScaled = replicas !== replicasOf(replicaSet) || (sizes.size > 1 && sizes.has(replicaSet));
+    // An outdated annotation would make every sync a scaling event, and block rollouts.
+    const isOutdated = replicas > 0 && (desiredReplicasOf(replicaSet) ?? desired) !== desired;
     const annotations = {
       ...(current ? newestAnnotations(deployment, replicaSet, nextRevision(family)) : old),
-      ...((sizes.has(replicaSet) || replicas > 0) && size),
+      ...((isScaled || isOutdated) && size),
     };
     const oldMinReady = replicaSet.spec?.minReadySeconds ?? 0;
     const minReadySeconds = current ? (deployment.spec.minReadySeconds ?? 0) : oldMinReady;
@@ -101,6 +106,16 @@ function changeSizes(deployment: Deployment, family: Family, sizes: Sizes): Step
     if (!same) changes.push({ replicaSet, replicas, minReadySeconds, annotations });
   }
   return changes.length === 0 ? nothing : { do: 'update', changes };
+}
+
+/**
+ * Orders ReplicaSets as they were planned, because a failed write stops the later ones. A new
+ * ReplicaSet that keeps its size comes first, so that a rollback is recorded before pods are deleted.
+ */
+function writeOrder(family: Family, sizes: Sizes): ReadonlySet<Persisted<ReplicaSet>> {
+  const { newest } = family;
+  const first = newest === undefined || sizes.has(newest) ? [] : [newest];
+  return new Set([...first, ...sizes.keys(), ...allOf(family)]);
 }
 
 /** The empty old ReplicaSets beyond `revisionHistoryLimit`, oldest revision first. */

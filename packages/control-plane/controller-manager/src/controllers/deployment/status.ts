@@ -63,9 +63,10 @@ export function isComplete(deployment: Deployment, status: DeploymentStatus): bo
 
 /**
  * The time until a rollout exceeds its progress deadline.
- * @returns undefined if there is no deadline, or the rollout is paused, complete or timed out
+ * @returns undefined if there is no deadline, or the Deployment is terminating, paused, complete or timed out
  */
 export function msUntilDeadline(deployment: Deployment, status: DeploymentStatus, nowMs: number): number | undefined {
+  if (deployment.metadata.deletionTimestamp !== undefined) return undefined;
   const deadlineSeconds = deadlineOf(deployment);
   const progressing = status.conditions?.find(({ type }) => type === 'Progressing');
   if (deadlineSeconds === undefined || progressing === undefined || deployment.spec.paused === true) return undefined;
@@ -90,6 +91,7 @@ function withProgress(
   conditions: readonly DeploymentCondition[],
   nowMs: number,
 ): readonly DeploymentCondition[] {
+  if (deployment.metadata.deletionTimestamp !== undefined) return conditions;
   const deadlineSeconds = deadlineOf(deployment);
   if (deadlineSeconds === undefined) return conditions.filter(({ type }) => type !== 'Progressing');
   const old = conditions.find(({ type }) => type === 'Progressing');

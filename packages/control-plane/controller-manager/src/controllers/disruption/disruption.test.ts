@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { type KubernetesObject, kinds, type OwnerReference, type PodDisruptionBudget } from '@flotilla/api';
+import { type KubernetesObject, kinds, type OwnerReference, type PodDisruptionBudget, statusErrors } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import type { FakeCluster } from '@flotilla/client/testing';
 import { timestamp } from '@flotilla/controller-kit';
@@ -144,6 +144,27 @@ describe('the disruption controller', () => {
     assert.equal((await status())?.conditions?.[0]?.message, 'jobs.batch does not implement the scale subresource');
     assert.equal(await allowed(), 0);
   });
+
+  for (const [resources, message] of [
+    [[], 'jobs.batch does not implement the scale subresource'],
+    [[{ name: 'jobs/scale' }], 'found no controllers for pod "j-0"'],
+  ] as const) {
+    test(`discovery explains a 404 that names the pod's controller: ${message}`, async (t) => {
+      await cluster.sleep(15_000); // The initial discovery refreshes are over.
+      cluster.proxied = (line) => {
+        if (line.includes('/jobs/j/scale')) throw statusErrors.notFound({ group: 'batch', resource: 'jobs' }, 'j');
+        return undefined;
+      };
+      // The fake API server's discovery lists no subresources.
+      const request = client.request.bind(client);
+      t.mock.method(client, 'request', (options: Parameters<ApiClient['request']>[0]) =>
+        options.path === '/apis/batch/v1' ? Promise.resolve({ resources }) : request(options),
+      );
+      await pod('j-0', { apiVersion: 'batch/v1', kind: 'Job', name: 'j', uid: 'j', controller: true });
+      await budget({ maxUnavailable: 1 });
+      await eventually('the condition', async () => (await status())?.conditions?.[0]?.message === message);
+    });
+  }
 
   test('resets a DisruptionTarget condition after two minutes, unless the kubelet set it', async () => {
     const mark = async (name: string, reason: string, ageMs: number) => {

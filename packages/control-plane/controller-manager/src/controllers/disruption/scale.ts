@@ -9,7 +9,7 @@ import {
   resourceTypes,
   type Scale,
 } from '@flotilla/api';
-import { type ApiClient, type InformerFactory, joinKey } from '@flotilla/client';
+import { type ApiClient, type InformerFactory, joinKey, type ServedResource } from '@flotilla/client';
 import { controllerOf } from '@flotilla/controller-kit';
 import { isAbsence } from '../../shared/not-found.js';
 import type { ServedResources } from '../../shared/served-resources.js';
@@ -66,7 +66,8 @@ export function scaleFinder(
       const { uid } = reference;
       return scale.metadata.uid === uid ? { uid, replicas: scale.spec.replicas ?? 0 } : undefined;
     } catch (error) {
-      if (isAbsence(error, reference.name)) return undefined;
+      // A custom resource without a scale subresource responds as if the object did not exist.
+      if (isAbsence(error, reference.name) && (await servesScale(client, type, signal))) return undefined;
       if (hasReason(error, 'NotFound'))
         throw new Error(
           `${groupResourceText({ group: type.group, resource: type.plural })} does not implement the scale subresource`,
@@ -95,4 +96,14 @@ export function scaleFinder(
     }
     return { replicas: [...scales.values()].reduce((sum, replicas) => sum + replicas, 0), unmanaged };
   };
+}
+
+async function servesScale(client: ApiClient, { group, version, plural }: ServedResource, signal: AbortSignal): Promise<boolean> {
+  const path = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
+  const { resources } = await client.request<{ readonly resources: readonly { readonly name: string }[] }>({
+    method: 'GET',
+    path,
+    signal,
+  });
+  return resources.some(({ name }) => name === `${plural}/scale`);
 }

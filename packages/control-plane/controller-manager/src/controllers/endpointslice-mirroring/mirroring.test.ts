@@ -83,3 +83,33 @@ test('mirrors IPv6 addresses in canonical form', async (t) => {
     ['fd00::a'],
   );
 });
+
+test('keeps endpoints in their slices when subsets are reordered, and restores owner references', async (t) => {
+  const { cluster, client, stop } = await startControllers([endpointSliceMirroringController]);
+  t.after(stop);
+  const { storage } = cluster;
+  const subset = (...ips: string[]) => ({ addresses: ips.map((ip) => ({ ip })), ports: [{ port: 5432 }] });
+  storage.create(kinds.services, namespace, { metadata: { name: 'db' }, spec: { ports: [{ port: 5432 }] } });
+  storage.create(kinds.endpoints, namespace, { metadata: { name: 'db' } });
+  const slices = () => storage.list(kinds.endpointSlices, namespace);
+  const mirror = async (...subsets: object[]) => {
+    await client.resource(kinds.endpoints).patch('db', { subsets }, { namespace, type: 'merge' });
+    await cluster.sleep(5_000);
+    return slices();
+  };
+  const placement = () =>
+    slices()
+      .map(({ metadata, endpoints }) => `${metadata.name} ${endpoints?.[0]?.addresses[0]}`)
+      .sort();
+  const before = await mirror(subset('10.1.1.1'), subset('10.1.2.1'));
+  const placed = placement();
+  assert.equal(placed.length, 2);
+  assert.deepEqual(await mirror(subset('10.1.2.1'), subset('10.1.1.1')), before);
+  await mirror(subset('10.1.2.1', '10.1.2.2'), subset('10.1.1.1', '10.1.1.2'));
+  assert.deepEqual(placement(), placed);
+
+  const orphan = { metadata: { ownerReferences: null } };
+  await client.resource(kinds.endpointSlices).patch(before[0]?.metadata.name ?? '', orphan, { namespace, type: 'merge' });
+  await eventually('both have an owner', () => slices().every(({ metadata }) => metadata.ownerReferences?.length === 1));
+  assert.deepEqual(placement(), placed);
+});

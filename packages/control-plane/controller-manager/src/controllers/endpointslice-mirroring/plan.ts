@@ -10,8 +10,9 @@ import {
   type Service,
 } from '@flotilla/api';
 import { parseIp } from '@flotilla/base';
-import { controllerReference } from '@flotilla/controller-kit';
+import { controllerOf, controllerReference, isControlledBy } from '@flotilla/controller-kit';
 import { managedByLabel, type SlicePlan, serviceNameLabel, sliceName } from '../endpointslice/slices.js';
+import { matchSlices } from './match-slices.js';
 
 export const mirrorManager = 'endpointslicemirroring-controller.k8s.io';
 
@@ -39,28 +40,33 @@ export function planMirror(
   isTaken: (name: string) => boolean,
 ): SlicePlan {
   const { name: prefix, uid, deletionTimestamp } = endpoints.metadata;
-  const old = new Map(existing.map((slice) => [slice.metadata.name, slice]));
-  const names = new Set<string>();
-  const isUnavailable = (name: string) => names.has(name) || (isTaken(name) && !old.has(name));
-  const wanted = (endpoints.subsets ?? []).flatMap((subset, index) =>
-    (['IPv4', 'IPv6'] as const).flatMap((addressType) => {
-      const name = sliceName(prefix, [uid, addressType], isUnavailable, index);
-      names.add(name);
-      return sliceOf(endpoints, subset, name, addressType);
-    }),
+  const wanted = (endpoints.subsets ?? []).flatMap((subset) =>
+    (['IPv4', 'IPv6'] as const).flatMap((addressType) => sliceOf(endpoints, subset, addressType)),
   );
+  // The slices of earlier Endpoints of this name are not reused: the garbage collector deletes them.
+  const reusable = existing.filter((slice) => (controllerOf(slice)?.uid ?? uid) === uid);
+  const matches = matchSlices(wanted, reusable);
+  const names = new Set(existing.map(({ metadata }) => metadata.name));
+  const unused = new Set(existing);
   const create: EndpointSlice[] = [];
   const update: Persisted<EndpointSlice>[] = [];
-  for (const slice of wanted) {
-    const before = old.get(slice.metadata.name ?? '');
-    old.delete(slice.metadata.name ?? '');
-    const { labels = {}, annotations = {} } = slice.metadata;
-    if (before === undefined) create.push(slice);
-    else if (!equalJson(contentOf(before), contentOf(slice))) {
-      update.push({ ...before, ...slice, metadata: { ...before.metadata, labels, annotations } });
+  for (const [index, slice] of wanted.entries()) {
+    const before = matches.get(slice);
+    if (before === undefined) {
+      const name = sliceName(prefix, [uid, slice.addressType], (one) => names.has(one) || isTaken(one), index);
+      names.add(name);
+      create.push({ ...slice, metadata: { ...slice.metadata, name } });
+      continue;
     }
+    unused.delete(before);
+    const { labels = {}, annotations = {}, ownerReferences = [] } = slice.metadata;
+    // Terminating Endpoints may be orphaning their slices.
+    const adopts = deletionTimestamp === undefined && !isControlledBy(before, endpoints);
+    if (!adopts && equalJson(contentOf(before), contentOf(slice))) continue;
+    const metadata = { ...before.metadata, labels, annotations, ...(adopts && { ownerReferences }) };
+    update.push({ ...before, ...slice, metadata });
   }
-  return { create: deletionTimestamp === undefined ? create : [], update, delete: [...old.values()] };
+  return { create: deletionTimestamp === undefined ? create : [], update, delete: [...unused] };
 }
 
 /** The message for Endpoints that have more addresses than are mirrored. */
@@ -93,12 +99,7 @@ function endpointsOf(
   return [...byAddress.values()];
 }
 
-function sliceOf(
-  owner: Persisted<Endpoints>,
-  subset: EndpointSubset,
-  ownName: string,
-  addressType: 'IPv4' | 'IPv6',
-): readonly EndpointSlice[] {
+function sliceOf(owner: Persisted<Endpoints>, subset: EndpointSubset, addressType: 'IPv4' | 'IPv6'): readonly EndpointSlice[] {
   const { ports = [] } = subset;
   const endpoints = endpointsOf(subset, addressType).slice(0, endpointsPerSubsetMax);
   if (endpoints.length === 0) return [];
@@ -109,7 +110,6 @@ function sliceOf(
       apiVersion: 'discovery.k8s.io/v1',
       kind: 'EndpointSlice',
       metadata: {
-        name: ownName,
         generateName: `${name}-`,
         ...(namespace !== undefined && { namespace }),
         labels: { ...labels, [serviceNameLabel]: name, [managedByLabel]: mirrorManager },

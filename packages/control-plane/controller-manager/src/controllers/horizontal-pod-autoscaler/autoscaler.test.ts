@@ -171,3 +171,16 @@ test("an invalid selector in the target's scale subresource is reported in the S
   const conditions = () => cluster.storage.find(kinds.horizontalPodAutoscalers, namespace, 'busy')?.status?.conditions ?? [];
   await eventually('the condition', () => conditions().some(({ reason }) => reason === 'InvalidSelector'));
 });
+
+test('an unknown target kind does not repeat discovery in every sync', async (t) => {
+  const settings = { autoscaling: { ...autoscalingDefaults, syncPeriodMs: 1_000 } };
+  const { cluster, stop } = await startControllers([horizontalPodAutoscalerController], { settings });
+  t.after(stop);
+  const spec = { ...autoscaler.spec, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Misspelled', name: 'busy' } };
+  cluster.storage.create(kinds.horizontalPodAutoscalers, namespace, { ...autoscaler, spec });
+  const discoveries = () => cluster.requests.filter((line) => /^GET \/apis(\?|$)/.test(line)).length;
+  await cluster.sleep(20_000);
+  const before = discoveries();
+  await cluster.sleep(30_000);
+  assert.equal(discoveries(), before + 1);
+});

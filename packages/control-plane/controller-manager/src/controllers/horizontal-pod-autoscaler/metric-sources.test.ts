@@ -133,3 +133,14 @@ test('skips pod metrics whose container list is null, and reports memory in bina
   const { status } = await autoscale(t, metric, { [podMetrics]: { metadata: {}, items } });
   assert.equal(status?.currentMetrics?.[0]?.resource?.current.averageValue, '2Ki');
 });
+
+test("lists conditions in Kubernetes' order, and prints a metric's selector in its format", async (t) => {
+  const external = { metric: { name: 'orders', selector: { matchLabels: { shop: 'a' } } }, target: perPod };
+  const path = '/apis/external.metrics.k8s.io/v1beta1/namespaces/default/orders';
+  const { status, message } = await autoscale(t, { type: 'External', external }, { [path]: values('30') });
+  assert.deepEqual(
+    status?.conditions?.map(({ type }) => type),
+    ['AbleToScale', 'ScalingActive', 'ScalingLimited'],
+  );
+  assert.match(message, /external metric orders\(&LabelSelector.*shop: a/);
+});

@@ -2,7 +2,6 @@ import {
   addAmounts,
   cloneJson,
   labelSelectorGoText,
-  labelSelectorText,
   type Persisted,
   type Pod,
   parseApiVersion,
@@ -118,17 +117,17 @@ export async function propose(spec: V2MetricSpec, scaled: Scaled, signal: AbortS
       });
       return ofTotal(total, `${describedObject.kind} metric ${metric.name}`, target, scaled);
     };
-    return attempt('FailedGetObjectMetric', 'object', find, { object: { metric, describedObject, current: {} } });
+    const within = target.type === 'AverageValue' ? `failed to get ${metric.name} object metric: ` : '';
+    return attempt('FailedGetObjectMetric', 'object', find, { object: { metric, describedObject, current: {} } }, within);
   }
   if (external !== undefined) {
     const { metric, target } = external;
+    const selector = metric.selector === undefined ? 'nil' : labelSelectorGoText(metric.selector);
     const find = async () => {
       const total = await scaled.metrics.ofExternal(metric, scaled.namespace, signal).catch((error: unknown) => {
-        const series = metric.selector === undefined ? 'nil' : labelSelectorGoText(metric.selector);
-        const what = `${scaled.namespace}/${metric.name}/${series}`;
+        const what = `${scaled.namespace}/${metric.name}/${selector}`;
         throw new Error(`unable to get external metric ${what}: ${errorMessage(error)}`, { cause: error });
       });
-      const selector = metric.selector === undefined ? 'nil' : labelSelectorText(metric.selector);
       return ofTotal(total, `external metric ${metric.name}(${selector})`, target, scaled);
     };
     const within =
@@ -179,7 +178,7 @@ async function findOfResource(
   };
   const usage = {
     ratioOf: (values: PodValues) => utilizationOf(values) / averageUtilization,
-    assumed: (pod: string) => ((requests.get(pod) ?? 0) * Math.max(100, averageUtilization)) / 100,
+    assumed: (pod: string) => Math.trunc(((requests.get(pod) ?? 0) * Math.max(100, averageUtilization)) / 100),
   };
   return {
     replicas: replicasFor(specReplicas, grouped, usage, scaled.tolerance),
@@ -219,7 +218,7 @@ function ofTotal(total: number, name: string, { type, value, averageValue }: V2M
   const { specReplicas, statusReplicas, pods } = scaled;
   if (value !== undefined && (type === 'Value' || averageValue === undefined)) {
     const replicas = replicasForRatio(specReplicas, total / quantityMilliValue(value), pods, scaled.tolerance);
-    if (specReplicas !== 0 && replicas !== specReplicas) requirePods(pods);
+    if (specReplicas !== 0 && replicas !== specReplicas) requirePods(pods, 'unable to calculate ready pods: ');
     return { replicas, name, current: { value: milliText(total) } };
   }
   const replicas = replicasForShare(statusReplicas, total, quantityMilliValue(averageValue ?? '0'), scaled.tolerance);
@@ -233,8 +232,8 @@ function group(samples: ReadonlyMap<string, Sample>, ofCpu: boolean, { pods, set
   return grouped;
 }
 
-function requirePods(pods: readonly unknown[]): void {
-  if (pods.length === 0) throw new Error('no pods returned by selector while calculating replica count');
+function requirePods(pods: readonly unknown[], prefix = ''): void {
+  if (pods.length === 0) throw new Error(`${prefix}no pods returned by selector while calculating replica count`);
 }
 
 /**

@@ -148,14 +148,16 @@ async function rescale(
 }
 
 async function targetOf(
-  { spec }: Autoscaler,
+  { spec, status }: Autoscaler,
   { client, served }: AutoscalerDeps,
   signal: AbortSignal,
 ): Promise<ResourceClient<Persisted>> {
   const { apiVersion = 'v1', kind } = spec.scaleTargetRef;
   const { group } = parseApiVersion(apiVersion);
-  // Refresh discovery if the kind is unknown, in case it was added recently.
-  if (served.ofKind(group, kind) === undefined) await served.refresh(signal);
+  // Refresh discovery if the kind is unknown, in case it was added recently. After a failure,
+  // rely on the periodic refresh, so that a misspelled kind does not repeat discovery in every sync.
+  const hasFailed = status?.conditions?.some(({ reason }) => reason === 'FailedGetScale') === true;
+  if (!hasFailed && served.ofKind(group, kind) === undefined) await served.refresh(signal);
   const type = served.ofKind(group, kind);
   if (type === undefined) throw new Error(`no matches for kind "${kind}" in group "${group}"`);
   return client.resource<Persisted>(type);

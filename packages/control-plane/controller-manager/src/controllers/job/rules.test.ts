@@ -286,3 +286,16 @@ test('completedIndexes is omitted when it is empty', () => {
   const { status } = countPods(view(indexed, '0r', { completedIndexes: '7' }), undefined, [], nowMs);
   assert.equal('completedIndexes' in status, false);
 });
+
+test('restarts of a pod in the Unknown phase do not count toward backoffLimit', () => {
+  const job = jobOf({ backoffLimit: 2, template: { spec: { restartPolicy: 'OnFailure', containers: [] } } });
+  const containerStatuses = [{ name: 'c', image: '', imageID: '', ready: false, restartCount: 2 }];
+  const reasons = (['Running', 'Unknown'] as const).map((phase) => {
+    const pods = podsOf('0r').map((pod) => ({ ...pod, status: { phase, containerStatuses } }));
+    return evaluateJob(
+      viewJob(job, pods, () => false),
+      nowMs,
+    )?.reason;
+  });
+  assert.deepEqual(reasons, ['BackoffLimitExceeded', undefined]);
+});

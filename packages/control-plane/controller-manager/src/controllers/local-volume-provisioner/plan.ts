@@ -31,6 +31,24 @@ export function refusalOf({ spec }: PersistentVolumeClaim): string | undefined {
     : `a node-local directory can only be ReadWriteOnce or ReadWriteOncePod, not ${others.join(', ')}`;
 }
 
+/** Warnings about settings that have no effect on a node-local directory. */
+export function ignoredSettings({ spec }: PersistentVolumeClaim, { metadata, parameters = {} }: StorageClass): readonly string[] {
+  const warnings: string[] = [];
+  const { matchLabels = {}, matchExpressions = [] } = spec.selector ?? {};
+  if (Object.keys(matchLabels).length > 0 || matchExpressions.length > 0) {
+    warnings.push(
+      'spec.selector is ignored, and the claim gets a new, empty volume; to use an existing volume, recreate the claim with spec.volumeName',
+    );
+  }
+  const names = Object.keys(parameters).join(', ');
+  if (names !== '') {
+    warnings.push(
+      `the parameters of StorageClass "${metadata.name}" are ignored, because ${provisioner} supports none: ${names}`,
+    );
+  }
+  return warnings;
+}
+
 export function volumeName({ metadata }: Persisted<PersistentVolumeClaim>): string {
   return `pvc-${metadata.uid}`;
 }

@@ -203,3 +203,19 @@ test('repeats the ProvisioningFailed event of an unsupported claim', async () =>
   await running.cluster.sleep(11 * 60_000);
   assert.ok(count() > before);
 });
+
+test("warns that a claim's selector and a class's parameters are ignored", async () => {
+  running.cluster.storage.create(kinds.storageClasses, '', {
+    metadata: { name: 'secure' },
+    provisioner: 'flotilla.local/folder',
+    parameters: { encrypted: 'true' },
+    volumeBindingMode: 'WaitForFirstConsumer',
+  });
+  await create('plain', ['ReadWriteOnce'], 'node-1', { selector: {} });
+  await create('data', ['ReadWriteOnce'], 'node-1', { storageClassName: 'secure', selector: { matchLabels: { disk: 'a' } } });
+  await running.cluster.sleep(10_000);
+  const warnings = messages().filter((message) => message.includes('ignored'));
+  assert.equal(warnings.length, 2);
+  assert.match(warnings.sort().join(), /^spec.selector is ignored.*"secure".*: encrypted$/);
+  assert.equal(volumes().length, 2);
+});

@@ -11,7 +11,7 @@ import { errorMessage } from '@flotilla/base';
 import { type Informer, joinKey, type ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, volumeAnnotations } from '@flotilla/controller-kit';
 import { unlessGone } from '../../shared/not-found.js';
-import { needsDeletion, needsProvisioning, planVolume, provisioner, refusalOf, volumeName } from './plan.js';
+import { ignoredSettings, needsDeletion, needsProvisioning, planVolume, provisioner, refusalOf, volumeName } from './plan.js';
 
 /** Events expire, so the reason why a claim is unsupported is repeated at this interval. */
 const refusalResyncMs = 10 * 60_000;
@@ -63,6 +63,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   }
   const name = volumeName(claim);
   if (volumes.get(name) !== undefined) return done;
+  for (const warning of ignoredSettings(claim, storageClass)) recorder.warning(claim, 'ProvisioningSettingIgnored', warning);
   let path: string | undefined;
   try {
     path = (await askKubelet(nodeName, 'PUT', name, signal)).path;

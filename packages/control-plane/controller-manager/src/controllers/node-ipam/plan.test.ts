@@ -40,6 +40,12 @@ for (const [what, given, expected] of [
   ['the first CIDR if its address is outside the cluster CIDR', { address: '192.168.0.1' }, '10.244.0.0/24'],
   ['no CIDR if all are taken', { cluster: '10.244.0.0/24', taken: ['10.244.0.0/24'] }, undefined],
   ['a CIDR of the configured mask size', { maskSize: 26, taken: ['10.244.0.0/26'] }, '10.244.0.64/26'],
+  [
+    'a gap between unsorted, nested and smaller CIDRs',
+    { taken: ['10.244.6.0/24', '10.244.4.64/26', '10.244.0.0/22', '10.244.1.0/24', '10.96.0.0/12'] },
+    '10.244.5.0/24',
+  ],
+  ['no CIDR beyond the cluster CIDR', { taken: ['10.244.0.0/16', '10.250.0.0/16'] }, undefined],
 ] as const) {
   test(`pod CIDR allocation: a node gets ${what}`, () => assert.equal(plan(given as Parameters<typeof plan>[0]), expected));
 }

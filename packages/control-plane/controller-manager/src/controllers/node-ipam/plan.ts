@@ -26,13 +26,23 @@ export function planPodCidr({ node, cluster, maskSize, taken, otherAddresses, re
 
   const avoided = new Set([...otherAddresses.map(around).map(({ text }) => text), ...released]);
   let fallback: Ipv4Range | undefined;
-  for (let first = cluster.first; first < cluster.first + cluster.size; first += 2 ** (32 - maskSize)) {
-    const candidate = ipv4RangeAround(first, maskSize);
-    if (!isFree(candidate)) continue;
+  for (const candidate of freeSubnets(cluster, maskSize, used)) {
     if (!avoided.has(candidate.text)) return candidate.text;
     fallback ??= candidate;
   }
   return fallback?.text;
+}
+
+/** Yields the free subnets in order, by walking the gaps between the used ranges. */
+function* freeSubnets(cluster: Ipv4Range, maskSize: number, used: readonly Ipv4Range[]): Generator<Ipv4Range> {
+  const size = 2 ** (32 - maskSize);
+  const end = cluster.first + cluster.size;
+  let next = cluster.first;
+  for (const range of used.toSorted((a, b) => a.first - b.first)) {
+    for (; next < end && next + size <= range.first; next += size) yield ipv4RangeAround(next, maskSize);
+    next = Math.max(next, Math.ceil((range.first + range.size) / size) * size);
+  }
+  for (; next < end; next += size) yield ipv4RangeAround(next, maskSize);
 }
 
 /** The node's IPv4 InternalIP addresses. */

@@ -4,7 +4,6 @@ import { ownerUidIndex } from '@flotilla/client';
 import {
   controllerOf,
   done,
-  isControlledBy,
   podIsActive,
   podIsTerminal,
   type ReconcileResult,
@@ -71,7 +70,7 @@ async function manage<O extends KubernetesObject & Replicated>(
 
 function countTerminating<O extends KubernetesObject>(owner: Persisted<O>, pods: OwnedPods<O>): number {
   const isTerminating = (pod: Pod) => pod.metadata.deletionTimestamp !== undefined && !podIsTerminal(pod);
-  return pods.ofOwner(owner).filter((pod) => isTerminating(pod) && isControlledBy(pod, owner)).length;
+  return pods.claimed(owner, pods.ofOwner(owner).filter(isTerminating)).length;
 }
 
 /** All active pods of the ReplicaSets that share an owner with this one. */

@@ -28,6 +28,9 @@ test('a Deployment and its ReplicaSet count their terminating pods', async (t) =
   await counts(2, 0);
   await deployments.patch('web', { spec: { replicas: 0 } }, { namespace, type: 'merge' });
   await counts(0, 2);
+  const [relabelled] = (await pods.list({ namespace })).items;
+  await pods.patch(relabelled?.metadata.name ?? '', { metadata: { labels: { app: 'debug' } } }, { namespace, type: 'merge' });
+  await counts(0, 1);
   for (const { metadata } of (await pods.list({ namespace })).items) {
     await pods.patch(metadata.name, { metadata: { finalizers: null } }, { namespace, type: 'merge' });
   }

@@ -88,12 +88,13 @@ export const serviceAccountTokenController: Controller = {
       if (secret === undefined) await removeReference(key, signal);
       const { namespace } = splitKey(key);
       const wanted = secret?.metadata.annotations?.[accountAnnotation] ?? '';
-      if (secret === undefined || secret.metadata.deletionTimestamp !== undefined || wanted === '') return done;
+      if (secret === undefined || wanted === '') return done;
       const { uid, resourceVersion } = secret.metadata;
       // The cache may still have an earlier account of this name, so only a live read proves absence.
       const cached = accounts.get(joinKey(namespace, wanted));
       const account = belongsTo(secret, cached) ? cached : await unlessGone(accounts.resource.get(wanted, { namespace, signal }));
       if (account === undefined || !belongsTo(secret, account)) {
+        if (secret.metadata.deletionTimestamp !== undefined) return done;
         const preconditions = { uid, resourceVersion };
         await unlessGone(secrets.resource.delete(secret.metadata.name, { namespace, preconditions, signal }));
         return done;

@@ -111,3 +111,18 @@ test('keeps a custom namespace value in a token Secret', async (t) => {
   await eventually('a token', () => data()?.['token'] !== undefined);
   assert.equal(data()?.['namespace'], btoa('staging'));
 });
+
+test('populates a terminating token Secret', async (t) => {
+  const { cluster, stop } = await startControllers([serviceAccountTokenController], {
+    settings: { serviceAccountKey: keys.ES256 },
+    prepare({ storage }) {
+      storage.create(kinds.serviceAccounts, namespace, { metadata: { name: 'robot' } });
+      const annotations = { 'kubernetes.io/service-account.name': 'robot' };
+      const metadata = { name: 'held', annotations, finalizers: ['example.com/hold'] };
+      storage.create(kinds.secrets, namespace, { type: 'kubernetes.io/service-account-token', metadata });
+      storage.delete(kinds.secrets, namespace, 'held', {});
+    },
+  });
+  t.after(stop);
+  await eventually('a token', () => cluster.storage.find(kinds.secrets, namespace, 'held')?.data?.['token'] !== undefined);
+});

@@ -99,12 +99,14 @@ export async function createClaims(
   signal: AbortSignal,
 ): Promise<void> {
   const pod = podNameOf(set, ordinal);
+  const reportBlockedPod = (why: string) =>
+    recorder.warning(set, 'FailedCreate', `Create Pod ${pod} in StatefulSet ${set.metadata.name} failed error: ${why}`);
   await tryEach(claimsAt(set, ordinal), signal, async ({ claim }) => {
     const { name = '' } = claim.metadata;
     const existing = claims.get(joinKey(set.metadata.namespace, name));
     if (existing?.metadata.deletionTimestamp !== undefined) {
       const why = `pvc ${name} is being deleted`;
-      recorder.warning(set, 'FailedCreate', `Create Pod ${pod} in StatefulSet ${set.metadata.name} failed error: ${why}`);
+      reportBlockedPod(why);
       throw new Error(why);
     }
     if (existing !== undefined) return;
@@ -119,11 +121,13 @@ export async function createClaims(
     } catch (error) {
       if (hasReason(error, 'AlreadyExists')) throw error;
       const why = errorMessage(error);
+      const message = `failed to create PVC ${name}: ${why}`;
       if (!signal.aborted) {
         const text = `${what}for Pod ${pod} in StatefulSet ${set.metadata.name} failed error: ${why}`;
         recorder.warning(set, 'FailedCreate', text);
+        reportBlockedPod(message);
       }
-      throw new Error(`failed to create PVC ${name}: ${why}`, { cause: error });
+      throw new Error(message, { cause: error });
     }
   });
 }

@@ -218,3 +218,22 @@ test('a pod is reported as available after minReadySeconds while another pod is 
   await settle();
   assert.equal((await sets.get('db', { namespace })).status?.availableReplicas, 1);
 });
+
+test('a rejected claim is reported for both the claim and its pod', async (t) => {
+  const { cluster, create, reject } = await start(t);
+  reject(/\/data-/);
+  await create();
+  const messages = cluster.storage.list(kinds.events, namespace).map(({ message }) => message);
+  assert.deepEqual(messages.sort(), [
+    'Create Claim data-db-0 for Pod db-0 in StatefulSet db failed error: rejected',
+    'Create Pod db-0 in StatefulSet db failed error: failed to create PVC data-db-0: rejected',
+  ]);
+});
+
+test('old revisions are deleted while status writes fail', async (t) => {
+  const { cluster, create, change } = await start(t);
+  await create({ replicas: 0, revisionHistoryLimit: 0 });
+  cluster.fault = (line) => (line.includes('/db/status') ? { code: 403, reason: 'Forbidden' } : undefined);
+  for (const image of ['two', 'three', 'four']) await change({ template: template(image) });
+  assert.equal(cluster.storage.list(kinds.controllerRevisions, namespace).length, 2);
+});

@@ -11,7 +11,7 @@ import { type Clock, defined, errorMessage } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { done, podIsActive, podIsTerminal, type ReconcileResult, type WorkQueue } from '@flotilla/controller-kit';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
-import { type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
+import { deferStatusError, type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
 import { slowStart } from '../../shared/slow-start.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { type ClaimDeps, claimsCaughtUp, createClaims, hasStaleClaim, ownClaims } from './claims.js';
@@ -51,9 +51,10 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
   const { status, nextAvailableMs } = observeSet(set, pods, names, revisions.collisionCount, nowMs);
   // Schedule the requeue before anything throws, so that the retry backoff does not delay reporting a pod as available.
   if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
-  await recordStatus(deps.pods.owners.resource, set, status, signal);
+  const statusError = await deferStatusError(recordStatus(deps.pods.owners.resource, set, status, signal));
   await trim(set, pods, revisions.all, [names.current, names.update], deps, signal);
   if (error !== undefined) throw error;
+  if (statusError !== undefined) throw statusError;
   return waits ? { requeueAfterMs: recheckMs } : done;
 }
 

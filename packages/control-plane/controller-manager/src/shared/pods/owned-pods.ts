@@ -67,6 +67,11 @@ export class OwnedPods<O extends KubernetesObject> {
     return dependentsOf<Pod>(owner, this.informer);
   }
 
+  /** The pods among these that the owner controls and that match its selector. */
+  claimed(owner: Persisted<O>, pods: readonly Persisted<Pod>[]): readonly Persisted<Pod>[] {
+    return planClaims<Pod>(owner, this.#ownership.selectorOf(owner), pods).owned;
+  }
+
   /**
    * Adopts matching orphans, releases pods that no longer match, and returns the owner's pods.
    * @param counts filters the pods to consider; by default, all
