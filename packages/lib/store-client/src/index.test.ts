@@ -1,4 +1,4 @@
-// This test has its own file, and thus its own process, because it checks which modules are loaded.
+// Needs its own process: it checks which modules are loaded.
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import test from 'node:test';
