@@ -95,7 +95,7 @@ function validateMatch(
   };
   const { type = '', localhostProfile } = profile;
   const local = type === 'Localhost';
-  const agrees = local ? annotation.startsWith(localhost) : (texts[type]?.includes(annotation) ?? true);
+  const agrees = local ? annotation.startsWith(localhost) : !Object.hasOwn(texts, type) || texts[type]?.includes(annotation);
   if (!agrees) return [forbidden(`${at}.type`, `${what} type in annotation and field must match`)];
   if (!local || annotation.slice(localhost.length) === localhostProfile) return [];
   return [forbidden(`${at}.localhostProfile`, `${what} profile in annotation and field must match`)];

@@ -61,7 +61,7 @@ function validateAmount(
 function validatePages(name: string, amount: string, at: string): FieldError[] {
   if (!isHugePages(name)) return [];
   const size = name.slice('hugepages-'.length);
-  const page = /^\d+(\.\d+)?([KMGTPE]i?|k|m)?$/.test(size) ? parseQuantity(size).nano : 0n;
+  const page = /^\d+(\.\d+)?([KMGTPE]i|[mkMGTPE])?$/.test(size) ? parseQuantity(size).nano : 0n;
   const { nano } = parseQuantity(amount);
   const whole = page > 0n && nano % page === 0n;
   return whole ? [] : [invalid(at, amount, `${amount} is not positive integer multiple of ${name}`)];

@@ -85,8 +85,8 @@ function decodeAs({ schema, model }: Decodable, input: Record<string, unknown>) 
  */
 function checkKind(definition: Decodable, input: Record<string, unknown>, refuse: Refuse | undefined): void {
   const wanted = apiVersionOf(definition);
-  const apiVersion = typeOfBody(input, 'apiVersion', refuse) ?? wanted;
-  const kind = typeOfBody(input, 'kind', refuse) ?? definition.kind;
+  const apiVersion = typeOfBody(input, 'apiVersion', refuse) || wanted;
+  const kind = typeOfBody(input, 'kind', refuse) || definition.kind;
   if (apiVersion !== wanted) {
     if (refuse !== undefined)
       throw refuse(`no kind ${JSON.stringify(kind)} is registered for version ${JSON.stringify(apiVersion)}`);

@@ -235,3 +235,24 @@ test('an update rejects changes to immutable fields, and accepts a new image or 
   ];
   for (const [name, run, message] of cases) assert.match(refusal(run), message, name);
 });
+
+test('an empty apiVersion or kind of a built-in object defaults to that of the resource', () => {
+  const { apiVersion, kind } = created(kinds.deployments, { ...deployment, apiVersion: '', kind: '' });
+  assert.deepEqual([apiVersion, kind], ['apps/v1', 'Deployment']);
+});
+
+test('a huge page size with the invalid suffix K is a field error', () => {
+  const withPages = (size: string) => {
+    const resources = { limits: { cpu: '1', [`hugepages-${size}`]: '128Ki' } };
+    return refusal(() => created(kinds.pods, { ...pod, spec: { containers: [{ name: 'c', image: 'i:1', resources }] } }));
+  };
+  assert.match(withPages('64K'), /128Ki is not positive integer multiple of hugepages-64K/);
+  assert.equal(withPages('64Ki'), '');
+});
+
+test('a seccomp type that is named like a member of Object.prototype is a field error', () => {
+  const metadata = { name: 'p', annotations: { 'seccomp.security.alpha.kubernetes.io/pod': 'unconfined' } };
+  const spec = { ...pod.spec, securityContext: { seccompProfile: { type: 'valueOf' } } };
+  const message = refusal(() => created(kinds.pods, { metadata, spec }));
+  assert.match(message, /seccompProfile.type: Unsupported value: "valueOf"/);
+});

@@ -25,9 +25,8 @@ for (const [text, wanted] of canonical) {
 }
 
 test('warns of IPv4-mapped IPv6 addresses', () => {
-  const why = 'will be considered invalid in a future Kubernetes release';
   for (const text of ['::ffff:10.0.0.1', '::ffff:a00:1']) {
-    assert.deepEqual(warnOfAddress(text, 'x'), [`x: non-standard IP address "${text}" ${why}: use "10.0.0.1"`]);
+    assert.deepEqual(warnOfAddress(text, 'x'), [`x: non-standard IP address "${text}" is invalid: use "10.0.0.1"`]);
   }
   assert.deepEqual(warnOfAddress('10.0.0.1', 'x'), []);
 });

@@ -1,7 +1,5 @@
 import { addressText, bitsOf, cidrText, isStandardAddress, networkOf, parseAddress, parseCidr } from '@flotilla/base';
 
-const why = 'will be considered invalid in a future Kubernetes release';
-
 /** Warns of a non-canonical IP address. Validation has already rejected invalid ones. */
 export function warnOfAddress(text: string, at: string): string[] {
   const address = parseAddress(text);
@@ -10,7 +8,7 @@ export function warnOfAddress(text: string, at: string): string[] {
   const canonical = addressText(address);
   if (canonical === text) return [];
   const wanted = JSON.stringify(canonical);
-  if (!isStandardAddress(text)) return [`${at}: non-standard IP address ${shown} ${why}: use ${wanted}`];
+  if (!isStandardAddress(text)) return [`${at}: non-standard IP address ${shown} is invalid: use ${wanted}`];
   return [`${at}: IPv6 address ${shown} should be in RFC 5952 canonical format (${wanted})`];
 }
 
@@ -28,7 +26,7 @@ export function warnOfCidr(text: string, at: string): string[] {
     warnings.push(`${at}: CIDR value ${shown} is ambiguous in this context (should be ${net} or ${single}?)`);
   }
   if (!isStandardAddress(address) || length !== String(Number(length))) {
-    warnings.push(`${at}: non-standard CIDR value ${shown} ${why}: use ${net}`);
+    warnings.push(`${at}: non-standard CIDR value ${shown} is invalid: use ${net}`);
   }
   if (warnings.length > 0 || net === shown) return warnings;
   return [`${at}: IPv6 CIDR value ${shown} should be in RFC 5952 canonical format (${net})`];

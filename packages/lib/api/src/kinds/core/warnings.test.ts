@@ -6,7 +6,6 @@ import { warnOfCidr } from '../../warnings/address-warnings.js';
 import { kinds } from '../kinds.js';
 
 const { endpoints, nodes, persistentVolumeClaims, persistentVolumes, replicationControllers, serviceAccounts, services } = kinds;
-const future = 'will be considered invalid in a future Kubernetes release';
 const mountable = 'kubernetes.io/enforce-mountable-secrets';
 const ofService = (members: object) => ({ spec: { ports: [{ port: 80 }], ...members } });
 const size = (storage: string) => ({ accessModes: ['ReadWriteOnce'], resources: { requests: { storage } } });
@@ -57,7 +56,7 @@ const cases: readonly [string, Definition, object, readonly string[]][] = [
       'spec.loadBalancerIP is ignored for headless services',
       'spec.externalIPs is ignored for headless services',
       'spec.SessionAffinity is ignored for headless services',
-      `spec.externalIPs[0]: non-standard IP address "010.0.0.1" ${future}: use "10.0.0.1"`,
+      `spec.externalIPs[0]: non-standard IP address "010.0.0.1" is invalid: use "10.0.0.1"`,
     ],
   ],
   [
@@ -165,6 +164,6 @@ test('a ServiceAccount update does not repeat the warning for an unchanged annot
 
 test('warns about a non-standard CIDR, but not about a canonical or unparsable one', () => {
   assert.deepEqual(warnOfCidr('10.0.0.0/8', 'x'), []);
-  assert.deepEqual(warnOfCidr('10.0.0.0/08', 'x'), [`x: non-standard CIDR value "10.0.0.0/08" ${future}: use "10.0.0.0/8"`]);
+  assert.deepEqual(warnOfCidr('10.0.0.0/08', 'x'), [`x: non-standard CIDR value "10.0.0.0/08" is invalid: use "10.0.0.0/8"`]);
   assert.deepEqual(warnOfCidr('none', 'x'), []);
 });
