@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { localConversion } from '../../local-conversion.js';
-import { created, validationMessage } from '../../testing/refusal.js';
+import { created, updated, validationMessage } from '../../testing/refusal.js';
 import { row, rowMetadata } from '../../testing/row.js';
 import { kinds } from '../kinds.js';
 
@@ -118,4 +118,27 @@ test('a v2 HPA loses the conversion annotations of v1', () => {
   const draft = { metadata: { annotations: { mine: '1', [`${prefix}/conditions`]: '[]' } } };
   kinds.horizontalPodAutoscalers.defaults?.(draft);
   assert.deepEqual(draft.metadata.annotations, { mine: '1' });
+});
+
+for (const [path, kept, changed] of [
+  ['status', 'spec', 'status'],
+  ['main', 'status', 'spec'],
+] as const) {
+  test(`a ${path} update of a v1 HPA cannot change the ${kept} through annotations`, () => {
+    const old = conversion.fromStorage(autoscaler);
+    const change = { metadata: { annotations: { mine: '2' } } };
+    const before = conversion.toStorage(old);
+    const after = conversion.toStorage(updated(kinds.horizontalPodAutoscalersV1, old, change, path));
+    assert.deepEqual(Reflect.get(after, kept), Reflect.get(before, kept));
+    assert.notDeepEqual(Reflect.get(after, changed), Reflect.get(before, changed));
+    assert.deepEqual(after.metadata.annotations, { mine: '2' });
+  });
+}
+
+test('a new v1 HPA ignores status annotations and a behavior without rules', () => {
+  const annotations = { [`${prefix}/conditions`]: '[{"type":"AbleToScale","status":"True"}]', [`${prefix}/behavior`]: '{}' };
+  const body = { metadata: { annotations }, spec: { scaleTargetRef, maxReplicas: 3 } };
+  const stored = conversion.toStorage(created(kinds.horizontalPodAutoscalersV1, body));
+  assert.equal(Reflect.get(stored, 'status').conditions, undefined);
+  assert.equal(Reflect.get(stored, 'spec').behavior, undefined);
 });

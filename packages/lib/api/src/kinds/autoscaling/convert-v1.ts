@@ -15,7 +15,8 @@ import {
 } from './metric-annotations.js';
 
 const prefix = 'autoscaling.alpha.kubernetes.io/';
-const annotationNames = ['metrics', 'current-metrics', 'conditions', 'behavior'] as const;
+const annotationsOfPart = { spec: ['metrics', 'behavior'], status: ['current-metrics', 'conditions'] } as const;
+const annotationNames = [...annotationsOfPart.spec, ...annotationsOfPart.status] as const;
 type AnnotationName = (typeof annotationNames)[number];
 
 /** The default target, in percent of the pods' CPU requests. */
@@ -78,6 +79,8 @@ export function fromV1({
   const metrics = [...listOf(readAnnotation('metrics')).map(metricFromV1), ...(share === undefined ? [] : [cpuMetric(share)])];
   const cpu = { type: 'Resource', resource: { name: 'cpu', current: { averageUtilization: used } } };
   const currentMetrics = annotations[`${prefix}current-metrics`] === undefined && used !== undefined ? [cpu] : undefined;
+  const behavior = behaviorFromV1(readAnnotation('behavior'));
+  const hasNoRules = isRecord(behavior) && behavior['scaleUp'] == null && behavior['scaleDown'] == null;
   return {
     apiVersion: 'autoscaling/v2',
     kind: 'HorizontalPodAutoscaler',
@@ -85,7 +88,7 @@ export function fromV1({
     spec: checked('V2HorizontalPodAutoscalerSpec', {
       ...targets,
       metrics: metrics.length > 0 ? metrics : defaultMetrics(),
-      behavior: behaviorFromV1(readAnnotation('behavior')),
+      behavior: hasNoRules ? undefined : behavior,
     }),
     status: checked('V2HorizontalPodAutoscalerStatus', {
       ...counts,
@@ -100,6 +103,22 @@ export function dropConversionAnnotations(draft: Draft<V2HorizontalPodAutoscaler
   const { metadata } = draft;
   if (metadata?.annotations === undefined) return;
   metadata.annotations = withoutOurs(metadata.annotations);
+  if (Object.keys(metadata.annotations).length === 0) delete metadata.annotations;
+}
+
+/**
+ * Restores the annotations that hold fields of the spec or the status, for a write that must not
+ * change that part. Without an old object, removes them.
+ */
+export function restoreAnnotations(
+  part: 'spec' | 'status',
+  { metadata }: Draft<HorizontalPodAutoscaler>,
+  old?: HorizontalPodAutoscaler,
+): void {
+  if (metadata === undefined) return;
+  const annotations: Annotations = { ...metadata.annotations };
+  for (const name of annotationsOfPart[part]) annotations[`${prefix}${name}`] = old?.metadata.annotations?.[`${prefix}${name}`];
+  metadata.annotations = defined(annotations);
   if (Object.keys(metadata.annotations).length === 0) delete metadata.annotations;
 }
 

@@ -4,7 +4,7 @@ import type { Draft, KubernetesObject } from '../../objects.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultBehavior } from './behavior.js';
-import { fromV1, toV1 } from './convert-v1.js';
+import { fromV1, restoreAnnotations, toV1 } from './convert-v1.js';
 import { horizontalPodAutoscalers } from './horizontal-pod-autoscaler.js';
 
 const newer = horizontalPodAutoscalers;
@@ -26,6 +26,10 @@ export const horizontalPodAutoscalersV1 = define<HorizontalPodAutoscaler>({
     draft.spec ??= {};
     draft.spec.minReplicas ??= 1;
   },
+
+  prepareForCreate: (draft) => restoreAnnotations('status', draft),
+  prepareForUpdate: (draft, old) => restoreAnnotations('status', draft, old),
+  prepareForStatusUpdate: (draft, old) => restoreAnnotations('spec', draft, old),
 
   validate: (draft, old) => newer.validate?.(fromV1(draft), old === undefined ? undefined : newerOf(old)) ?? [],
   validateStatusUpdate: (draft, old) => newer.validateStatusUpdate?.(fromV1(draft), newerOf(old)) ?? [],
