@@ -34,13 +34,13 @@ function keepFamilies(spec: Draft<ServiceSpec>, { ipFamilies, ipFamilyPolicy }: 
 }
 
 /**
- * Updates `clusterIPs` when only `clusterIP` changed, because clients that predate dual-stack send
- * `clusterIPs` back unchanged.
+ * Derives `clusterIPs` from `clusterIP`, because clients that predate dual-stack omit it or send it
+ * back unchanged.
  */
 function followClusterIp(spec: Draft<ServiceSpec>, old: ServiceSpec): void {
-  const { clusterIP = '', clusterIPs } = spec;
-  if (clusterIPs === undefined || clusterIP === old.clusterIP || !equalJson(clusterIPs, old.clusterIPs ?? null)) return;
-  spec.clusterIPs = clusterIP === '' ? [] : [clusterIP];
+  const { clusterIP = '', clusterIPs = [] } = spec;
+  if (clusterIP === (old.clusterIP ?? '')) keepAddresses(spec, old);
+  else if (equalJson(clusterIPs, old.clusterIPs ?? [])) spec.clusterIPs = clusterIP === '' ? [] : [clusterIP];
 }
 
 function dropUnneeded(spec: Draft<ServiceSpec>, old: ServiceSpec): void {

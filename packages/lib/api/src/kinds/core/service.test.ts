@@ -235,3 +235,10 @@ test('an ExternalName Service has no internalTrafficPolicy', () => {
     assert.equal(Reflect.get(service, 'spec').internalTrafficPolicy, undefined);
   }
 });
+
+test('an ExternalName Service neither keeps nor gains a clusterIP that is sent without clusterIPs', () => {
+  const change = body({ type: 'ExternalName', externalName: 'example.com', clusterIP: '10.0.0.7' });
+  const external = updated(services, created(services, body({ clusterIP: '10.0.0.7' })), change);
+  assert.equal(Reflect.get(external, 'spec').clusterIP, undefined);
+  assert.throws(() => updated(services, external, change), /may not be set for ExternalName services/);
+});
