@@ -28,16 +28,19 @@ interface ApiGroupList {
   }[];
 }
 
+interface ApiResource {
+  readonly name: string;
+  readonly kind?: string;
+  readonly namespaced: boolean;
+  readonly verbs?: readonly string[] | null;
+  readonly singularName?: string;
+  readonly shortNames?: readonly string[] | null;
+  readonly categories?: readonly string[] | null;
+}
+
+/** An extension API server may omit empty fields, or encode empty lists as null. */
 interface ApiResourceList {
-  readonly resources: readonly {
-    readonly name: string;
-    readonly kind: string;
-    readonly namespaced: boolean;
-    readonly verbs: readonly string[];
-    readonly singularName?: string;
-    readonly shortNames?: readonly string[];
-    readonly categories?: readonly string[];
-  }[];
+  readonly resources?: readonly ApiResource[] | null;
 }
 
 interface GroupVersions {
@@ -58,7 +61,8 @@ export async function discover(client: ApiClient, signal: AbortSignal): Promise<
   const lists = await Promise.all(
     groups.flatMap(({ group, versions }) =>
       versions.map((version) =>
-        discoverVersion(client, group, version, signal).catch((error: unknown): readonly ServedResource[] => {
+        // A 404 is a failure too: the group version was just listed, so its objects may still exist.
+        readResources(client, group, version, signal).catch((error: unknown): readonly ServedResource[] => {
           signal.throwIfAborted();
           if (!(error instanceof Error)) throw error;
           failed.set(group === '' ? version : `${group}/${version}`, error);
@@ -94,24 +98,33 @@ export async function discoverVersion(
   version: string,
   signal: AbortSignal,
 ): Promise<readonly ServedResource[]> {
-  const path = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
   try {
-    const { resources } = await client.request<ApiResourceList>({ method: 'GET', path, signal });
-    return resources
-      .filter(({ name }) => !name.includes('/'))
-      .map(({ name, kind, namespaced, verbs, singularName, shortNames = [], categories = [] }) => ({
-        group,
-        version,
-        plural: name,
-        kind,
-        namespaced,
-        verbs,
-        shortNames,
-        categories,
-        singular: singularName || kind.toLowerCase(),
-      }));
+    return await readResources(client, group, version, signal);
   } catch (error) {
-    if (hasReason(error, 'NotFound')) return []; // The group version may have been removed since the groups were listed.
+    if (hasReason(error, 'NotFound')) return [];
     throw error;
   }
+}
+
+async function readResources(
+  client: ApiClient,
+  group: string,
+  version: string,
+  signal: AbortSignal,
+): Promise<readonly ServedResource[]> {
+  const path = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
+  const { resources } = await client.request<ApiResourceList>({ method: 'GET', path, signal });
+  return (resources ?? [])
+    .filter(({ name }) => !name.includes('/'))
+    .map(({ name, kind = '', namespaced, verbs, singularName, shortNames, categories }) => ({
+      group,
+      version,
+      plural: name,
+      kind,
+      namespaced,
+      verbs: verbs ?? [],
+      shortNames: shortNames ?? [],
+      categories: categories ?? [],
+      singular: singularName || kind.toLowerCase(),
+    }));
 }
