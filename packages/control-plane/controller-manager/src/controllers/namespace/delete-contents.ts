@@ -53,16 +53,17 @@ async function emptyOf(
   const list = async (options: { readonly limit?: number } = {}) => {
     if (!verbs.includes('list')) return undefined;
     try {
-      return (await client.list({ ...options, namespace, signal })).items;
+      return await client.list({ ...options, namespace, signal });
     } catch (error) {
       if (isUnserved(error)) return undefined;
       throw error;
     }
   };
-  if ((await list({ limit: 1 }))?.length === 0) return [];
+  const firstPage = await list({ limit: 1 });
+  if (firstPage?.items.length === 0 && !firstPage.metadata.continue) return [];
   const isDeleted = verbs.includes('deletecollection') && (await deleteCollection(client, namespace, signal));
-  if (!isDeleted) await deleteEach(client, (await list()) ?? [], namespace, signal);
-  return (await list()) ?? [];
+  if (!isDeleted) await deleteEach(client, (await list())?.items ?? [], namespace, signal);
+  return (await list())?.items ?? [];
 }
 
 /**

@@ -1,5 +1,5 @@
-import { resourceTypes } from '@flotilla/api';
-import { only } from '@flotilla/controller-kit';
+import { equalJson, type Namespace, resourceTypes } from '@flotilla/api';
+import { only, type Predicate } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { reconcile } from './reconcile.js';
 
@@ -15,10 +15,16 @@ export const namespaceController: Controller = {
     const terminatingSince = new Map<string, number>();
     namespaces.addHandler({ deleted: ({ metadata }) => void terminatingSince.delete(metadata.uid) });
     const deps = { client, namespaces, served, terminatingSince };
+    const controller = newController('namespace-controller', { workers });
+    // A failed reconcile writes its error to the status. That update must not bypass the backoff,
+    // or an error whose message varies would be retried in a busy loop.
+    const keepsBackoff: Predicate<Namespace> = {
+      update: (before, after) => controller.queue.failures(after.metadata.name) === 0 || equalJson(before.status, after.status),
+    };
     // Watch pod deletions, because only pods terminate gracefully. Other objects are deleted
     // immediately.
-    return newController('namespace-controller', { workers })
-      .watches(namespaces, ({ metadata }) => terminating(metadata.name))
+    return controller
+      .watches(namespaces, ({ metadata }) => terminating(metadata.name), keepsBackoff)
       .watches(informers.informer(resourceTypes.pods), ({ metadata }) => terminating(metadata.namespace), only('delete'))
       .complete((key, signal) => reconcile(key, deps, signal));
   },
