@@ -22,6 +22,7 @@ export const mutatingAdmissionPolicies = define<MutatingAdmissionPolicy>({
   categories: ['api-extensions'],
   generation: true,
   allowUnconditionalUpdate: false,
+  plainFinalizers: true,
   columns: [
     nameColumn,
     countColumn('Mutations', 'The number of mutations.', ({ spec }) => (spec.mutations ?? []).length),
@@ -52,6 +53,7 @@ export const mutatingAdmissionPolicyBindings = define<MutatingAdmissionPolicyBin
   categories: ['api-extensions'],
   generation: true,
   allowUnconditionalUpdate: false,
+  plainFinalizers: true,
   columns: bindingColumns,
 
   defaults: ({ spec }) => defaultMatchResources(spec?.matchResources),

@@ -13,6 +13,7 @@ export const validatingAdmissionPolicyBindings = define<ValidatingAdmissionPolic
   categories: ['api-extensions'],
   generation: true,
   allowUnconditionalUpdate: false,
+  plainFinalizers: true,
   columns: bindingColumns,
 
   defaults: ({ spec }) => defaultMatchResources(spec?.matchResources),

@@ -11,6 +11,7 @@ export const validatingAdmissionPolicies = define<ValidatingAdmissionPolicy>({
   categories: ['api-extensions'],
   generation: true,
   allowUnconditionalUpdate: false,
+  plainFinalizers: true,
   subresources: [statusOf(resourceTypes.validatingAdmissionPolicies)],
   statusKeeps: metadataParts,
   columns: [

@@ -15,6 +15,7 @@ const shared = {
   categories: ['api-extensions'],
   generation: true,
   allowUnconditionalUpdate: false,
+  plainFinalizers: true,
   columns: [
     nameColumn,
     countColumn('Webhooks', 'How many webhooks it has.', ({ webhooks }: Configuration) => (webhooks ?? []).length),

@@ -8,6 +8,7 @@ import { resourceTypes } from '../resource-types.js';
 export const leases = define<Lease>({
   ...resourceTypes.leases,
   allowUnconditionalUpdate: false,
+  plainFinalizers: true,
   allowCreateOnUpdate: true,
   columns: [
     nameColumn,

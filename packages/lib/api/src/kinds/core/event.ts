@@ -28,6 +28,7 @@ export const events = define<Event>({
   ...resourceTypes.events,
   shortNames: ['ev'],
   allowCreateOnUpdate: true,
+  plainFinalizers: true,
   columns: eventColumns,
   nameProblems: pathSegmentProblems,
   selectableFields: {

@@ -19,6 +19,7 @@ export const runtimeClasses = define<RuntimeClass>({
   ...resourceTypes.runtimeClasses,
   allowCreateOnUpdate: true,
   allowUnconditionalUpdate: false,
+  plainFinalizers: true,
   columns: [nameColumn, textColumn('Handler', 'The handler in the container runtime.', ({ handler }) => handler), ageColumn],
 
   validate({ handler = '', overhead, scheduling = {} }) {
