@@ -25,18 +25,31 @@ const checkers: ReadonlyMap<string, Checker> = new Map([
   ['mutatingwebhookconfigurations', checkWebhooks],
 ]);
 
-/** Rejects policies and webhook configurations whose CEL expressions do not compile. */
+/**
+ * Rejects policies and webhook configurations whose CEL expressions do not compile. An update may
+ * keep the errors of the stored object, which another API server may have written.
+ */
 export function checkExpressions(): AdmissionPlugin {
   return {
     name: 'ExpressionValidation',
     handles: ({ operation, subresource, definition }) =>
       (operation === 'CREATE' || operation === 'UPDATE') && subresource === '' && checkerOf(definition) !== undefined,
 
-    validate({ definition, object, name }: AdmissionRequest) {
-      const errors = object === undefined ? [] : (checkerOf(definition)?.(object) ?? []);
+    validate({ definition, object, old, name }: AdmissionRequest) {
+      const check = checkerOf(definition);
+      if (check === undefined || object === undefined) return;
+      const found = check(object);
+      if (found.length === 0) return;
+      // The cast is safe, because a stored object is a valid draft and the check does not modify it.
+      const stored = new Set(old === undefined ? [] : check(old as Draft<KubernetesObject>).map(errorKey));
+      const errors = found.filter((error) => !stored.has(errorKey(error)));
       if (errors.length > 0) throw statusErrors.invalid(definition, name, errors);
     },
   };
+}
+
+function errorKey({ field, message }: FieldError): string {
+  return `${field}: ${message}`;
 }
 
 function checkerOf({ group, plural }: Definition): Checker | undefined {
