@@ -31,7 +31,7 @@ export function deviceAdminAccess(): AdmissionPlugin {
       const claim = object as KubernetesObject; // The cast is safe, because creates and updates always have an object.
       const field = operation === 'CREATE' ? wantedAt(claim) : grantedAt(claim);
       if (field === undefined || (old !== undefined && grantedAt(old) !== undefined)) return;
-      const found = (await reads.cached(namespaces)).get('', namespace) ?? (await reads.live(namespaces, '', namespace));
+      const found = await reads.live(namespaces, '', namespace);
       if (found?.metadata.labels?.[label] === 'true') return;
       throw statusErrors.invalid(definition, name, [refused(field)]);
     },
