@@ -86,10 +86,17 @@ export function withVariables(policy: Composition, activation: Activation, budge
     if (variable === undefined) return undefined;
     if ('problem' in variable)
       throw new CelError(`composited variable ${JSON.stringify(name)} fails to compile: ${variable.problem}`);
+    // An evaluation that is abandoned for a pending authorization check runs again, so it is not charged.
+    let cost = 0;
     try {
-      return variable.program.evaluate(composed, (units) => budget.spend(units));
+      const value = variable.program.evaluate(composed, (units) => {
+        cost = units;
+      });
+      budget.spend(cost);
+      return value;
     } catch (error) {
       if (!(error instanceof CelError || error instanceof CelCostError)) throw error;
+      budget.spend(cost);
       throw new CelError(`composited variable ${JSON.stringify(name)} fails to evaluate: ${error.message}`);
     }
   });
