@@ -1,5 +1,6 @@
 import { type Clock, errorMessage, networkErrorText, type Random, sleepUnlessAborted } from '@flotilla/base';
 import { LazyAgent, requestWith } from '@flotilla/http';
+import { webhookConnector } from '../webhooks/connector.js';
 import type { RemoteServer } from '../webhooks/kubeconfig.js';
 
 /** Attempts per batch, as in Kubernetes. */
@@ -22,7 +23,11 @@ export class AuditWebhook {
 
   constructor(options: AuditWebhookOptions) {
     this.#options = options;
-    this.#agent = new LazyAgent({ connect: options.server.tls, headersTimeout: answerTimeoutMs, bodyTimeout: answerTimeoutMs });
+    this.#agent = new LazyAgent({
+      connect: webhookConnector(options.server.tls),
+      headersTimeout: answerTimeoutMs,
+      bodyTimeout: answerTimeoutMs,
+    });
   }
 
   /**

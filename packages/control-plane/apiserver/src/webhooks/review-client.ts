@@ -3,6 +3,7 @@ import { isRecord } from '@flotilla/api';
 import { type Clock, isRetriedReviewStatus, networkErrorText, retry, reviewBackoffMs } from '@flotilla/base';
 import { LazyAgent } from '@flotilla/http';
 import { reviewCacheEntriesMax, webhookAnswerBytesMax } from '../limits.js';
+import { webhookConnector } from './connector.js';
 import { HttpStatusError, retryAfterMs } from './http-status-error.js';
 import type { RemoteServer } from './kubeconfig.js';
 import { post } from './post.js';
@@ -38,7 +39,7 @@ export class ReviewClient {
 
   constructor(options: ReviewClientOptions) {
     this.#options = options;
-    this.#agent = new LazyAgent({ connect: options.server.tls, maxResponseSize: webhookAnswerBytesMax });
+    this.#agent = new LazyAgent({ connect: webhookConnector(options.server.tls), maxResponseSize: webhookAnswerBytesMax });
   }
 
   /**

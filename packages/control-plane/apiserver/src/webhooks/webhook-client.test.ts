@@ -28,7 +28,7 @@ async function open(t: TestContext, authority = new TestAuthority('webhook-ca'),
   const caBundle = Buffer.from(authority.pair.cert).toString('base64');
   const call = (target: WebhookTarget, service?: Loose, ...slices: Loose[]) => {
     const reads = { cached: () => ({ get: () => service, list: () => slices }) };
-    return client.call({ ...target, caBundle }, 7, 10_000, reads, t.signal);
+    return client.call({ caBundle, ...target }, 7, 10_000, reads, t.signal);
   };
   const { port } = server.address() as AddressInfo;
   return { call, port, origin: `https://${address}:${port}` };
@@ -49,6 +49,28 @@ test('follows a limited number of redirects, on the same host only', async (t) =
 test('trusts a webhook whose caBundle contains only an intermediate CA', async (t) => {
   const { call, origin } = await open(t, new TestAuthority('intermediate', new TestAuthority('root')));
   assert.ok(await call({ url: origin }));
+});
+
+test('trusts a certificate with the subject of its CA, only if that CA signed it for the host', async (t) => {
+  const { call, origin, port } = await open(t, new TestAuthority('hook'));
+  assert.deepEqual(await call({ url: origin }), { path: '/', body: '7' });
+  const caBundle = Buffer.from(new TestAuthority('hook').pair.cert).toString('base64');
+  await assert.rejects(call({ url: origin, caBundle }), /unknown authority/);
+  const service = { spec: { type: 'ExternalName', externalName: address } };
+  assert.ok(await call({ service: { namespace: 'default', name: 'hook', port } }, service));
+  await assert.rejects(call({ service: { namespace: 'default', name: 'other', port } }, service), /certificate/);
+});
+
+test("trusts the host's root CAs only for a webhook without a caBundle", async (t) => {
+  const authority = new TestAuthority('company');
+  const { call, origin } = await open(t, authority);
+  process.env['SSL_CERT_FILE'] = authority.pair.certFile;
+  t.after(() => Reflect.deleteProperty(process.env, 'SSL_CERT_FILE'));
+  assert.deepEqual(await call({ url: origin, caBundle: '' }), { path: '/', body: '7' });
+  const caBundle = Buffer.from(new TestAuthority('other').pair.cert).toString('base64');
+  await assert.rejects(call({ url: origin, caBundle }), /unknown authority/);
+  const stranger = await open(t);
+  await assert.rejects(stranger.call({ url: stranger.origin, caBundle: '' }), /unknown authority/);
 });
 
 test('calls a webhook whose URL has an IPv6 address as its host', async (t) => {

@@ -5,6 +5,7 @@ import { LazyAgent } from '@flotilla/http';
 import type { Tracer } from '@flotilla/tracing';
 import { webhookAnswerBytesMax, webhookClientsMax } from '../limits.js';
 import type { CachedReader } from '../requests/registry.js';
+import { webhookConnector } from './connector.js';
 import { HttpStatusError, retryAfterMs } from './http-status-error.js';
 import { post } from './post.js';
 
@@ -17,7 +18,7 @@ export interface WebhookTarget {
   readonly service?:
     | { readonly namespace: string; readonly name: string; readonly path?: string; readonly port?: number }
     | undefined;
-  /** Base64-encoded PEM. If absent, the default root CAs are used. */
+  /** Base64-encoded PEM. If absent, the host's root CAs are used. */
   readonly caBundle?: string | undefined;
 }
 
@@ -149,9 +150,9 @@ export class WebhookClient {
         this.#agents.delete(oldest[0]);
         void oldest[1].close();
       }
-      const ca = caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64'), allowPartialTrustChain: true };
+      const ca = caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64').toString(), allowPartialTrustChain: true };
       const isAddress = isIP(servername) !== 0 || servername.startsWith('[');
-      agent = new LazyAgent({ connect: { ...(isAddress ? {} : { servername }), ...ca }, pipelining: 1 });
+      agent = new LazyAgent({ connect: webhookConnector({ ...(isAddress ? {} : { servername }), ...ca }), pipelining: 1 });
       this.#agents.set(key, agent);
     }
     return agent;

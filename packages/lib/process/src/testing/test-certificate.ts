@@ -74,7 +74,10 @@ function extensions(subject: Identity, issuer: Identity): Buffer[] {
   return [
     extension('basicConstraints', sequence()),
     extension('extendedKeyUsage', sequence(oid('serverAuth'), oid('clientAuth'))),
-    extension('authorityKeyIdentifier', sequence(der(contextTags.keyIdentifier, keyId(issuer)))),
+    // As in Go, a certificate with its issuer's name has no authority key identifier.
+    ...(distinguishedName(subject).equals(distinguishedName(issuer))
+      ? []
+      : [extension('authorityKeyIdentifier', sequence(der(contextTags.keyIdentifier, keyId(issuer))))]),
     ...(names.length === 0 ? [] : [extension('subjectAltName', sequence(...names))]),
   ];
 }

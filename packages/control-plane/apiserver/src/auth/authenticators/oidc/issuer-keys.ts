@@ -3,6 +3,7 @@ import type { Clock } from '@flotilla/base';
 import type { JSONWebKeySet } from 'jose';
 import { Agent, fetch, type Response } from 'undici';
 import { oidcDiscoveryRetryMs, oidcKeysMaxAgeMs, oidcKeysRefreshMinMs, oidcRequestTimeoutMs } from '../../../limits.js';
+import { webhookConnector } from '../../../webhooks/connector.js';
 import type { JwksObserver } from './jwks-metrics.js';
 
 const redirectsMax = 10;
@@ -35,7 +36,7 @@ export class IssuerKeys {
     const timeouts = { headersTimeout: oidcRequestTimeoutMs, bodyTimeout: oidcRequestTimeoutMs };
     this.#agent = new Agent({
       ...timeouts,
-      ...(options.authority === undefined ? {} : { connect: { ca: options.authority, allowPartialTrustChain: true } }),
+      connect: webhookConnector(options.authority === undefined ? {} : { ca: options.authority, allowPartialTrustChain: true }),
     });
   }
 
