@@ -1003,6 +1003,9 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../../lib/base
+      '@flotilla/system':
+        specifier: workspace:*
+        version: link:../../lib/system
       '@flotilla/yaml':
         specifier: workspace:*
         version: link:../../lib/yaml

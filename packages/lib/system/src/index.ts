@@ -14,3 +14,4 @@ export { type ListenRequest, type ListenResponse, type PortProtocol, portKey } f
 export { canaryChain, hasCanary, watchRuleDeletions } from './ruleset-watch.js';
 export { Slabs } from './slabs.js';
 export { abortSocket, connectTcp, type Relayed, relaySockets } from './socket-relay.js';
+export { trustedCas } from './system-cas.js';

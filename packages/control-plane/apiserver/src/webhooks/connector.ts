@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import { createSecureContext, TLSSocket } from 'node:tls';
 import { connectToOrigin } from '@flotilla/http';
 import { systemClock } from '@flotilla/process';
+import { trustedCas } from '@flotilla/system';
 import type { RemoteServer } from './kubeconfig.js';
-import { trustedCas } from './system-cas.js';
 
 type TlsOptions = RemoteServer['tls'];
 type Connector = ReturnType<typeof connectToOrigin>;

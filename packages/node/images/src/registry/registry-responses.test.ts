@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type Clock, silentLogger } from '@flotilla/base';
+import { trustedCas } from '@flotilla/system';
 import { dockerCredentials } from '../credentials/docker-config.js';
 import { digestOf } from '../digest.js';
 import { ImageStore } from '../store/image-store.js';
 import { startFakeRegistry } from '../testing/fake-registry.js';
 import { realClock } from '../testing/real-clock.js';
 import type { RegistrySettings } from './settings.js';
-import { trustedCas } from './system-cas.js';
 
 async function setUp(t: TestContext) {
   const dir = await mkdtemp(join(tmpdir(), 'flotilla-responses-'));

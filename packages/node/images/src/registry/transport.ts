@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
+import { trustedCas } from '@flotilla/system';
 import { buildConnector, type Dispatcher, EnvHttpProxyAgent, Pool } from 'undici';
 import { ImageError } from '../image-error.js';
 import { bodyTimeoutMs, connectTimeoutMs, headersTimeoutMs } from '../limits.js';
 import { tunnelConnector } from './connect-tunnel.js';
 import type { RegistrySettings } from './settings.js';
-import { trustedCas } from './system-cas.js';
 
 /** The HTTP client for one registry. It honours `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. */
 export function openTransport(domain: string, settings: RegistrySettings): Dispatcher {

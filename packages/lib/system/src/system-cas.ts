@@ -12,7 +12,7 @@ const bundles = [
   '/etc/ssl/cert.pem',
 ];
 
-/** The CAs of the system and those of Node.js. Read for each pull, so that `update-ca-certificates` needs no restart. */
+/** The CAs of the system and those of Node.js. Read on each call, so that `update-ca-certificates` needs no restart. */
 export function trustedCas(): string[] {
   const { SSL_CERT_FILE: file, SSL_CERT_DIR: dirs = '', NODE_EXTRA_CA_CERTS: extra = '' } = process.env;
   const inDirs = dirs.split(':').flatMap((dir) => orNone(() => readdirSync(dir).map((name) => join(dir, name))));
