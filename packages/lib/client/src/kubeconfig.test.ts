@@ -35,7 +35,7 @@ users:
   - name: u
     user: { client-certificate-data: ${Buffer.from('CERT').toString('base64')}, client-key-data: ${Buffer.from('KEY').toString('base64')} }
   - name: t
-    user: { token: secret }
+    user: { token: secret, tokenFile: '' }
 `;
 
 test('loadKubeconfig reads inline credentials, and resolves file paths relative to the kubeconfig', async () => {
@@ -71,6 +71,7 @@ for (const [what, text, message] of [
   ['an empty file', '', /is not a kubeconfig/],
   ['no context', 'kind: Config', /no current-context/],
   ['an unknown context', 'current-context: x', /context "x" does not exist/],
+  ['impersonation', good.replace('user: { client', 'user: { as: viewer, client'), /impersonation is not supported/],
   ['a missing CA file', good.replace('ca.crt', 'other.crt'), /cannot read a file that the kubeconfig refers to/],
 ] as const) {
   test(`throws a descriptive KubeconfigError for ${what}`, async () => {

@@ -103,8 +103,12 @@ async function connectionOf(
   if (server === undefined || server === '')
     throw new KubeconfigError(`kubeconfig ${path}: cluster of context "${contextName}" has no server`);
 
+  // Ignoring `as` would send requests with the impersonator's own, usually greater, permissions.
+  if (text(user['as']))
+    throw new KubeconfigError(`kubeconfig ${path}: impersonation is not supported; remove "as" from user "${userName}"`);
+
   const folder = dirname(path);
-  const tokenFile = text(user['tokenFile']);
+  const tokenFile = text(user['tokenFile']) || undefined;
   const token = tokenFile === undefined ? text(user['token']) : (await read(resolve(folder, tokenFile))).trim();
   return defined({
     servers: server.split(',').map((one) => one.trim().replace(/\/+$/, '')),
