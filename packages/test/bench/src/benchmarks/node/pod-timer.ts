@@ -1,8 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { kinds, type Pod } from '@flotilla/api';
 import { type ApiClient, InformerFactory } from '@flotilla/client';
-import { eventually } from '@flotilla/testing';
 
 const timeoutMs = 180_000;
+const pollMs = 50;
 
 /** Creates and deletes idle pods, and times their startup. */
 export class PodTimer {
@@ -72,16 +73,21 @@ export class PodTimer {
         } as Pod),
       ),
     );
-    await eventually('all pods are Running', () => check(names.every((name) => this.#running.has(name))), timeoutMs);
+    await untilAll(names, this.#running, 'Running');
     return { names, beganMs };
   }
 
   async #delete(names: readonly string[]): Promise<void> {
     await Promise.all(names.map((name) => this.#client.resource(kinds.pods).delete(name, { namespace: 'default' })));
-    await eventually('all pods are deleted', () => check(names.every((name) => this.#gone.has(name))), timeoutMs);
+    await untilAll(names, this.#gone, 'deleted');
   }
 }
 
-function check(condition: boolean): void {
-  if (!condition) throw new Error('not yet');
+/** Polls at a fixed interval. `eventually` polls rapidly at first, which would take CPU time from the starting pod. */
+async function untilAll(names: readonly string[], seen: { has(name: string): boolean }, state: string): Promise<void> {
+  const deadlineMs = performance.now() + timeoutMs;
+  while (!names.every((name) => seen.has(name))) {
+    if (performance.now() > deadlineMs) throw new Error(`not all pods were ${state} within ${timeoutMs} ms`);
+    await sleep(pollMs);
+  }
 }
