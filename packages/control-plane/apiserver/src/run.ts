@@ -105,6 +105,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const strictAddresses = context.featureGates?.get('StrictIPCIDRValidation');
   const plugins = pluginsOf({
     ...flags,
+    advertiseAddress: advertisedAddress(flags.advertiseAddress, flags.bindAddress),
     strictAddresses,
     admissionConfig,
     webhooks,
@@ -279,6 +280,6 @@ function handlersOf(
     ['pods/log', podLogHandler(registry, kubelets)],
     ['serviceaccounts/token', tokenRequestHandler(tokenIssuer(flags, registry, clock))],
     ...podStreamHandlers(registry, kubelets),
-    ...proxyHandlers(registry, kubelets, random, flags.advertiseAddress),
+    ...proxyHandlers(registry, kubelets, random, advertisedAddress(flags.advertiseAddress, flags.bindAddress)),
   ]);
 }

@@ -16,7 +16,10 @@ export function drained(stream: Writable, clock: Clock): Promise<void> {
       if (stream.destroyed) reject(new ClientGoneError('the client stopped reading'));
       else resolve();
     };
-    const cancel = clock.after(readerStallMs, () => stream.destroy());
+    const cancel = clock.after(readerStallMs, () => {
+      stream.destroy();
+      settle(); // a pipelined response that has no socket yet never emits `close`
+    });
     stream.on('drain', settle);
     stream.on('close', settle);
   });

@@ -60,7 +60,7 @@ export interface PluginOptions {
   readonly admissionConfig?: AdmissionConfig;
   /** From --allow-privileged. */
   readonly allowPrivileged: boolean;
-  /** From --advertise-address. */
+  /** From --advertise-address, or its default. */
   readonly advertiseAddress?: string | undefined;
   /** The StrictIPCIDRValidation feature gate, if it was set. */
   readonly strictAddresses?: boolean | undefined;

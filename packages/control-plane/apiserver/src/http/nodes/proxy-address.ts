@@ -9,7 +9,7 @@ const unroutable = blockListOf('169.254.0.0/16', 'fe80::/10', '224.0.0.0/4', 'ff
 /**
  * Whether the proxy subresources may connect to a URL. Kubelets report the addresses of nodes and
  * pods, and must not be able to point the API server at its own host or at link-local services.
- * @param advertiseAddress the value of --advertise-address; if it is unset or loopback, loopback
+ * @param advertiseAddress the API server's advertised address; if it is unset or loopback, loopback
  *   targets are allowed, because a single-machine cluster may have no other addresses
  * @throws Error if the URL is malformed or its host name does not resolve
  */

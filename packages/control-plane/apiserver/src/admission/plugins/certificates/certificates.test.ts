@@ -254,7 +254,11 @@ test('a reinvoked mutating webhook cannot change the spec.username of a CSR', as
 
 test('rejects a CSR with several requests or PEM headers, except in an upgraded cluster', async () => {
   const valid = pem('/CN=zoe');
-  for (const text of [valid + valid, valid.replace('-----END', '=: x\n-----END')]) {
+  for (const text of [
+    valid + valid,
+    valid.replaceAll('CERTIFICATE', 'NEW CERTIFICATE') + valid,
+    valid.replace('-----END', '=: x\n-----END'),
+  ]) {
     const request: Loose = {
       definition: { group: 'certificates.k8s.io', kind: 'CertificateSigningRequest' },
       name: 'zoe',

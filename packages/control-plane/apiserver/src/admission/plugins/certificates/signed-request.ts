@@ -29,8 +29,8 @@ export function certificateSignedRequest(): AdmissionPlugin {
 
 /** Whether a signer's PEM parser could select another request than the one that admission checks. */
 function isAmbiguous(pem: string): boolean {
-  const blocks = pem.split('-----BEGIN CERTIFICATE REQUEST-----').slice(1);
-  return blocks.length > 1 || blocks.some((block) => /^[^-]*:/.test(block));
+  const [preamble = '', ...blocks] = pem.split('-----BEGIN CERTIFICATE REQUEST-----');
+  return preamble.includes('-----BEGIN ') || blocks.length > 1 || blocks.some((block) => /^[^-]*:/.test(block));
 }
 
 function problemOf(pem: string): string | undefined {

@@ -13,7 +13,7 @@ const storagePaths = [kinds.endpoints.storagePath, kinds.endpointSlices.storageP
  *
  * Kubernetes does this in validation. Here it is a plugin, because the hosts and pods of a
  * single-machine cluster may have only loopback addresses.
- * @param advertiseAddress the value of --advertise-address
+ * @param advertiseAddress the API server's advertised address
  * @returns no plugin if that address is unset or loopback
  */
 export function loopbackEndpointPlugins(advertiseAddress = ''): readonly AdmissionPlugin[] {
