@@ -50,3 +50,13 @@ test('a confirmed creation does not expire while the cache is behind it', () => 
   assert.equal(expectations.satisfied('a', '99'), false);
   assert.equal(expectations.satisfied('a', '100'), true);
 });
+
+test('a confirmed creation expires after the store is restored to a lower revision', () => {
+  const clock = new ManualClock();
+  const expectations = new ControllerExpectations(clock);
+  expectations.expectCreations('a', ['p']);
+  expectations.creationAnswered('a', 'p', '900');
+  clock.advance(6 * 60_000);
+  assert.equal(expectations.satisfied('a', '800'), false);
+  assert.equal(expectations.satisfied('a', '70'), true);
+});

@@ -18,6 +18,7 @@ const expectationTimeoutMs = 5 * 60_000;
 export class ControllerExpectations {
   readonly #clock: Clock;
   readonly #byKey = new Map<string, Expected>();
+  #lastCacheVersion = '';
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -60,6 +61,7 @@ export class ControllerExpectations {
 
   /** Whether the cache at this resourceVersion meets all expectations, or they have expired. */
   satisfied(key: string, cacheVersion: string): boolean {
+    if (cacheVersion !== '') this.#observeCacheVersion(cacheVersion);
     const expected = this.#byKey.get(key);
     if (expected === undefined) return true;
     for (const [name, version] of expected.creations) {
@@ -73,6 +75,14 @@ export class ControllerExpectations {
 
   forget(key: string): void {
     this.#byKey.delete(key);
+  }
+
+  /** A lower resourceVersion means that the store was restored. Confirmed creations may be lost, so let them expire. */
+  #observeCacheVersion(cacheVersion: string): void {
+    if (!hasReached(this.#lastCacheVersion, cacheVersion)) {
+      for (const { creations } of this.#byKey.values()) for (const name of creations.keys()) creations.set(name, undefined);
+    }
+    this.#lastCacheVersion = cacheVersion;
   }
 
   /** Returns the key's expectations, and starts new ones if they are satisfied or expired. */

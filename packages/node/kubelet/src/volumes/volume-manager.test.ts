@@ -304,5 +304,6 @@ for (const type of ['local', 'csi'] as const)
     nodeLabels['rack'] = 'a';
     assert.ok((await manager.prepare(user)).has('v'));
     nodeLabels['rack'] = 'b';
+    assert.ok((await manager.prepare({ ...user, status: { phase: 'Running' } })).has('v'));
     assert.ok((await manager.prepare(user, { isRunning: true })).has('v'));
   });

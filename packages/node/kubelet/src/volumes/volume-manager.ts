@@ -65,13 +65,15 @@ export class VolumeManager {
    */
   async prepare(pod: Pod, { isRunning = false, containers }: PrepareOptions = {}): Promise<ReadonlyMap<string, string>> {
     const context = this.#setUpContext(pod, isRunning);
+    // A pod that has already run on this node must restart after a reboot, even if the node's labels have changed.
+    const hasRunHere = isRunning || pod.status?.phase === 'Running';
     const paths = new Map<string, string>();
     const failures: string[] = [];
     let pending: VolumePending | undefined;
     for (const volume of usedVolumes(pod, containers)) {
       try {
         const source = await this.#options.claims.sourceOf(pod, volume);
-        if (!isRunning) this.#options.claims.checkNodeAffinity(source);
+        if (!hasRunHere) this.#options.claims.checkNodeAffinity(source);
         paths.set(volume.name, await this.#prepareOne(source, context));
       } catch (error) {
         if (error instanceof VolumePending) pending ??= error;

@@ -24,7 +24,6 @@ export function refusalOf({ spec }: PersistentVolumeClaim): string | undefined {
   if (spec.dataSource !== undefined || spec.dataSourceRef !== undefined) {
     return 'a node-local directory cannot be filled from a dataSource; use the StorageClass of a CSI driver';
   }
-  if (spec.volumeAttributesClassName) return 'volumeAttributesClassName is not supported; recreate the claim without it';
   const others = (spec.accessModes ?? []).filter((mode) => !singleNodeAccessModes.includes(mode));
   return others.length === 0
     ? undefined
@@ -40,6 +39,8 @@ export function ignoredSettings({ spec }: PersistentVolumeClaim, { metadata, par
       'spec.selector is ignored, and the claim gets a new, empty volume; to use an existing volume, recreate the claim with spec.volumeName',
     );
   }
+  if (spec.volumeAttributesClassName)
+    warnings.push('spec.volumeAttributesClassName is ignored, because a node-local directory has no attributes');
   const names = Object.keys(parameters).join(', ');
   if (names !== '') {
     warnings.push(
@@ -63,7 +64,7 @@ export function planVolume(
   node: Node,
   path: string,
 ): PersistentVolume {
-  const { accessModes = ['ReadWriteOnce'], resources } = claim.spec;
+  const { accessModes = ['ReadWriteOnce'], resources, volumeAttributesClassName } = claim.spec;
   const here = { key: hostname, operator: 'In', values: [node.metadata.labels?.[hostname] ?? node.metadata.name ?? ''] } as const;
   return {
     apiVersion: 'v1',
@@ -78,6 +79,8 @@ export function planVolume(
       volumeMode: 'Filesystem',
       local: { path },
       ...(mountOptions !== undefined && { mountOptions }),
+      // A claim binds only to a volume that names the same class.
+      ...(volumeAttributesClassName && { volumeAttributesClassName }),
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [here] }] } },
     },
   };

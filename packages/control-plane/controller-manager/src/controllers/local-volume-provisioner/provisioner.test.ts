@@ -86,13 +86,16 @@ test('reports an unsupported access mode, and clears a selected node that no lon
   assert.equal(volumes().length, 0);
 });
 
-test('provisions no volume for a claim with a data source or a VolumeAttributesClass', async () => {
+test('provisions no volume for a claim with a data source', async () => {
   await create('clone', ['ReadWriteOnce'], 'node-1', { dataSource: { kind: 'PersistentVolumeClaim', name: 'data' } });
-  await create('tuned', ['ReadWriteOnce'], 'node-1', { volumeAttributesClassName: 'fast' });
-  for (const field of ['dataSource', 'volumeAttributesClassName']) {
-    await eventually(`it reports ${field}`, () => messages().some((message) => message.includes(field)));
-  }
+  await eventually('it reports the field', () => messages().some((message) => message.includes('dataSource')));
   assert.deepEqual(asked, []);
+});
+
+test('provisions a volume for a claim with a VolumeAttributesClass, and warns that the class is ignored', async () => {
+  await create('tuned', ['ReadWriteOnce'], 'node-1', { volumeAttributesClassName: 'fast' });
+  await eventually('it warns', () => messages().some((message) => message.includes('volumeAttributesClassName is ignored')));
+  await eventually('the claim is bound', () => claims()[0]?.status?.phase === 'Bound');
 });
 
 test('clears the selected node if its kubelet cannot create the directory', async () => {
