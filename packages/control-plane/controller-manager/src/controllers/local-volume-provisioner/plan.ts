@@ -64,7 +64,7 @@ export function planVolume(
   node: Node,
   path: string,
 ): PersistentVolume {
-  const { accessModes = ['ReadWriteOnce'], resources, volumeAttributesClassName } = claim.spec;
+  const { accessModes = ['ReadWriteOnce'], resources } = claim.spec;
   const here = { key: hostname, operator: 'In', values: [node.metadata.labels?.[hostname] ?? node.metadata.name ?? ''] } as const;
   return {
     apiVersion: 'v1',
@@ -79,8 +79,6 @@ export function planVolume(
       volumeMode: 'Filesystem',
       local: { path },
       ...(mountOptions !== undefined && { mountOptions }),
-      // A claim binds only to a volume that names the same class.
-      ...(volumeAttributesClassName && { volumeAttributesClassName }),
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [here] }] } },
     },
   };
