@@ -99,7 +99,14 @@ function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-/** Also waits for real file operations, during which virtual time stands still. */
+/** Waits until all pending microtasks have run. It is faster than the default, but lets no real I/O or timer run. */
+export async function microtasksSettled(): Promise<void> {
+  await undefined;
+  // A tick that is scheduled from a microtask runs when the microtask queue is empty.
+  await new Promise((resolve) => process.nextTick(resolve));
+}
+
+/** Like the default, and also waits for real file operations, during which virtual time stands still. */
 export async function settledWithFiles(): Promise<void> {
   do await settled();
   while (process.getActiveResourcesInfo().some((resource) => resource.startsWith('FSReq') || resource.endsWith('CloseReq')));

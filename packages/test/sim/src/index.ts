@@ -11,7 +11,7 @@ export {
 } from './checkers/watch.js';
 export { type DatabaseChange, SimDatabase } from './database.js';
 export { type CrashPhase, Disk, type DiskFaults, healthyDisk } from './disk.js';
-export { EventQueue, settledWithFiles } from './event-queue.js';
+export { EventQueue, microtasksSettled, settledWithFiles } from './event-queue.js';
 export { SimAppendFile, SimFiles } from './files.js';
 export { Host } from './host.js';
 export { cutOneWay, type Fault, isolate, Nemesis, noise, splitInTwo } from './nemesis.js';

@@ -180,7 +180,7 @@ export class SimTransport implements Transport {
 
   #transmit(to: bigint, packet: Omit<Packet, 'from' | 'fromLife'>, once: boolean): boolean {
     const { id: from, network } = this.#options;
-    const sent = network.send(from, to, { ...packet, from, fromLife: this.#life }, once);
+    const sent = network.send(from, to, { from, fromLife: this.#life, ...packet }, once);
     // Report success during a network partition, because a sender cannot detect that its packet was dropped.
     return sent || !network.reaches(from, to);
   }

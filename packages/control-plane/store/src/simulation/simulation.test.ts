@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { once } from 'node:events';
+import { after, test } from 'node:test';
+import { Worker } from 'node:worker_threads';
 import { longRun, requires } from '@flotilla/testing';
 import { mutations } from './mutations/index.js';
-import { SimulationFailure, type SimulationOptions, simulate } from './simulation.js';
+import { simulate } from './simulation.js';
+import type { SimulationReply, SimulationRequest } from './worker.js';
 
 /**
  * If SEED is set, only that seed runs: `SEED=17 node --test dist/simulation/simulation.test.js`. `pnpm sim`
@@ -12,14 +15,17 @@ const only = process.env['SEED'];
 const seedsFrom = (first: number, count: number) =>
   only === undefined ? Array.from({ length: count }, (_, i) => first + i) : [Number(only)];
 
-async function run(options: SimulationOptions) {
-  try {
-    return await simulate(options);
-  } catch (error) {
-    if (!(error instanceof SimulationFailure)) throw error;
-    const replay = `pnpm sim --seed ${options.seed} --members ${options.members}`;
-    throw new Error(`${error.message}\n${replay}\n${error.tail.join('\n')}`, { cause: error });
-  }
+let worker: Worker | undefined;
+after(() => worker?.terminate());
+
+/** Simulates in a worker thread, because `node:test` tracks every promise of the main thread, which takes a third longer. */
+async function run(request: SimulationRequest): Promise<SimulationReply> {
+  worker ??= new Worker(new URL('./worker.js', import.meta.url)).once('error', () => {
+    worker = undefined;
+  });
+  worker.postMessage(request);
+  const [reply] = await once(worker, 'message');
+  return reply;
 }
 
 for (const [members, seeds] of [
@@ -32,6 +38,7 @@ for (const [members, seeds] of [
     let terms = 0;
     for (const seed of seeds) {
       const result = await run({ seed, members });
+      if ('failure' in result) assert.fail(`${result.failure}\npnpm sim --seed ${seed} --members ${members}\n${result.details}`);
       commands += result.commands;
       answered += result.answered;
       terms += result.terms;
@@ -43,20 +50,16 @@ for (const [members, seeds] of [
 
 test('the same seed produces the same history', async () => {
   const options = { seed: 42, members: 3, durationMs: 3_000 } as const;
-  const first = await run(options);
-  const second = await run(options);
+  const first = await simulate(options);
+  const second = await simulate(options);
   assert.equal(first.digest(), second.digest());
 });
 
-for (const { name, broken, plant, faults } of mutations) {
+for (const { name, broken } of mutations) {
   test(`the checkers detect the injected bug: ${name}`, requires(longRun), async () => {
     for (const seed of seedsFrom(1, 20)) {
-      try {
-        await simulate({ seed, members: 3, plant: plant(), ...(faults === undefined ? {} : { faults }) });
-      } catch (error) {
-        assert.match(String(error), broken);
-        return;
-      }
+      const result = await run({ seed, members: 3, mutation: name });
+      if ('failure' in result) return assert.match(result.failure, broken);
     }
     assert.fail('twenty seeds did not show it');
   });

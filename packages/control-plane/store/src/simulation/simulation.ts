@@ -8,6 +8,7 @@ import {
   checkWatch,
   checkWatchComplete,
   EventQueue,
+  microtasksSettled,
   Nemesis,
 } from '@flotilla/sim';
 import { Cluster } from './cluster.js';
@@ -96,7 +97,7 @@ async function run({ queue, random, recorder, cluster, durationMs, faults }: Run
     const untilMs = queue.nowMs + byMs;
     // Advance in slices, so that a violation ends the run early.
     for (let atMs = queue.nowMs; atMs < untilMs; atMs = queue.nowMs) {
-      await queue.runSettled(Math.min(untilMs, atMs + 250));
+      await queue.runSettled(Math.min(untilMs, atMs + 250), microtasksSettled);
       if (recorder.failure !== undefined) throw recorder.failure;
     }
   };

@@ -1,6 +1,8 @@
 import { assert } from '@flotilla/base';
 import type { Entry, NodeId } from '@flotilla/raft';
 
+const decoder = new TextDecoder();
+
 /** A member's persisted log. */
 export interface LogView {
   readonly logStart: { readonly index: number; readonly term: number };
@@ -41,7 +43,7 @@ export class RaftChecker {
     let previous = termBefore;
     for (const entry of entries) {
       const name = `${entry.index}/${entry.term}`;
-      const content = `${previous} ${entry.type} ${new TextDecoder().decode(entry.data)}`;
+      const content = `${previous} ${entry.type} ${decoder.decode(entry.data)}`;
       const known = this.#entries.get(name);
       assert(known === undefined || known === content, `log matching: two entries ${name}: "${known}" and "${content}"`);
       this.#entries.set(name, content);

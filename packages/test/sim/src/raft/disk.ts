@@ -42,8 +42,10 @@ export class Disk {
   readonly #queue: EventQueue;
   readonly #random: Random;
   readonly #faults: DiskFaults;
-  readonly #initial: AppliedState;
+  readonly #initial: Batch;
   #batches: Batch[] = [];
+  /** The result of replaying `#batches`. */
+  #contents: Batch;
   #durable = 0;
   #life = 0;
 
@@ -51,12 +53,15 @@ export class Disk {
     this.#queue = queue;
     this.#random = random;
     this.#faults = faults;
-    this.#initial = initial;
+    const { index, term } = initial;
+    this.#initial = { entries: [], hardState: { term, vote: 0n, commit: index }, applied: initial, logStart: { index, term } };
+    this.#contents = this.#initial;
   }
 
   /** Calls `done` when the batch is synced; never after a crash. */
   write(batch: Batch, done: () => void): void {
     this.#batches.push(batch);
+    this.#contents = replay(this.#contents, batch);
     const count = this.#batches.length;
     const life = this.#life;
     this.#queue.after(randomInt(this.#random, this.#faults.minSyncMs, this.#faults.maxSyncMs + 1), () => {
@@ -72,31 +77,18 @@ export class Disk {
     this.#life++;
     this.#durable += randomInt(this.#random, 0, this.#batches.length - this.#durable + 1);
     this.#batches.length = this.#durable;
+    this.#contents = this.#batches.reduce(replay, this.#initial);
   }
 
   read(): DiskContents {
-    let applied = this.#initial;
-    let logStart = { index: applied.index, term: applied.term };
-    let hardState: HardState = { term: applied.term, vote: 0n, commit: applied.index };
-    let entries: Entry[] = [];
-    for (const batch of this.#batches) {
-      hardState = batch.hardState;
-      applied = batch.applied;
-      const first = batch.entries[0];
-      if (first !== undefined) entries = [...entries.filter((entry) => entry.index < first.index), ...batch.entries];
-      if (batch.logStart.index > logStart.index) {
-        logStart = batch.logStart;
-        const matches = entries.find((entry) => entry.index === logStart.index)?.term === logStart.term;
-        entries = matches ? entries.filter((entry) => entry.index > logStart.index) : [];
-      }
-    }
+    const { applied, logStart, hardState, entries } = this.#contents;
     const vote = this.#faults.forgetVote || this.#faults.forgetTerm ? 0n : hardState.vote;
     const term = this.#faults.forgetTerm ? (entries.at(-1)?.term ?? logStart.term) : hardState.term;
     assert((entries[0]?.index ?? logStart.index + 1) === logStart.index + 1, 'the log on disk follows its start');
     return {
       hardState: { term, vote, commit: Math.min(hardState.commit, logStart.index + entries.length) },
       logStart,
-      entries,
+      entries: [...entries],
       applied: applied.index,
       conf: applied.conf,
       appliedState: applied,
@@ -108,4 +100,16 @@ export class Disk {
       if (life === this.#life) this.#durable = Math.max(this.#durable, count);
     });
   }
+}
+
+/** Returns the contents of a disk after one more write. */
+function replay({ entries, logStart }: Batch, batch: Batch): Batch {
+  const first = batch.entries[0];
+  if (first !== undefined) entries = [...entries.filter((entry) => entry.index < first.index), ...batch.entries];
+  if (batch.logStart.index > logStart.index) {
+    logStart = batch.logStart;
+    const matches = entries.find((entry) => entry.index === logStart.index)?.term === logStart.term;
+    entries = matches ? entries.filter((entry) => entry.index > logStart.index) : [];
+  }
+  return { entries, hardState: batch.hardState, applied: batch.applied, logStart };
 }

@@ -46,8 +46,8 @@ const mutations: readonly { mutation: Mutation; firstSeed: number; expected: Reg
     expected: /completeness|safety|linearizability|log matching|committed|LostEntriesError/,
   },
   // Voting twice in one term needs rare timing, so `firstSeed` is just below a seed that is known to trigger it.
-  { mutation: 'forget-vote', firstSeed: 19, expected: /election safety|completeness|safety/ },
-  { mutation: 'forget-term', firstSeed: 19, expected: /election safety|completeness|safety/ },
+  { mutation: 'forget-vote', firstSeed: 210, expected: /election safety|completeness|safety/ },
+  { mutation: 'forget-term', firstSeed: 65, expected: /election safety|completeness|safety/ },
   { mutation: 'acknowledge-early', firstSeed: 1, expected: /linearizability/ },
   { mutation: 'read-stale', firstSeed: 1, expected: /linearizability/ },
 ];
