@@ -11,11 +11,11 @@ test('unit tests share a process with others of their package', () => {
 });
 
 test("a large package's test files are split into even batches, with none omitted", () => {
-  const files = Array.from({ length: 35 }, (_, index) => file(`api/src/f${index}`));
+  const files = Array.from({ length: 98 }, (_, index) => file(`api/src/f${index}`));
   const batches = formBatches(files, false);
   assert.deepEqual(
     batches.map(({ length }) => length),
-    [12, 12, 11],
+    [33, 33, 32],
   );
   assert.deepEqual(
     batches.flat(),
@@ -24,7 +24,7 @@ test("a large package's test files are split into even batches, with none omitte
 });
 
 for (const source of [
-  'requires(isolatedNetwork)',
+  "import { isolatedNetwork } from '@flotilla/testing';",
   "process.env['A'] = 'b';",
   'process.chdir(directory);',
   'const ids = await subordinateIds();',
@@ -46,4 +46,9 @@ test('end-to-end files share a process only if they share a cluster or are skipp
 
 test('a long-running test file is scheduled first', () => {
   assert.deepEqual(names([file('store/src/a'), file('store/src/b'), file('store/src/simulation')]), ['simulation', 'a b']);
+});
+
+test('a package whose tests mostly wait starts before a larger one', () => {
+  const paths = ['api/src/a', 'api/src/b', 'api/src/c', 'proxy/src/d', 'proxy/src/e'];
+  assert.deepEqual(names(paths.map((path) => file(path))), ['d e', 'a b c']);
 });

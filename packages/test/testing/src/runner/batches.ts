@@ -11,25 +11,30 @@ export interface TestFile {
  * The maximum number of test files per process. More would save little startup time, and leave cores idle at
  * the end of a run.
  */
-const filesPerBatchMax = 16;
+const filesPerBatchMax = 48;
 
 /**
- * Source patterns that give a test file its own process, because it changes process state or Linux
- * namespaces, or cannot be loaded with `require`.
+ * Source patterns that give a test file its own process, because it changes process state, its network
+ * namespace or the system.
  */
 const needsOwnProcess = [
-  /\b(isolatedNetwork|privileged|userNamespaces|systemChanges)\b/,
+  /^import \{[^}]*\b(isolatedNetwork|systemChanges)\b/m,
   /\bprocess\.(chdir|umask|set[a-z]*[ug]id)\(|\bprocess\.env\[[^\]]+\] = /,
-  /^(await |(const|let|for|if) [^\n]*(?<!=>.*)\bawait )/m,
   /^\/\/ Needs its own process/m,
 ];
+
+/** A file with top-level `await` cannot be loaded with `require`, so it runs alone even if it is skipped. */
+const topLevelAwait = /^(await |(const|let|for|if) [^\n]*(?<!=>.*)\bawait )/m;
+
+/** Packages whose tests mostly wait for processes and sockets. They start early, so that other tests use the idle time. */
+const mostlyWaiting = /\/(proxy|store|store-client|runtimes|images|gateway|dns|cli)\/src\//;
 
 /**
  * Test files that take minutes. Each gets its own process and starts first, because at the end of the run it
  * would leave the other cores idle.
  */
 const longest =
-  /\/(simulation|systemd|soak|compose|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard)\.test\.ts$/;
+  /\/(simulation|builtin-runtime|crun|fallback|cri-runtime|cri-kubelet|e2e\/.*\/(systemd|soak|compose|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard))\.test\.ts$/;
 
 /** Whether an end-to-end file runs several control planes or machines. */
 export function hasLargeCluster(path: string): boolean {
@@ -44,9 +49,11 @@ export function isEndToEnd(path: string): boolean {
 
 /** @returns the name of the group whose files may share a process, or undefined if the file runs alone */
 function groupOf({ path, source }: TestFile, skipsSlowTests: boolean): string | undefined {
-  if (needsOwnProcess.some((sign) => sign.test(source))) return undefined;
+  if (topLevelAwait.test(source)) return undefined;
   const packageName = path.split(/\/(?:page\/)?src\//)[0];
-  if (skipsSlowTests && /\bfileRequires\(\s*longRun\b/.test(source)) return `skipped in ${packageName}`;
+  if (skipsSlowTests && /\bfileRequires\(\s*(longRun|systemChanges)\b/.test(source))
+    return isEndToEnd(path) ? `skipped in ${packageName}` : packageName;
+  if (needsOwnProcess.some((sign) => sign.test(source))) return undefined;
   if (isEndToEnd(path)) return /\buseSharedCluster\(\s*'([^']+)'/.exec(source)?.[1];
   return longest.test(path) ? undefined : packageName;
 }
@@ -58,9 +65,13 @@ export function formBatches(files: readonly TestFile[], skipsSlowTests: boolean)
     const group = groupOf(file, skipsSlowTests) ?? file.path;
     groups.set(group, [...(groups.get(group) ?? []), file.path]);
   }
-  const weight = (batch: Batch): number =>
-    batch.length === 1 && longest.test(batch[0] ?? '') ? filesPerBatchMax + 1 : batch.length;
   return [...groups.values()].flatMap(split).sort((a, b) => weight(b) - weight(a));
+}
+
+function weight(batch: Batch): number {
+  const [first = ''] = batch;
+  if (batch.length === 1) return longest.test(first) ? 3 * filesPerBatchMax : 1;
+  return batch.length + (mostlyWaiting.test(first) ? filesPerBatchMax : 0);
 }
 
 function split(paths: readonly string[]): Batch[] {

@@ -16,7 +16,7 @@ test('runTasks limits concurrent cluster (heavy) tasks, and runs light tasks alo
     });
   const results = await runTasks({ heavy: tasks('heavy', 4), light: tasks('light', 9) }, 2, new AbortController().signal);
   assert.equal(new Set(results).size, 13);
-  assert.ok(seen.has('2+1') && seen.has('0+3') && !seen.has('3+0'), [...seen].join());
+  assert.ok(seen.has('2+1') && seen.has('0+4') && !seen.has('1+3') && !seen.has('3+0'), [...seen].join());
 });
 
 test('no task starts after an interruption', async () => {

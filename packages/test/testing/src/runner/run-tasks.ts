@@ -11,7 +11,8 @@ export interface Tasks<T> {
 /**
  * Runs tasks on `workers` workers. Half of them start with the `large` tasks (clusters with several control
  * planes); the others take those only when nothing else is left. One extra worker takes only `light` tasks,
- * to use the CPU time that clusters leave idle. No task starts after the signal aborts.
+ * to use the CPU time that clusters leave idle, and a second one joins it when the last cluster has stopped. No
+ * task starts after the signal aborts.
  */
 export async function runTasks<T>(
   { large = [], heavy = [], light = [] }: Tasks<T>,
@@ -22,11 +23,13 @@ export async function runTasks<T>(
   const heavyQueue = heavy.values();
   const lightQueue = light.values();
   const results: T[] = [];
+  let clustersLeft = large.length + heavy.length;
   const work = async (...queues: readonly Iterable<Task<T>>[]): Promise<void> => {
     for (const queue of queues)
       for (const task of queue) {
         if (signal.aborted) return;
         results.push(await task());
+        if (queue !== lightQueue && --clustersLeft === 0) await Promise.all([work(lightQueue), work(lightQueue)]);
       }
   };
   const worker = (index: number): Promise<void> =>
