@@ -198,7 +198,7 @@ module.exports = {
     doNotFollow: { path: 'node_modules|/(dist|bundle)/' },
     exclude: { path: '^packages/.*/(scripts|generated)/' },
     tsPreCompilationDeps: true,
-    tsConfig: { fileName: 'tsconfig.base.json' },
+    skipAnalysisNotInRules: true,
     enhancedResolveOptions: {
       exportsFields: ['exports'],
       conditionNames: ['types', 'import', 'default'],
