@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { eventually, feature, requires } from '@flotilla/testing';
-import type { Options } from './config.js';
 import { resyncMs } from './limits.js';
 import { type Made, startApi, startProxy } from './testing/host-processes.js';
 import { pod, policy } from './testing/policy-objects.js';
@@ -20,18 +19,15 @@ function node(name: string, address: string, podCIDR: string): Made {
   return ['nodes', '', { metadata: { name }, spec: { podCIDR }, status }];
 }
 
-function optionsFor(kubeconfig: string): Options {
-  return {
-    kubeconfig,
-    hostnameOverride: 'node-1',
-    bindAddress: '127.0.0.1',
-    healthzPort: 0,
-    proxyMode: 'nftables',
-    clusterCidr: '10.244.0.0/16,fd00:244::/32',
-    serviceClusterIpRange: '10.96.0.0/16',
-    nodeportAddresses: [],
-    cleanup: false,
-  };
+function flagsFor(kubeconfig: string, proxyMode = 'nftables'): string[] {
+  return [
+    `--kubeconfig=${kubeconfig}`,
+    '--hostname-override=node-1',
+    '--healthz-port=0',
+    `--proxy-mode=${proxyMode}`,
+    '--cluster-cidr=10.244.0.0/16,fd00:244::/32',
+    '--service-cluster-ip-range=10.96.0.0/16',
+  ];
 }
 
 /** Rules like those of Docker, firewalld, ufw and an administrator. */
@@ -93,8 +89,8 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
     ['networkPolicies', 'shop', policy('shop/deny', { podSelector: {} })],
   ]);
   t.after(() => api.process.disconnect());
-  const options = optionsFor(api.kubeconfig);
-  const first = startProxy(hostPid, options);
+  const flags = flagsFor(api.kubeconfig);
+  const first = startProxy(hostPid, flags);
   t.after(() => first.kill('SIGKILL'));
   const ours = ['flotilla-services', 'flotilla-pods', '10.244.3.0/24', '10.244.4.0/24', 'flotilla.vxlan'];
   const isThere = async (names: readonly string[]) => {
@@ -120,7 +116,7 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
   assert.equal(await podB.roundTrip(connection, 'without a proxy'), 'without a proxy');
   assert.equal(await podB.roundTrip(await podB.open(service, 80), 'a new one'), 'a new one');
   await run('nft', ['add', 'chain', 'ip', 'flotilla-services', 'of-the-last-one']);
-  const second = startProxy(hostPid, options);
+  const second = startProxy(hostPid, flags);
   t.after(() => second.kill('SIGKILL'));
   await eventually('the restarted proxy has written its rules', async () => !(await isThere(['of-the-last-one'])), startMs);
   assert.equal(await podB.roundTrip(connection, 'with the next one'), 'with the next one');
@@ -128,7 +124,7 @@ test("connections survive proxy restarts, and --cleanup removes only the proxy's
   await once(second, 'exit');
   assert.equal(await podB.roundTrip(connection, 'after its end'), 'after its end');
 
-  const [code] = await once(startProxy(hostPid, { ...options, cleanup: true }), 'exit');
+  const [code] = await once(startProxy(hostPid, [...flags, '--cleanup']), 'exit');
   assert.equal(code, 0);
   assert.deepEqual(await state(), before);
 });
@@ -154,7 +150,7 @@ for (const proxyMode of ['nftables', 'userspace'])
       ['networkPolicies', 'shop', policy('shop/one-port', { podSelector: {}, ingress: [{ ports: [{ port: 8080 }] }] })],
     ]);
     t.after(() => api.process.disconnect());
-    const proxy = startProxy(hostPid, { ...optionsFor(api.kubeconfig), proxyMode });
+    const proxy = startProxy(hostPid, flagsFor(api.kubeconfig, proxyMode));
     t.after(() => proxy.kill('SIGKILL'));
     await eventually(
       'the node reaches both ports',
@@ -203,7 +199,7 @@ test('enforces NetworkPolicies between pods on the same CNI bridge', { skip }, a
     ['networkPolicies', 'shop', policy('shop/deny', { podSelector: {} })],
   ]);
   t.after(() => api.process.disconnect());
-  const proxy = startProxy(hostPid, optionsFor(api.kubeconfig));
+  const proxy = startProxy(hostPid, flagsFor(api.kubeconfig));
   t.after(() => proxy.kill('SIGKILL'));
   const isDenied = () =>
     podB.ask(addresses.podA, port).then(

@@ -1,3 +1,4 @@
+export * from './bundle.js';
 export * from './eventually.js';
 export * from './file-requires.js';
 export * from './find-program.js';

@@ -23,13 +23,13 @@ const withAddress: Reply = ({ name }) => [{ answers: [{ name, type: 'A', ttl: 60
 const silent: Reply = () => [];
 
 /** Advances the clock until the promise settles. */
-async function later<T>(answer: Promise<T>, clock: ManualClock): Promise<T> {
+async function later<T>(answer: Promise<T>, clock: ManualClock, stepMs = 20): Promise<T> {
   let answered = false;
   void answer.finally(() => {
     answered = true;
   });
   await eventually('there is an answer', () => {
-    clock.advance(20);
+    clock.advance(stepMs);
     return answered;
   });
   return answer;
@@ -108,7 +108,7 @@ test('returns REFUSED above the limit of concurrent upstream queries', async (co
   const { ask, clock } = await setUp(context, silent);
   const waiting = Array.from({ length: upstreamQueriesMax }, () => ask(asked));
   assert.deepEqual(await ask(asked), ['REFUSED']);
-  const answers = await later(Promise.all(waiting), clock);
+  const answers = await later(Promise.all(waiting), clock, 500);
   assert.deepEqual(new Set(answers.flat()), new Set(['SERVFAIL']));
   assert.equal(clock.pending, 0);
 });

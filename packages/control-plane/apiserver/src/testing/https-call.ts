@@ -1,4 +1,5 @@
 import { type Agent, request as httpsRequest } from 'node:https';
+import { createSecureContext, type SecureContext } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { jsonText, parseJson } from '@flotilla/api';
 import type { Loose } from './registries.js';
@@ -28,6 +29,15 @@ export interface Reply {
   readonly json: Loose;
 }
 
+const secureContexts = new Map<string, SecureContext>();
+
+/** Shares one context among connections with equal options, because parsing their PEM costs as much as a handshake. */
+function withSecureContext(tls: HttpsRequest['tls']): HttpsRequest['tls'] {
+  const key = JSON.stringify(tls);
+  if (!secureContexts.has(key)) secureContexts.set(key, createSecureContext(tls));
+  return { secureContext: secureContexts.get(key), ...tls };
+}
+
 /**
  * Sends one request, on its own connection unless an agent is given. A body that is not a string is
  * sent as JSON.
@@ -48,7 +58,7 @@ export function httpsCall(url: string, options: HttpsRequest): Promise<Reply> {
       {
         agent,
         ...(target !== undefined && { path: target }),
-        ...tls,
+        ...withSecureContext(tls),
         method,
         headers: { ...implied, ...headers } as Record<string, string | string[]>,
       },

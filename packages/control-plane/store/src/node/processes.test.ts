@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { get } from 'node:https';
 import { type TestContext, test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { TestAuthority } from '@flotilla/process/testing';
 import { eventually, recordDuration } from '@flotilla/testing';
 import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
@@ -27,6 +28,7 @@ async function write(t: TestContext, members: readonly MemberProcess[], stopped:
       lastMs = Date.now();
     } catch {
       at++;
+      await setTimeout(10); // leaves the CPU to the election
     }
   }
   return { acknowledged, longestGapMs };

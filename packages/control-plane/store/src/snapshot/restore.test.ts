@@ -5,23 +5,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
-import { eventually } from '@flotilla/testing';
+import { eventually, flotillaBundle } from '@flotilla/testing';
 import { LoneMember } from '../server/lone-member.js';
 import { MemberProcess, startCluster } from '../testing/process-cluster.js';
 import { encodeSnapshot } from './encode-snapshot.js';
 import { writeSnapshotFile } from './snapshot-file.js';
 
-const program = `
-  const { runDaemon } = await import('@flotilla/process');
-  const { daemon } = await import('@flotilla/store/main');
-  await runDaemon(daemon, process.argv.slice(1));
-`;
-
 /** Runs `flotilla store snapshot …`. */
 function snapshot(...args: string[]): { readonly status: number | null; readonly out: string; readonly err: string } {
-  const flags = ['--input-type=module', '-e', program, '--', 'snapshot', ...args];
+  const flags = [flotillaBundle, 'store', 'snapshot', ...args];
   const { status, stdout, stderr } = spawnSync(process.execPath, flags, {
-    cwd: new URL('../..', import.meta.url),
     encoding: 'utf8',
   });
   return { status, out: stdout, err: stderr.trimEnd() };

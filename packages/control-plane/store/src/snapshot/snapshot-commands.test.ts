@@ -8,19 +8,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after, before } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
+import { flotillaBundle } from '@flotilla/testing';
 import { serveForTest, testTls } from '../testing/serve-for-test.js';
 import { humanBytes } from './snapshot-status.js';
 
-const program = `
-  const { runDaemon } = await import('@flotilla/process');
-  const { daemon } = await import('@flotilla/store/main');
-  await runDaemon(daemon, process.argv.slice(1));
-`;
-
 /** Runs `flotilla store snapshot …`. Resolves with its stdout, or rejects with its stderr. */
 async function snapshot(...args: string[]): Promise<string> {
-  const flags = ['--input-type=module', '-e', program, '--', 'snapshot', ...args];
-  const child = spawn(process.execPath, flags, { cwd: new URL('../..', import.meta.url), stdio: ['ignore', 'pipe', 'pipe'] });
+  const flags = [flotillaBundle, 'store', 'snapshot', ...args];
+  const child = spawn(process.execPath, flags, { stdio: ['ignore', 'pipe', 'pipe'] });
   let out = '';
   let err = '';
   child.stdout.on('data', (part: Buffer) => (out += part.toString()));

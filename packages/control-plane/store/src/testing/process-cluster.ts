@@ -4,13 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { eventually } from '@flotilla/testing';
-
-const program = `
-  const { runDaemon } = await import('@flotilla/process');
-  const { daemon } = await import('@flotilla/store/main');
-  await runDaemon(daemon, process.argv.slice(1));
-`;
+import { eventually, flotillaBundle } from '@flotilla/testing';
 
 export interface Exit {
   readonly code: number | null;
@@ -36,9 +30,8 @@ export class MemberProcess {
 
   /** Starts the process. Follow with `untilExit` if it is expected to fail. */
   start(...moreFlags: readonly string[]): void {
-    const args = ['--input-type=module', '-e', program, '--', ...this.#flags, ...moreFlags];
+    const args = [flotillaBundle, 'store', ...this.#flags, ...moreFlags];
     this.#child = spawn(process.execPath, args, {
-      cwd: new URL('../..', import.meta.url),
       env: { ...process.env, ...this.#environment },
       stdio: ['ignore', 'pipe', 'pipe'],
     });

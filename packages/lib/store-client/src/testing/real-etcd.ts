@@ -47,10 +47,13 @@ export class RealEtcd {
     const member = this.#members[index]!;
     const { name, client, peer } = member;
     const cluster = this.#members.map((other) => `${other.name}=${other.peer}`).join(',');
+    // A single member waits for up to an election timeout at startup, and cannot lose an election.
+    const timing = this.#members.length === 1 ? ['--heartbeat-interval=10', '--election-timeout=100'] : [];
     member.process = spawn('etcd', [
       ...['--name', name, '--data-dir', join(this.#folder, name)],
       ...['--listen-client-urls', client, '--advertise-client-urls', client],
       ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer, '--initial-cluster', cluster],
+      ...timing,
     ]);
     await serving(member.process, client);
   }

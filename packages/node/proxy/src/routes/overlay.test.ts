@@ -65,7 +65,8 @@ test('pods and nodes reach pods on another subnet through VXLAN', {
   await sync(1);
   await sync(1); // simulates a proxy restart
   const [first, second] = nodes;
-  const [client, server] = await Promise.all([remoteSockets(first!.pid), remoteSockets(second!.pid)]);
+  const client = remoteSockets(first!.pid);
+  const server = remoteSockets(second!.pid);
   context.after(() => Promise.all([client.close(), server.close()]));
   const long = 'x'.repeat(100_000);
   const { port } = await server.serve('10.244.2.7', `CLIENT ${long}`);

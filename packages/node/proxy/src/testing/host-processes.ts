@@ -1,17 +1,17 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { type KubernetesObject, kinds } from '@flotilla/api';
-import { silentLogger } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
-import { createMetrics, systemClock, systemRandom } from '@flotilla/process';
-import type { Options } from '../config.js';
-import { daemon } from '../main.js';
+import { flotillaBundle } from '@flotilla/testing';
 
 /** An object to create in the fake API server, as `[resource, namespace, object]`. */
 export type Made = readonly ['services' | 'endpointSlices' | 'nodes' | 'pods' | 'networkPolicies', string, object];
 
-type Task = { readonly api: readonly Made[]; readonly folder: string } | { readonly proxy: Options };
+interface Task {
+  readonly api: readonly Made[];
+  readonly folder: string;
+}
 
 /**
  * Starts a fake API server on a test host.
@@ -24,8 +24,9 @@ export async function startApi(hostPid: number, folder: string, objects: readonl
 }
 
 /** Starts the proxy as a separate process on a test host. */
-export function startProxy(hostPid: number, proxy: Options): ChildProcess {
-  return start(hostPid, { proxy });
+export function startProxy(hostPid: number, flags: readonly string[]): ChildProcess {
+  const command = [process.execPath, flotillaBundle, 'proxy', ...flags];
+  return spawn('nsenter', [`--target=${hostPid}`, '--net', '--', ...command], { stdio: 'inherit' });
 }
 
 const variable = 'FLOTILLA_HOST_TASK';
@@ -40,21 +41,13 @@ function start(hostPid: number, task: Task): ChildProcess {
 
 async function runTask(task: Task): Promise<void> {
   process.once('disconnect', () => process.exit());
-  if ('api' in task) {
-    const cluster = await FakeCluster.start();
-    for (const [kind, namespace, object] of task.api) {
-      const { metadata } = cluster.storage.create(kinds[kind], namespace, object as KubernetesObject);
-      // Write a pod's status separately, because `create` drops it.
-      if (kind === 'pods') cluster.storage.update(kinds.pods, namespace, metadata.name, object, true);
-    }
-    process.send?.(cluster.writeKubeconfig(task.folder));
-  } else {
-    const stop = new AbortController();
-    process.once('SIGTERM', () => stop.abort());
-    const tools = { clock: systemClock, random: systemRandom, log: silentLogger, metrics: createMetrics() };
-    await daemon.run(task.proxy as never, { name: 'proxy', signal: stop.signal, ...tools });
-    process.exit();
+  const cluster = await FakeCluster.start();
+  for (const [kind, namespace, object] of task.api) {
+    const { metadata } = cluster.storage.create(kinds[kind], namespace, object as KubernetesObject);
+    // Write a pod's status separately, because `create` drops it.
+    if (kind === 'pods') cluster.storage.update(kinds.pods, namespace, metadata.name, object, true);
   }
+  process.send?.(cluster.writeKubeconfig(task.folder));
 }
 
 // No top-level await: the test runner loads the files that import this one with `require`.

@@ -15,21 +15,32 @@ interface Answer {
   readonly error?: { readonly message: string; readonly code?: string };
 }
 
-/** Returns a `Sockets` test helper whose servers and clients run in the network namespace of the given PID. */
-export async function remoteSockets(namespaceOf: number): Promise<Sockets> {
+/**
+ * Returns a `Sockets` test helper whose servers and clients run in the network namespace of the given PID. Its
+ * process starts on first use.
+ */
+export function remoteSockets(namespaceOf: number): Sockets {
+  let child: Promise<ChildProcess> | undefined;
+  return new Proxy(new Sockets(), {
+    get: (_target, method) => {
+      if (method === 'then') return undefined; // keeps `await` from treating the proxy as a promise
+      if (method === 'close') return async () => child?.then(end);
+      return async (...args: readonly unknown[]) => {
+        child ??= start(namespaceOf);
+        return ask(await child, String(method), args);
+      };
+    },
+  });
+}
+
+async function start(namespaceOf: number): Promise<ChildProcess> {
   const child = fork(fileURLToPath(import.meta.url), {
     execPath: 'nsenter',
     execArgv: [`--target=${namespaceOf}`, '--net', '--', process.execPath],
     env: { ...process.env, FLOTILLA_REMOTE_SOCKETS: '1' },
   });
   await once(child, 'message');
-  return new Proxy(new Sockets(), {
-    get: (_target, method) => {
-      if (method === 'then') return undefined; // keeps `await` from treating the proxy as a promise
-      if (method === 'close') return () => end(child);
-      return (...args: readonly unknown[]) => ask(child, String(method), args);
-    },
-  });
+  return child;
 }
 
 async function end(child: ChildProcess): Promise<void> {

@@ -120,16 +120,16 @@ export async function makeTestHosts(t: Pick<TestContext, 'after'>): Promise<Test
       );
     }
   }
-  const open = async (pid: number) => {
-    const opened = await remoteSockets(pid);
+  const open = (pid: number) => {
+    const opened = remoteSockets(pid);
     sockets.push(opened);
     return opened;
   };
   return {
-    host: await open(host),
-    podA: await open(podA),
-    podB: await open(podB),
-    neighbour: await open(neighbour),
+    host: open(host),
+    podA: open(podA),
+    podB: open(podB),
+    neighbour: open(neighbour),
     hostPid: host,
     run: runIn(host),
     runInNeighbour: runIn(neighbour),
