@@ -5,10 +5,11 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { checkoutRoot } from '@flotilla/cluster';
+import { longRun, requires } from '@flotilla/testing';
 
 const bundle = join(checkoutRoot, 'packages/cli/bundle');
 
-test('the package contains every file that the bundle references, and needs no node_modules', async () => {
+test('the package contains every file that the bundle references, and needs no node_modules', requires(longRun), async () => {
   const { stdout } = await promisify(execFile)('npm', ['pack', '--dry-run', '--ignore-scripts', '--json'], { cwd: checkoutRoot });
   const [{ files }] = JSON.parse(stdout) as [{ readonly files: readonly { readonly path: string }[] }];
   const packed = files.map(({ path }) => path);

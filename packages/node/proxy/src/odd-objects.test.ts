@@ -4,6 +4,7 @@ import { kinds } from '@flotilla/api';
 import { seededRandom, silentLogger, subnetOf } from '@flotilla/base';
 import { FakeStorage, OddObjects } from '@flotilla/client/testing';
 import { systemClock } from '@flotilla/process';
+import { longRun, requires } from '@flotilla/testing';
 import type { RunCommand } from './command.js';
 import type { DataPlane } from './dataplane/data-plane.js';
 import { NftablesDataPlane } from './dataplane/nftables/nftables.js';
@@ -95,7 +96,9 @@ test(`edge-case Services and EndpointSlices do not break other Services in users
   await checkServices(plane, '127.72.9.1', targets, () => sockets.ask('127.72.9.1', 8_080));
 });
 
-test(`edge-case NetworkPolicies and pods do not break enforcement for other pods, seed ${seed}`, { skip }, async (t) => {
+test(`edge-case NetworkPolicies and pods do not break enforcement for other pods, seed ${seed}`, {
+  skip: requires(longRun).skip || skip,
+}, async (t) => {
   const { podA, podB, run } = await makeTestHosts(t);
   const errors: unknown[] = [];
   const storage = new FakeStorage();
@@ -126,7 +129,7 @@ test(`edge-case NetworkPolicies and pods do not break enforcement for other pods
   assert.deepEqual(errors, []);
 });
 
-test(`edge-case nodes do not affect the routes to others, seed ${seed}`, { skip }, async (t) => {
+test(`edge-case nodes do not affect the routes to others, seed ${seed}`, { skip: requires(longRun).skip || skip }, async (t) => {
   const { run } = await makeTestHosts(t);
   const storage = new FakeStorage();
   const odd = new OddObjects(storage, seed);

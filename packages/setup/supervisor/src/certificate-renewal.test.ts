@@ -8,13 +8,14 @@ import { setImmediate } from 'node:timers/promises';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { inKubeconfig, isDue, localCluster, readCertificates } from '@flotilla/cluster';
 import { ensureClusterPki } from '@flotilla/cluster/generate-pki';
+import { longRun, requires } from '@flotilla/testing';
 import { keepCertificatesValid } from './certificate-renewal.js';
 
 const dayMs = 86_400_000;
 const ranges = { clusterCidr: '127.10.0.0/16', controlPlaneCidr: '127.11.0.0/16', serviceCidr: '127.96.0.0/16' };
 const cluster = localCluster({ controlPlanes: 1, nodes: 1, apiPort: 6443, ...ranges });
 
-test('certificates stay valid throughout twelve years, including a CA renewal', async (t) => {
+test('certificates stay valid throughout twelve years, including a CA renewal', requires(longRun), async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-years-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const clock = new ManualClock(Date.parse('2030-01-01'));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { longRun, requires } from '@flotilla/testing';
 import type { Machine } from './checks/pod-checker.js';
 import { simulate } from './simulation.js';
 
@@ -13,7 +14,7 @@ for (const seed of [1, 2, 3]) {
   });
 }
 
-test('the same seed gives the same trace and stored values, and another seed does not', async () => {
+test('the same seed gives the same trace and stored values, and another seed does not', requires(longRun), async () => {
   const first = await simulate({ seed: 5 });
   const other = await simulate({ seed: 6, durationMs: 1 });
   const again = await simulate({ seed: 5 });
@@ -22,7 +23,7 @@ test('the same seed gives the same trace and stored values, and another seed doe
   assert.notEqual(other.trace.digest(), first.trace.digest());
 });
 
-test('a finished simulation is garbage collected, so that one process can run thousands', async () => {
+test('a finished simulation is garbage collected, so that one process can run thousands', requires(longRun), async () => {
   setFlagsFromString('--expose-gc');
   const collect: () => void = runInNewContext('gc');
   const clusters: WeakRef<object>[] = [];
@@ -80,7 +81,7 @@ const plantedBugs: readonly { readonly bug: string; readonly violation: RegExp; 
 const seedsMax = 20;
 
 for (const { bug, violation, plant } of plantedBugs) {
-  test(`the simulation detects a planted bug: ${bug}`, async () => {
+  test(`the simulation detects a planted bug: ${bug}`, requires(longRun), async () => {
     for (let seed = 1; seed <= seedsMax; seed++) {
       const result = await simulate({ seed, convergenceMs: 60_000, prepare: ({ machines }) => machines.forEach(plant) });
       if (violation.test(result.violation ?? '')) return;

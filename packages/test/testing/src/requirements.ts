@@ -51,8 +51,11 @@ export const privileged: Requirement = probe('root with CAP_SYS_ADMIN', 'unshare
 
 export const userNamespaces: Requirement = probe('user namespaces', 'unshare', '--map-root-user', '--mount', '--net', 'true');
 
+/** The requirement that a skipped slow test reports. */
+export const slowTier = '"scripts/test all" (slow)';
+
 /** Marks a slow test. Only the default `scripts/test` run skips it. */
-export const longRun: Requirement = () => (process.env['FLOTILLA_TEST_QUICK'] === '1' ? '"scripts/test all" (slow)' : undefined);
+export const longRun: Requirement = () => (process.env['FLOTILLA_TEST_QUICK'] === '1' ? slowTier : undefined);
 
 /** For a test that is too slow even for `scripts/test all`. Combine it with `longRun`. */
 export const releaseRun: Requirement = () =>

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { type EndpointSlice, kinds, type Persisted, type Service } from '@flotilla/api';
 import { ManualClock, parseIp, seededRandom } from '@flotilla/base';
 import { FakeStorage, OddObjects } from '@flotilla/client/testing';
+import { longRun, requires } from '@flotilla/testing';
 import { linesOf, question } from '../testing/queries.js';
 import type { recordType } from '../wire/message.js';
 import { nameOf, parseName, textOf } from '../wire/name.js';
@@ -26,33 +27,37 @@ function setUp(domainText = 'cluster.local') {
 }
 
 for (const domain of ['cluster.local', `${'d'.repeat(60)}.${'d'.repeat(60)}`])
-  test(`any accepted Service or slice yields valid records, in a domain of ${domain.length} characters, seed ${seed}`, () => {
-    const { index, ask, storage } = setUp(domain);
-    const odd = new OddObjects(storage, seed);
-    for (let round = 0; round < 300; round++) {
-      const service = odd.service();
-      const { name } = service.metadata;
-      const slices = [odd.slice(name), odd.slice()];
-      index.setService(service);
-      for (const slice of slices) index.setSlice(slice);
-      const ports = [service.spec, ...storage.list(kinds.endpointSlices)].flatMap((one) =>
-        (one.ports ?? []).map(({ port }) => port),
-      );
-      for (const line of ask(`${name}.odd`, 'srv')) {
-        const [, port] = / SRV \d+ \d+ (\d+) /.exec(line) ?? [];
-        assert.ok(port === undefined || (port !== '0' && ports.includes(Number(port))), line);
+  test(
+    `any accepted Service or slice yields valid records, in a domain of ${domain.length} characters, seed ${seed}`,
+    requires(longRun),
+    () => {
+      const { index, ask, storage } = setUp(domain);
+      const odd = new OddObjects(storage, seed);
+      for (let round = 0; round < 300; round++) {
+        const service = odd.service();
+        const { name } = service.metadata;
+        const slices = [odd.slice(name), odd.slice()];
+        index.setService(service);
+        for (const slice of slices) index.setSlice(slice);
+        const ports = [service.spec, ...storage.list(kinds.endpointSlices)].flatMap((one) =>
+          (one.ports ?? []).map(({ port }) => port),
+        );
+        for (const line of ask(`${name}.odd`, 'srv')) {
+          const [, port] = / SRV \d+ \d+ (\d+) /.exec(line) ?? [];
+          assert.ok(port === undefined || (port !== '0' && ports.includes(Number(port))), line);
+        }
+        const ip = parseIp(service.spec.clusterIP ?? '');
+        if (ip !== undefined) assert.ok(ask(`${name}.odd`, ip.includes(':') ? 'aaaa' : 'a')[1]?.endsWith(` ${ip}`), ip);
+        const addresses = slices.flatMap(({ endpoints }) => (endpoints ?? []).flatMap((endpoint) => endpoint.addresses));
+        for (const target of addresses.flatMap((text) => index.namesOf(objectAddress(text) ?? '')))
+          assert.equal(parseName(textOf(target)), target, 'a PTR record has a valid name');
+        for (const slice of slices) {
+          index.deleteSlice(slice);
+          storage.delete(kinds.endpointSlices, odd.namespace, slice.metadata.name, {});
+        }
       }
-      const ip = parseIp(service.spec.clusterIP ?? '');
-      if (ip !== undefined) assert.ok(ask(`${name}.odd`, ip.includes(':') ? 'aaaa' : 'a')[1]?.endsWith(` ${ip}`), ip);
-      const addresses = slices.flatMap(({ endpoints }) => (endpoints ?? []).flatMap((endpoint) => endpoint.addresses));
-      for (const target of addresses.flatMap((text) => index.namesOf(objectAddress(text) ?? '')))
-        assert.equal(parseName(textOf(target)), target, 'a PTR record has a valid name');
-      for (const slice of slices) {
-        index.deleteSlice(slice);
-        storage.delete(kinds.endpointSlices, odd.namespace, slice.metadata.name, {});
-      }
-    }
-  });
+    },
+  );
 
 test('the largest EndpointSlice that the API accepts gets A records but no SRV records', () => {
   const { index, ask, storage } = setUp();

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import fc from 'fast-check';
 import { linesOf, question } from '../testing/queries.js';
 import { success } from '../wire/answer.js';
@@ -64,52 +65,56 @@ test('if a coredns-custom key becomes invalid, its last valid value stays in eff
   assert.equal(readCustomConfig({}, clusterDomain, again).blocks.get(rootName)?.forwards.length, 0);
 });
 
-test('a randomly mutated Corefile snippet is applied or rejected with a line number, and never affects other ConfigMap keys', async () => {
-  const seeds = [
-    'hosts { \n 192.0.2.1 a.example *.example \n ttl 5 \n fallthrough \n }',
-    'forward example 192.0.2.1 [::1]:53 { \n except a.example \n policy sequential \n }',
-    'rewrite continue name regex (.*)\\.example {1}.test answer name (.*)test {1}example value . {0}',
-    'rewrite name suffix example test answer auto',
-  ];
-  const word = fc.oneof(
-    fc.constantFrom(...seeds.join(' ').split(' '), '"', '#', '..', '__proto__', 'a'.repeat(300)),
-    fc.string({ unit: 'binary', maxLength: 8 }),
-  );
-  const edits = fc.array(fc.tuple(fc.nat(20), fc.nat(2), fc.array(word, { maxLength: 2 })), { maxLength: 3 });
-  const outcomes = new Set<boolean>();
-  const property = fc.asyncProperty(fc.constantFrom(...seeds), fc.boolean(), edits, async (seed, isServer, changes) => {
-    const words = (isServer ? `example:53 { \n ${seed} \n }` : seed).split(' ');
-    for (const [at, removed, added] of changes) words.splice(at, removed, ...added);
-    const data = {
-      [isServer ? 'a.server' : 'a.override']: words.join(' '),
-      'z.server': 'lan {\nhosts {\n192.0.2.7 nas.lan\n}\n}',
-    };
-    const { reports, blocks } = readCustomConfig(data, clusterDomain);
-    outcomes.add(reports[0]?.error === undefined);
-    assert.match(reports[0]?.error ?? 'line 1: ', /^line \d+: /);
-    const upstream = {
-      ask: (query: { question: ReturnType<typeof question> }) => success([{ ...query.question, ttl: 1, data: 'abcd' }]),
-    };
-    const resolver = new CustomResolver({
-      clusterDomain,
-      zone: { answer: () => undefined },
-      upstream,
-      openUpstream: () => upstream,
+test(
+  'a randomly mutated Corefile snippet is applied or rejected with a line number, and never affects other ConfigMap keys',
+  requires(longRun),
+  async () => {
+    const seeds = [
+      'hosts { \n 192.0.2.1 a.example *.example \n ttl 5 \n fallthrough \n }',
+      'forward example 192.0.2.1 [::1]:53 { \n except a.example \n policy sequential \n }',
+      'rewrite continue name regex (.*)\\.example {1}.test answer name (.*)test {1}example value . {0}',
+      'rewrite name suffix example test answer auto',
+    ];
+    const word = fc.oneof(
+      fc.constantFrom(...seeds.join(' ').split(' '), '"', '#', '..', '__proto__', 'a'.repeat(300)),
+      fc.string({ unit: 'binary', maxLength: 8 }),
+    );
+    const edits = fc.array(fc.tuple(fc.nat(20), fc.nat(2), fc.array(word, { maxLength: 2 })), { maxLength: 3 });
+    const outcomes = new Set<boolean>();
+    const property = fc.asyncProperty(fc.constantFrom(...seeds), fc.boolean(), edits, async (seed, isServer, changes) => {
+      const words = (isServer ? `example:53 { \n ${seed} \n }` : seed).split(' ');
+      for (const [at, removed, added] of changes) words.splice(at, removed, ...added);
+      const data = {
+        [isServer ? 'a.server' : 'a.override']: words.join(' '),
+        'z.server': 'lan {\nhosts {\n192.0.2.7 nas.lan\n}\n}',
+      };
+      const { reports, blocks } = readCustomConfig(data, clusterDomain);
+      outcomes.add(reports[0]?.error === undefined);
+      assert.match(reports[0]?.error ?? 'line 1: ', /^line \d+: /);
+      const upstream = {
+        ask: (query: { question: ReturnType<typeof question> }) => success([{ ...query.question, ttl: 1, data: 'abcd' }]),
+      };
+      const resolver = new CustomResolver({
+        clusterDomain,
+        zone: { answer: () => undefined },
+        upstream,
+        openUpstream: () => upstream,
+      });
+      resolver.configure(blocks);
+      const resolve = async (name: string) => {
+        const query = {
+          question: question(name, 'a'),
+          transport: 'udp',
+          udpSize: 512,
+          dnssecOk: false,
+          checkingDisabled: false,
+        } as const;
+        return linesOf((await resolver.resolve(query)).answer, query.question);
+      };
+      for (const name of ['.', 'a.example']) assert.match((await resolve(name))[0] ?? '', /^(NOERROR|SERVFAIL)$/);
+      assert.deepEqual(await resolve('nas.lan'), ['NOERROR', 'nas.lan 3600 A 192.0.2.7']);
     });
-    resolver.configure(blocks);
-    const resolve = async (name: string) => {
-      const query = {
-        question: question(name, 'a'),
-        transport: 'udp',
-        udpSize: 512,
-        dnssecOk: false,
-        checkingDisabled: false,
-      } as const;
-      return linesOf((await resolver.resolve(query)).answer, query.question);
-    };
-    for (const name of ['.', 'a.example']) assert.match((await resolve(name))[0] ?? '', /^(NOERROR|SERVFAIL)$/);
-    assert.deepEqual(await resolve('nas.lan'), ['NOERROR', 'nas.lan 3600 A 192.0.2.7']);
-  });
-  await fc.assert(property, { seed: 1, numRuns: 500 });
-  assert.equal(outcomes.size, 2, 'both valid and invalid snippets are generated');
-});
+    await fc.assert(property, { seed: 1, numRuns: 500 });
+    assert.equal(outcomes.size, 2, 'both valid and invalid snippets are generated');
+  },
+);

@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { seededRandom } from '@flotilla/base';
+import { longRun, requires } from '@flotilla/testing';
 import type { Attributes } from '../auth/authorizers/authorizer.js';
 import { apiServerUser } from '../requests/user-info.js';
 import { covers, type Effect, kubeletEffect, readsOf, StoreChanges } from '../testing/access/effects.js';
@@ -64,7 +65,7 @@ async function send(session: ClientHttp2Session, { method, target, headers, body
   return { code, text: await text(stream) };
 }
 
-test(`a request reads and writes only what was authorized, seed ${seed}`, async (t) => {
+test(`a request reads and writes only what was authorized, seed ${seed}`, requires(longRun), async (t) => {
   const server = await TestServer.start();
   const agent = new Agent({ keepAlive: true });
   const session = connect(server.url, tlsOf(adminPair));

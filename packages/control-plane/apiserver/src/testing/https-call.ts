@@ -1,5 +1,5 @@
 import { type Agent, request as httpsRequest } from 'node:https';
-import { createSecureContext, type SecureContext } from 'node:tls';
+import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { jsonText, parseJson } from '@flotilla/api';
 import type { Loose } from './registries.js';
@@ -34,7 +34,7 @@ const secureContexts = new Map<string, SecureContext>();
 /** Shares one context among connections with equal options, because parsing their PEM costs as much as a handshake. */
 function withSecureContext(tls: HttpsRequest['tls']): HttpsRequest['tls'] {
   const key = JSON.stringify(tls);
-  if (!secureContexts.has(key)) secureContexts.set(key, createSecureContext(tls));
+  if (!secureContexts.has(key)) secureContexts.set(key, createSecureContext(tls as SecureContextOptions));
   return { secureContext: secureContexts.get(key), ...tls };
 }
 

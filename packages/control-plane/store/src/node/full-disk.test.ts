@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { silentLogger } from '@flotilla/base';
-import { eventually, fileRequires, privileged } from '@flotilla/testing';
+import { eventually, fileRequires, longRun, privileged, requires } from '@flotilla/testing';
 import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
 import { openDatabase } from './level-database.js';
 
@@ -70,7 +70,10 @@ test('a full disk on a member needed for quorum raises NOSPACE until space is fr
   for (const key of acknowledged) assert.equal(await full.get(key), big(key));
 });
 
-test('a cluster of three keeps writing with one full disk, and that member catches up later', { timeout: 90_000 }, async (t) => {
+test('a cluster of three keeps writing with one full disk, and that member catches up later', {
+  ...requires(longRun),
+  timeout: 90_000,
+}, async (t) => {
   const { members, disk } = startOnSmallDisk(t, 160, '127.21.36', 3);
   const [full, other] = members;
   assert(full !== undefined && other !== undefined);
@@ -90,7 +93,7 @@ for (const [name, net, isFilled] of [
   ['compaction and defrag free a small disk after NOSPACE', '127.21.38', false],
   ['compaction and defrag free a small disk that another program has filled after NOSPACE', '127.21.39', true],
 ] as const) {
-  test(name, { timeout: 120_000 }, async (t) => {
+  test(name, { ...requires(longRun), timeout: 120_000 }, async (t) => {
     const { members, disk } = startOnSmallDisk(t, 128, net, 1);
     const [alone] = members;
     assert(alone !== undefined);

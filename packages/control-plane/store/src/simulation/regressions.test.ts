@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { seededRandom, silentLogger } from '@flotilla/base';
 import { MvccStore } from '@flotilla/mvcc';
 import { Disk, EventQueue, Host, SimDatabase, SimFiles } from '@flotilla/sim';
+import { longRun, requires } from '@flotilla/testing';
 import type { Backend } from '../member.js';
 import { DamagedValueError } from '../node/checked-value.js';
 import { DiskReserve } from '../node/disk-reserve.js';
@@ -95,7 +96,11 @@ test('a leader with corrupt state stops instead of retrying a snapshot that alwa
   assert.equal(closed, true);
 });
 
-test('a member that reads a damaged value while a watch catches up exits, and the cluster converges', async () => {
-  const { faults } = await simulate({ seed: 5_569, members: 3 });
-  assert.ok(faults.has('flipped bit'));
-});
+test(
+  'a member that reads a damaged value while a watch catches up exits, and the cluster converges',
+  requires(longRun),
+  async () => {
+    const { faults } = await simulate({ seed: 5_569, members: 3 });
+    assert.ok(faults.has('flipped bit'));
+  },
+);

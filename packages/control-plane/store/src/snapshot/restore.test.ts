@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
-import { eventually, flotillaBundle } from '@flotilla/testing';
+import { eventually, flotillaBundle, longRun, requires } from '@flotilla/testing';
 import { LoneMember } from '../server/lone-member.js';
 import { MemberProcess, startCluster } from '../testing/process-cluster.js';
 import { encodeSnapshot } from './encode-snapshot.js';
@@ -27,6 +27,7 @@ function folderFor(t: TestContext): string {
 }
 
 test('a three-member cluster restored from a snapshot keeps revisions, leases and users, and accepts writes', {
+  ...requires(longRun),
   timeout: 90_000,
 }, async (t) => {
   const old = startCluster(t, { net: '127.21.31' });

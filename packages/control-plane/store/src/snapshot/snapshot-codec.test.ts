@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { encodeCommand, MemoryBackend, MvccStore } from '@flotilla/mvcc';
+import { longRun, requires } from '@flotilla/testing';
 import { snapshotBlobBytes } from '../limits.js';
 import { LoneMember } from '../server/lone-member.js';
 import { decodeSnapshot } from './decode-snapshot.js';
@@ -53,7 +54,7 @@ async function storeOf(file: Buffer, size: number): Promise<MvccStore> {
   return MvccStore.open(backend, { defer: (work) => void setImmediate(work) });
 }
 
-test('a decoded snapshot equals the original store, under any chunking', async () => {
+test('a decoded snapshot equals the original store, under any chunking', requires(longRun), async () => {
   const member = await filled();
   const { contentBytes, blobs } = await encodeSnapshot(member);
   const parts = await all(blobs);

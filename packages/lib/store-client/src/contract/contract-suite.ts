@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { StoreError } from '@flotilla/mvcc';
+import { longRun, type Requirement, requires } from '@flotilla/testing';
 import type { KeyValueStore } from '../key-value-store.js';
 import { scale } from './scale-checks.js';
 import { all, bytes, type Check, checkTimeoutMs, describeEvents, take, text, under } from './support.js';
@@ -16,24 +17,27 @@ export interface OpenedStore {
  * file: `contractSuite('local', async () => ({ kv, close }))`.
  */
 export function contractSuite(driver: string, open: () => Promise<OpenedStore>): void {
-  const check: Check = (name, body) => {
-    test(name, { timeout: checkTimeoutMs }, async () => {
-      const { kv, close } = await open();
-      try {
-        await body(kv);
-      } finally {
-        await kv.close();
-        await close();
-      }
-    });
-  };
+  const checkIf =
+    (...requirements: readonly Requirement[]): Check =>
+    (name, body) => {
+      test(name, { ...requires(...requirements), timeout: checkTimeoutMs }, async () => {
+        const { kv, close } = await open();
+        try {
+          await body(kv);
+        } finally {
+          await kv.close();
+          await close();
+        }
+      });
+    };
+  const check = checkIf();
   describe(`${driver} satisfies the KeyValueStore contract`, () => {
     readAndWrite(check);
     transactions(check);
     refusals(check);
     leases(check);
     watches(check);
-    scale(check);
+    scale(checkIf(longRun));
     endings(check);
   });
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type Clock, sleep } from '@flotilla/base';
-import { eventually } from '@flotilla/testing';
+import { eventually, longRun, type Requirement, requires } from '@flotilla/testing';
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -33,8 +33,8 @@ export function runtimeContract(
   open: (t: TestContext) => Promise<RuntimeUnderTest>,
   guard: { readonly skip?: string | false } = {},
 ): void {
-  const contract = (what: string, body: (subject: RuntimeUnderTest) => Promise<void>) =>
-    test(`${name}: ${what}`, { ...guard, timeout: 30_000 }, async (t) => body(await open(t)));
+  const contract = (what: string, body: (subject: RuntimeUnderTest) => Promise<void>, ...more: readonly Requirement[]) =>
+    test(`${name}: ${what}`, { skip: guard.skip || requires(...more).skip, timeout: 30_000 }, async (t) => body(await open(t)));
 
   contract('reports the exit code of a finished container', async (subject) => {
     for (const [script, exitCode, reason] of [
@@ -199,25 +199,29 @@ export function runtimeContract(
     },
   );
 
-  contract('exec and attach deliver all input and output to slow readers', async (subject) => {
-    const { runtime, clock } = subject;
-    const streams = { stdin: true, stdout: true, stderr: false };
-    const payload = Buffer.alloc(6_000_000, 'payload\n');
-    const id = await run(subject, { ...shell(subject, 'cat'), stdin: true, stdinOnce: true });
-    for (const start of [() => runtime.exec(id, ['cat'], { ...streams, tty: false }), () => runtime.attach(id, streams)]) {
-      const { stdin, stdout, ended, detach } = await start();
-      stdin?.write(payload);
-      await sleep(clock, 300);
-      let bytes = 0;
-      for await (const chunk of stdout ?? []) {
-        bytes += chunk.length;
-        // Close stdin only after all output has arrived, because containerd ends an attach when its input ends.
-        if (bytes === payload.length) stdin?.end();
+  contract(
+    'exec and attach deliver all input and output to slow readers',
+    async (subject) => {
+      const { runtime, clock } = subject;
+      const streams = { stdin: true, stdout: true, stderr: false };
+      const payload = Buffer.alloc(6_000_000, 'payload\n');
+      const id = await run(subject, { ...shell(subject, 'cat'), stdin: true, stdinOnce: true });
+      for (const start of [() => runtime.exec(id, ['cat'], { ...streams, tty: false }), () => runtime.attach(id, streams)]) {
+        const { stdin, stdout, ended, detach } = await start();
+        stdin?.write(payload);
+        await sleep(clock, 300);
+        let bytes = 0;
+        for await (const chunk of stdout ?? []) {
+          bytes += chunk.length;
+          // Close stdin only after all output has arrived, because containerd ends an attach when its input ends.
+          if (bytes === payload.length) stdin?.end();
+        }
+        assert.deepEqual([bytes, await ended], [payload.length, { exitCode: 0 }]);
+        detach();
       }
-      assert.deepEqual([bytes, await ended], [payload.length, { exitCode: 0 }]);
-      detach();
-    }
-  });
+    },
+    longRun,
+  );
 
   contract('exec with a TTY accepts input larger than its buffer, and loses no final output', async (subject) => {
     const id = await run(subject, shell(subject, 'sleep 600'));

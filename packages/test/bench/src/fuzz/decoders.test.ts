@@ -1,7 +1,10 @@
 import { test } from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import { decoderTargets } from './decoders.js';
 import { attack } from './fuzz.js';
 
 for (const seed of [1, 2, 3, 4]) {
-  test(`decoders either decode or cleanly reject fuzzed input (seed ${seed})`, () => attack(decoderTargets, seed, 1_500));
+  test(`decoders either decode or cleanly reject fuzzed input (seed ${seed})`, requires(longRun), () =>
+    attack(decoderTargets, seed, 1_500),
+  );
 }

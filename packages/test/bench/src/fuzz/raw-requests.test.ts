@@ -3,6 +3,7 @@ import { after, before, test } from 'node:test';
 import { configMap, TestServer } from '@flotilla/apiserver/internal/testing/api-servers.js';
 import { adminPair } from '@flotilla/apiserver/internal/testing/certificates.js';
 import { pick, seededRandom } from '@flotilla/base';
+import { longRun, requires } from '@flotilla/testing';
 import { mutate } from './hostile.js';
 import { codesOf, sendRaw } from './raw-client.js';
 
@@ -136,22 +137,26 @@ test('clients with incomplete requests do not block other clients', async () => 
 });
 
 for (const seed of [1, 2]) {
-  test(`mutated raw requests cause no server error and leak no data from a forbidden namespace (seed ${seed})`, async () => {
-    const random = seededRandom(seed);
-    const good = table.map(([, bytes]) => bytes).filter((bytes) => bytes.length < 2_000);
-    const sent = Array.from({ length: 100 }, () => mutate(pick(random, good), random));
-    for (let at = 0; at < sent.length; at += 20) {
-      const answers = await Promise.all(sent.slice(at, at + 20).map(send));
-      answers.forEach((received, i) => {
-        const shown = `${JSON.stringify(sent[at + i])}\n${received.slice(0, 1_000)}`;
-        assert.deepEqual(
-          codesOf(received).filter((code) => code >= 500),
-          [],
-          shown,
-        );
-        assert.ok(!received.includes(marker), shown);
-      });
-    }
-    assert.equal((await server.call(configMaps, { as: adminPair })).code, 200);
-  });
+  test(
+    `mutated raw requests cause no server error and leak no data from a forbidden namespace (seed ${seed})`,
+    requires(longRun),
+    async () => {
+      const random = seededRandom(seed);
+      const good = table.map(([, bytes]) => bytes).filter((bytes) => bytes.length < 2_000);
+      const sent = Array.from({ length: 100 }, () => mutate(pick(random, good), random));
+      for (let at = 0; at < sent.length; at += 20) {
+        const answers = await Promise.all(sent.slice(at, at + 20).map(send));
+        answers.forEach((received, i) => {
+          const shown = `${JSON.stringify(sent[at + i])}\n${received.slice(0, 1_000)}`;
+          assert.deepEqual(
+            codesOf(received).filter((code) => code >= 500),
+            [],
+            shown,
+          );
+          assert.ok(!received.includes(marker), shown);
+        });
+      }
+      assert.equal((await server.call(configMaps, { as: adminPair })).code, 200);
+    },
+  );
 }

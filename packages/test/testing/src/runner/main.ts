@@ -108,7 +108,7 @@ async function runPlan(plan: Plan, scratch: string, verbose: boolean, signal: Ab
       .map((batch) => newerNodeTask(batch, options, verbose));
   const lintTask = printed(
     'lint',
-    async () => ({ results: [await lint(checkout, signal)], output: '', cpuSeconds: undefined }),
+    async () => ({ results: [await lint(checkout, plan.mode === 'default', signal)], output: '', cpuSeconds: undefined }),
     verbose,
   );
   const isLarge = (batch: Batch): boolean => batch.some(hasLargeCluster);

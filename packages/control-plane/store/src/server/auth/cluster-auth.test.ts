@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from '@flotilla/testing';
+import { eventually, longRun, requires } from '@flotilla/testing';
 import { findLeader, type MemberProcess, startCluster } from '../../testing/process-cluster.js';
 
 const b64 = (text: string) => Buffer.from(text).toString('base64');
@@ -17,7 +17,7 @@ async function signIn(member: MemberProcess, name: string, password: string): Pr
   return String((await post(member, '/v3/auth/authenticate', { name, password }))['token']);
 }
 
-test('tokens and revoked roles apply on all three members, and users survive kill -9 of all', async (t) => {
+test('tokens and revoked roles apply on all three members, and users survive kill -9 of all', requires(longRun), async (t) => {
   const members = startCluster(t, { net: '127.21.9', flags: ['--bcrypt-cost', '4'] });
   await findLeader(members);
   // Two members suffice to elect a leader, so the third may not be listening yet.

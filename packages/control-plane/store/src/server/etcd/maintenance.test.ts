@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
-import { until } from '@flotilla/testing';
+import { longRun, requires, until } from '@flotilla/testing';
 import { TrailingDigest } from '../../snapshot/trailing-digest.js';
 import { etcdctl, withEtcdctl } from '../../testing/etcdctl-process.js';
 import { GrpcClient } from '../../testing/grpc-client.js';
@@ -158,7 +158,7 @@ test('rejects every downgrade request, over JSON and gRPC', async (t) => {
   await assert.rejects(cancelled, { code: 9, details: 'etcdserver: no inflight downgrade job' });
 });
 
-test('a snapshot stream reports the remaining bytes and stops when the client disconnects', async (t) => {
+test('a snapshot stream reports the remaining bytes and stops when the client disconnects', requires(longRun), async (t) => {
   const { url, member, put } = await serve(t);
   for (let i = 0; i < 40; i++) await put(String(i).repeat(100_000));
   const response = await fetch(`${url}/v3/maintenance/snapshot`, { method: 'POST', body: '{}' });

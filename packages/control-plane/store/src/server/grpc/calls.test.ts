@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import test from 'node:test';
 import type { AbortSignalLike } from '@flotilla/base';
 import type { ApplyResult } from '@flotilla/mvcc';
-import { probe, requires, until } from '@flotilla/testing';
+import { longRun, probe, requires, until } from '@flotilla/testing';
 import { credentials } from '@grpc/grpc-js';
 import type { MemberStatus } from '../../member.js';
 import { GrpcClient, type Message } from '../../testing/grpc-client.js';
@@ -137,7 +137,7 @@ test('a graceful shutdown completes in-flight calls and fails open streams', { t
   client.close();
 });
 
-test('serves 100 concurrent 1 MB puts and reads on one connection', { timeout }, async () => {
+test('serves 100 concurrent 1 MB puts and reads on one connection', { ...requires(longRun), timeout }, async () => {
   await withServer({}, async (client) => {
     const value = (i: number) => Buffer.alloc(1_000_000, i);
     const keys = Array.from({ length: 100 }, (_, i) => i);

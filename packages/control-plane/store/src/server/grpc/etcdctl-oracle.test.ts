@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import test from 'node:test';
-import { program, requires } from '@flotilla/testing';
+import { longRun, program, requires } from '@flotilla/testing';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 
@@ -29,7 +29,10 @@ const commands: readonly (string | readonly [command: string, input: string])[] 
   ...['user list', 'role list', 'auth enable', 'user get u', 'role get r', 'get x --from-key --keys-only'],
 ];
 
-test('etcdctl output is the same as against etcd', { timeout: 120_000, ...requires(program('etcd', 'etcdctl')) }, async () => {
+test('etcdctl output is the same as against etcd', {
+  timeout: 120_000,
+  ...requires(longRun, program('etcd', 'etcdctl')),
+}, async () => {
   const etcd = await startEtcd();
   const ours = await serveForTest();
   try {

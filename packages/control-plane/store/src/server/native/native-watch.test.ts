@@ -13,6 +13,7 @@ import {
   readFrames,
   watchWindowBytes,
 } from '@flotilla/store-client';
+import { longRun, requires } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { LoneMember } from '../lone-member.js';
@@ -63,7 +64,10 @@ test('sends an event once for all identical watches of a connection', options, a
   assert.deepEqual(told, ['2: 1 3 4', '2: 2', '3: 1 3 4']);
 });
 
-test('a watch whose responses are consumed never exhausts its flow-control window', options, async (t) => {
+test('a watch whose responses are consumed never exhausts its flow-control window', {
+  ...options,
+  ...requires(longRun),
+}, async (t) => {
   const member = new LoneMember();
   const server = await serveForTest({ member });
   const kv = openNative({ endpoints: [server.url], clock: systemClock, random: systemRandom, log: silentLogger });
