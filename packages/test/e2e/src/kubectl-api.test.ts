@@ -43,7 +43,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
     `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  labels:\n    set: one\ndata:\n  a: "${value}"\n`;
 
   before(() => kubectl('create', 'namespace', namespace));
-  after(() => kubectl('delete', 'namespace', namespace));
+  after(() => cluster.deleteNamespace(namespace));
 
   test('every create subcommand works, and describe shows the result', async () => {
     const global = (name: string) => `${name}-${namespace}`;

@@ -43,7 +43,7 @@ function verbs({ path, version }: KubectlBinary, namespace: string): void {
   const dataOf = (name: string) => kubectl('get', 'cm', name, '-o', 'jsonpath={.data}');
 
   before(() => kubectl('create', 'ns', namespace));
-  after(() => kubectl('delete', 'ns', namespace));
+  after(() => cluster.deleteNamespace(namespace));
 
   test('every command in the kubectl help is covered by one of these tests', async () => {
     const source = join(checkout, 'packages/test/e2e/src');

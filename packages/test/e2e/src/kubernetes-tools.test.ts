@@ -65,7 +65,7 @@ describe('third-party Kubernetes tools', () => {
     env = { KUBECONFIG: cluster.kubeconfig, HOME: folder };
   });
   after(async () => {
-    await cluster?.kubectl(['delete', 'namespace', 'flux-system', '--ignore-not-found']);
+    await cluster?.kubectl(['delete', 'namespace', 'flux-system', '--ignore-not-found', '--wait=false']);
     await cluster?.wipe();
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });
   });

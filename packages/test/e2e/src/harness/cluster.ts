@@ -1,14 +1,16 @@
+import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { kinds } from '@flotilla/api';
+import { kinds, resourceTypes } from '@flotilla/api';
 import { type Clock, type Random, silentLogger } from '@flotilla/base';
 import { ApiClient, loadKubeconfig } from '@flotilla/client';
 import { eventually, printOnFailure } from '@flotilla/testing';
 import { checkout } from './checkout.js';
 import { type CommandOptions, type CommandResult, output, run } from './command.js';
+import { writeCurlCredentials } from './curl-credentials.js';
 import { kubectlBinaries } from './kubectl.js';
 import { logTails } from './log-tails.js';
 import type { OrdinaryUser } from './ordinary-user.js';
@@ -47,6 +49,9 @@ export interface ClusterOptions {
   /** The user who runs the cluster; defaults to the test's user. */
   readonly user?: OrdinaryUser;
 }
+
+const namespaceDeletionMs = 60_000;
+const namespacePollMs = 200;
 
 const clock: Clock = {
   monotonicMs: () => performance.now(),
@@ -116,6 +121,7 @@ export class TestCluster {
     const config = readFileSync(this.kubeconfig, 'utf8').replace(/^( +)user: \S+$/m, `$&\n$1namespace: ${name}`);
     await writeFile(view.kubeconfig, config, { mode: 0o600 });
     const client = await view.client();
+    await view.namespacesGone(`metadata.name=${name}`);
     await client.resource(kinds.namespaces).create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name }, spec: {} });
     await eventually(`namespace ${name} has its service account`, () =>
       client.resource(kinds.serviceAccounts).get('default', { namespace: name }),
@@ -203,23 +209,8 @@ export class TestCluster {
    * because a running curl may be reading them.
    */
   curlCredentials(): Promise<readonly string[]> {
-    this.#credentials ??= this.#writeCredentials();
+    this.#credentials ??= writeCurlCredentials(this.kubeconfig, join(this.stateDir, 'curl'));
     return this.#credentials;
-  }
-
-  async #writeCredentials(): Promise<readonly string[]> {
-    const config = readFileSync(this.kubeconfig, 'utf8');
-    const flags: string[] = [];
-    for (const [flag, field] of [
-      ['--cacert', 'certificate-authority-data'],
-      ['--cert', 'client-certificate-data'],
-      ['--key', 'client-key-data'],
-    ] as const) {
-      const file = join(this.stateDir, `curl-${field}`);
-      await writeFile(file, Buffer.from(new RegExp(`${field}: (\\S+)`).exec(config)?.[1] ?? '', 'base64'), { mode: 0o600 });
-      flags.push(flag, file);
-    }
-    return flags;
   }
 
   /** The tails of all log files, for failure messages. */
@@ -236,17 +227,34 @@ export class TestCluster {
     return [...events.split('\n').slice(-30), this.logTails()].join('\n');
   }
 
-  async #deleteNamespace(name: string): Promise<void> {
+  /**
+   * Deletes a namespace and waits until its contents cannot affect other tests. The empty namespace remains for several
+   * seconds more; `namespacesGone` waits for that.
+   */
+  async deleteNamespace(namespace: string): Promise<void> {
+    const client = await this.client();
+    const namespaces = client.resource(resourceTypes.namespaces);
+    await namespaces.delete(namespace);
+    const isEmptied = async (): Promise<boolean> => {
+      const { items } = await namespaces.list({ fieldSelector: `metadata.name=${namespace}` });
+      // The namespace controller adds conditions after it has requested the deletion of every object.
+      if (items.some(({ status }) => status?.conditions === undefined)) return false;
+      return (await client.resource(kinds.pods).list({ namespace })).items.length === 0;
+    };
+    await eventually(`namespace ${namespace} is emptied`, isEmptied, namespaceDeletionMs, namespacePollMs);
+  }
+
+  /** Waits until no namespace matches. */
+  async namespacesGone(fieldSelector: string): Promise<void> {
     const namespaces = (await this.client()).resource(kinds.namespaces);
-    await namespaces.delete(name);
-    const isGone = async () => (await namespaces.list({ fieldSelector: `metadata.name=${name}` })).items.length === 0;
-    await eventually(`namespace ${name} is deleted`, isGone, 60_000);
+    const areGone = async (): Promise<void> => assert.deepEqual((await namespaces.list({ fieldSelector })).items, []);
+    await eventually(`no namespace has ${fieldSelector}`, areGone, namespaceDeletionMs, namespacePollMs);
   }
 
   /** Stops the cluster and deletes its directory. On a handle from `createNamespace`, deletes only that namespace. */
   async wipe(): Promise<void> {
     const closeClients = () => Promise.all(this.#clients.map((client) => client.close()));
-    if (this.#namespace !== undefined) return this.#deleteNamespace(this.#namespace).finally(closeClients);
+    if (this.#namespace !== undefined) return this.deleteNamespace(this.#namespace).finally(closeClients);
     this.#stopPrinting();
     await closeClients();
     const { code, stderr } = await this.flotilla('down', '--wipe', '--force');

@@ -32,7 +32,7 @@ async function start(nodes: number): Promise<TestCluster> {
     bare: true,
     upArgs: ['--disable=metrics'],
   });
-  afterAllFiles(() => cluster.wipe());
+  afterAllFiles(() => cluster.namespacesGone('status.phase=Terminating').finally(() => cluster.wipe()));
   await loadToolsImage(cluster);
   return cluster;
 }
