@@ -8,7 +8,7 @@ import { MachineWriter } from './harness/machine-writer.js';
 import { TestMachines } from './harness/machines.js';
 import { machineHosts } from './harness/requirements.js';
 
-const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('faketime'));
+const { after, before, describe, test } = fileRequires(longRun, machineHosts, program('curl', 'faketime'));
 
 const virtualIp = '10.77.0.100';
 /** The virtual IP of the dedicated load balancers. */

@@ -2,16 +2,24 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@flotilla/testing';
+import { writeCurlCredentials } from './curl-credentials.js';
 import type { TestMachines } from './machines.js';
 
 /**
- * Creates ConfigMaps sequentially, and logs each acknowledged one with its time in milliseconds.
+ * Creates up to ten ConfigMaps per second, each on a new connection, and logs each acknowledged one with its time in
+ * milliseconds. It uses curl, because kubectl would keep a core busy at this rate.
  */
 const script = `
+log=$1 url=$2 prefix=$3
+shift 3
 i=0
-while [ ! -e "$1.stop" ]; do
+while [ ! -e "$log.stop" ]; do
   i=$((i + 1))
-  kubectl --kubeconfig="$2" --server="$3" --request-timeout=1s create configmap "$4-$i" >/dev/null 2>&1 && echo "$(date +%s%3N) $4-$i" >>"$1"
+  body='{"metadata":{"name":"'$prefix-$i'"}}'
+  if curl "$@" --fail --silent --max-time 1 -H 'Content-Type: application/json' --data "$body" "$url" >/dev/null; then
+    echo "$(date +%s%3N) $prefix-$i" >>"$log"
+  fi
+  sleep 0.1
 done`;
 
 export interface WriterOptions {
@@ -30,14 +38,16 @@ export class MachineWriter {
   readonly #file: string;
   readonly #running: Promise<unknown>;
 
-  private constructor(machines: TestMachines, { machine, name, server, kubeconfig, folder }: WriterOptions) {
+  private constructor(machines: TestMachines, { machine, name, server, folder }: WriterOptions, credentials: readonly string[]) {
     this.#file = join(folder, name);
-    const command = ['sh', '-c', script, 'sh', this.#file, kubeconfig, server, name];
+    const url = `${server}/api/v1/namespaces/default/configmaps`;
+    const command = ['sh', '-c', script, 'sh', this.#file, url, name, ...credentials];
     this.#running = machines.run(machine, command, 600_000);
   }
 
   static async start(machines: TestMachines, options: WriterOptions): Promise<MachineWriter> {
-    const writer = new MachineWriter(machines, options);
+    const credentials = await writeCurlCredentials(options.kubeconfig, join(options.folder, options.name));
+    const writer = new MachineWriter(machines, options, credentials);
     await writer.writesSince(Date.now());
     return writer;
   }
