@@ -55,6 +55,7 @@ for (const who of ['a non-root user', 'root'] as const) {
           ...(user !== undefined && { user }),
           controlPlanes: 1,
           nodes: 2,
+          componentArgs: ['metrics:--metric-resolution=3s'],
           upArgs: [`--registries=${registries}`],
         });
       },

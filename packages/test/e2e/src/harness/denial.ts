@@ -79,7 +79,8 @@ export async function proveDenial(kubectl: (...args: readonly string[]) => Promi
     await apply(pod('late', isolatedLabels, connectScript(open)));
     assert.equal(await said('late'), 'nothing came through\n');
   } finally {
-    await kubectl('delete', 'namespace', namespace, '--ignore-not-found');
+    await inNamespace('delete', 'pods', '--all');
+    await kubectl('delete', 'namespace', namespace, '--ignore-not-found', '--wait=false');
     rmSync(folder, { recursive: true });
   }
 }
