@@ -23,7 +23,7 @@ const { after, before, describe, test } = fileRequires(
   privileged,
   isolatedNetwork,
   recentKubectl,
-  program('busybox', 'curl', 'debootstrap', 'docker', 'docker-buildx', 'docker-compose', 'dockerd', 'git', 'iptables'),
+  program('busybox', 'curl', 'docker', 'docker-buildx', 'docker-compose', 'dockerd', 'git', 'iptables', 'mmdebstrap'),
 );
 
 const nodes = ['node-1', 'node-2', 'node-3'];

@@ -33,7 +33,11 @@ async function cached(name: string, create: (directory: string) => Promise<unkno
 export function machineRoot(kind: HostKind = 'container'): Promise<string> {
   const script = join(checkout, 'packages/test/e2e/scripts/machine-root');
   const kernel = kind === 'container' ? [] : ['linux-image-cloud-amd64'];
-  const version = createHash('sha256').update(readFileSync(script)).update(kernel.join()).digest('hex').slice(0, 8);
+  const sources = [script, join(script, '../debian-root')].map((file) => readFileSync(file, 'utf8'));
+  const version = createHash('sha256')
+    .update([...sources, ...kernel].join())
+    .digest('hex')
+    .slice(0, 8);
   return cached(`root-${version}`, (directory) => output(...onHostNetwork(script, [directory, ...kernel]), { timeoutMs }));
 }
 
@@ -55,10 +59,8 @@ export async function pack(source: string, directory: string): Promise<string> {
 export async function releasedPackage(release: string): Promise<string> {
   const built = await cached(release, async (directory) => {
     const source = join(directory, 'source');
-    // Build with root's real home directory, which has the npm settings.
-    const script =
-      'git clone --quiet --no-checkout "$0" "$1" && cd "$1" && git checkout --quiet "$2" && HOME=~root scripts/build';
-    await output(...onHostNetwork('sh', ['-c', script, checkout, source, release]), { timeoutMs });
+    const script = join(checkout, 'packages/test/e2e/scripts/build-release');
+    await output(...onHostNetwork(script, [release, source]), { timeoutMs });
     await pack(source, directory);
     rmSync(source, { recursive: true });
   });

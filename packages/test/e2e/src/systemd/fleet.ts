@@ -12,7 +12,7 @@ export const systemdHosts: readonly Requirement[] = [
   privileged,
   feature('x86-64', process.arch === 'x64'),
   isolatedNetwork,
-  program('debootstrap', 'systemd-nspawn', 'ssh'),
+  program('mmdebstrap', 'systemd-nspawn', 'ssh'),
   probe('cgroup v2', 'findmnt', '--types=cgroup2'),
   recentKubectl,
 ];
