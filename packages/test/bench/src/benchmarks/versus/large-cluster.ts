@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { kinds } from '@flotilla/api';
+import { kinds, type Node } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
-import type { ApiClient } from '@flotilla/client';
+import { type ApiClient, InformerFactory } from '@flotilla/client';
 import type { Subject } from '../../servers/programs.js';
 import { hollowDeployment } from '../cluster/bench-cluster.js';
 import { HollowProcess } from '../cluster/hollow-process.js';
@@ -38,6 +38,7 @@ export function measureLargeCluster(subject: Subject, sizes: readonly number[]):
         figures[`${size} nodes: p99 of writes, ms`] = result.writeMs;
         figures[`${size} nodes: p99 of GET, ms`] = result.getMs;
         figures[`${size} nodes: p99 of pod start, ms`] = result.podStartMs;
+        figures[`${size} nodes: nodes that have lost their Lease`] = cluster.lostNodes.size;
         for (const [name, ms] of cpuMs(cluster.pids))
           figures[`${size} nodes: ${name}, % of a core`] = ((ms - before.get(name)!) * 100) / (performance.now() - startMs);
         console.error(`${subject}, ${size} nodes: ${JSON.stringify(result)}`);
@@ -46,7 +47,7 @@ export function measureLargeCluster(subject: Subject, sizes: readonly number[]):
     } catch (error) {
       console.error(`Warning: the ${subject} cluster stopped growing: ${errorMessage(error)}`);
     } finally {
-      await cluster.stopNodes();
+      await cluster.stop();
     }
     return { 'largest size within the SLOs, nodes': largest, ...figures };
   });
@@ -56,6 +57,10 @@ class GrowingCluster {
   readonly client: ApiClient;
   /** The PID of each control plane component and hollow node process, by name. */
   readonly pids: Map<string, number>;
+  /** The names of the nodes whose Ready condition has been Unknown, because their Lease was not renewed in time. */
+  readonly lostNodes = new Set<string>();
+  readonly #stopWatching = new AbortController();
+  readonly #watching: Promise<void>;
   readonly #controlPlane: ControlPlane;
   readonly #hollow: HollowProcess[] = [];
   #nodes = 0;
@@ -64,6 +69,9 @@ class GrowingCluster {
     this.client = controlPlane.server.client();
     this.pids = new Map(controlPlane.pids);
     this.#controlPlane = controlPlane;
+    const factory = new InformerFactory(this.client);
+    factory.informer(kinds.nodes).addHandler({ updated: (_before, node) => this.#observe(node) });
+    this.#watching = factory.run(this.#stopWatching.signal);
   }
 
   async growTo(size: number): Promise<void> {
@@ -95,8 +103,15 @@ class GrowingCluster {
     if (this.#hollow.some(({ hasEnded }) => hasEnded)) throw new Error('a hollow node process exited');
   }
 
-  async stopNodes(): Promise<void> {
+  async stop(): Promise<void> {
+    this.#stopWatching.abort();
+    await this.#watching;
     await Promise.all(this.#hollow.map((hollow) => hollow.stop()));
+  }
+
+  #observe({ metadata, status }: Node): void {
+    const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+    if (ready?.status === 'Unknown') this.lostNodes.add(metadata.name ?? '');
   }
 
   async #until(description: string, holds: () => Promise<boolean>): Promise<void> {
