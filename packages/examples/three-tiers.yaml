@@ -15,7 +15,7 @@ data:
       location / { proxy_pass http://count:8000; }
     }
   count.py: |
-    import os, socket
+    import os, signal, socket, sys
     from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
     class Count(BaseHTTPRequestHandler):
@@ -29,6 +29,8 @@ data:
             self.end_headers()
             self.wfile.write(answer)
 
+    # PID 1 of a container ignores SIGTERM unless it has a handler.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
     ThreadingHTTPServer(("", 8000), Count).serve_forever()
 ---
 apiVersion: apps/v1
