@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,7 +32,8 @@ const authority = new TestAuthority();
 const { certFile: cert, keyFile: key } = authority.issue({ commonName: 'hollow', hosts: [address] });
 const ca = readFileSync(spec.ca.certFile, 'utf8');
 const clusterCa = await Authority.load({ cert: ca, key: readFileSync(spec.ca.keyFile, 'utf8') });
-const asked = once(process, 'SIGTERM');
+// Exit immediately, instead of closing hundreds of connections one by one.
+process.once('SIGTERM', () => process.exit(0));
 const nodes: Promise<void>[] = [];
 const joining = new Set<Promise<void>>();
 for (let i = 0; i < spec.count; i++) {
@@ -47,8 +47,8 @@ for (let i = 0; i < spec.count; i++) {
     nodes.push(runHollowNode({ name, connection, address, tls: { cert, key }, folder, onStarted }, stop.signal));
   }).finally(() => joining.delete(joined));
   joining.add(joined);
-  if (joining.size >= joiningMax) await Promise.race([asked, ...joining]);
+  if (joining.size >= joiningMax) await Promise.race(joining);
 }
-await Promise.race([asked, ...nodes]); // one failing node stops them all
+await Promise.race(nodes); // one failing node stops them all
 stop.abort();
-process.exit(0); // exit immediately instead of closing hundreds of connections one by one
+process.exit(0);

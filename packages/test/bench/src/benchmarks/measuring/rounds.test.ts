@@ -9,3 +9,8 @@ test("a results table row shows each benchmarked system's median and range, and 
     '| Measure | a | b | Ratio |\n| --- | --- | --- | --- |\n| requests/s | 1,500 (1,200–9,000) | 500 | 3.00 |',
   );
 });
+
+test('a table has no ratio for a figure that is missing or zero', () => {
+  const rows = table(['ours', 'peer'], [[{ nodes: 5, ms: 2 }], [{ nodes: 0 }]]).split('\n');
+  assert.deepEqual(rows.slice(2), ['| nodes | 5 | 0 | – |', '| ms | 2 | not measured | – |']);
+});

@@ -46,12 +46,14 @@ export function table(subjects: readonly string[], results: readonly (readonly F
   const rows = [...names].map((name) => {
     const columns = results.map((rounds) => rounds.map((figures) => figures[name] ?? Number.NaN));
     const [first = 0, second = 0] = columns.map(median);
-    return [name, ...columns.map(cell), ...(subjects.length === 2 ? [(first / second).toFixed(2)] : [])];
+    const ratio = Number.isFinite(first / second) ? (first / second).toFixed(2) : '–';
+    return [name, ...columns.map(cell), ...(subjects.length === 2 ? [ratio] : [])];
   });
   return [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
 function cell(values: readonly number[]): string {
+  if (values.some(Number.isNaN)) return 'not measured';
   const shown = (value: number) =>
     value.toLocaleString('en-US', value < 100 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 0 });
   const least = shown(Math.min(...values));
