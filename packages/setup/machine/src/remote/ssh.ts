@@ -55,8 +55,9 @@ export class RemoteShell {
     });
     child.stdin.on('error', () => {}); // EPIPE if ssh exits early; its exit code reports the failure
     if (sendsPassword) child.stdin.write(`${password}\n${inputStarts}\n`);
-    if (input === undefined) child.stdin.end(text);
-    else createReadStream(input).pipe(child.stdin);
+    const upload = input === undefined ? undefined : createReadStream(input);
+    if (upload === undefined) child.stdin.end(text);
+    else upload.pipe(child.stdin);
     let output = '';
     let errors = '';
     let line = '';
@@ -74,8 +75,12 @@ export class RemoteShell {
       child.once('error', (error) =>
         reject(new ConfigError(`failed to run ssh: ${error.message}; install the OpenSSH client (apt install openssh-client)`)),
       );
+      upload?.once('error', (error) => {
+        child.kill();
+        reject(new ConfigError(`${name}: failed to upload ${input}: ${error.message}; check that the file is readable`));
+      });
       child.once('close', resolve);
-    });
+    }).finally(() => upload?.destroy());
     if (code === 0) return output;
     const words = errors.trim().replace(/^Error: /, '') || output.trim().split('\n').at(-1) || `exit code ${code}`;
     throw new ConfigError(`${name}: ${code === noConnection ? `cannot connect to ${user}@${address} over SSH: ` : ''}${words}`);
