@@ -21,5 +21,5 @@ export { msUntilAvailable, podCondition, podIsActive, podIsAvailable, podIsReady
 export { changed, matching, only, type Predicate } from './predicates.js';
 export { hardEffects, tolerates, untoleratedTaint } from './tolerations.js';
 export { tryEach } from './try-each.js';
-export { claimReference, volumeAnnotations } from './volume-claims.js';
+export { claimReference, localProvisioner, volumeAnnotations } from './volume-claims.js';
 export { WorkQueue, type WorkQueueOptions } from './work-queue.js';

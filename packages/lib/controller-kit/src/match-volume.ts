@@ -8,6 +8,7 @@ import {
   type PersistentVolumeClaim,
   storageClassOf,
 } from '@flotilla/api';
+import { localProvisioner, volumeAnnotations } from './volume-claims.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
 type Volume = Persisted<PersistentVolume>;
@@ -35,8 +36,9 @@ export function mismatchOf(volume: Volume, claim: Claim): string | undefined {
   if (volume.metadata.deletionTimestamp !== undefined) return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (compareQuantities(spec?.capacity?.['storage'] ?? '0', wanted) < 0) return 'requested PV is too small';
   if (!isMeantFor(volume, claim) && storageClassOf(volume) !== storageClassOf(claim)) return 'storageClassName does not match';
-  // A local volume cannot have an attributes class. Its provisioner warns about the claim's class instead.
-  const ignoresAttributes = spec?.local !== undefined && isMeantFor(volume, claim);
+  // The local provisioner's volumes cannot have an attributes class. It warns about the claim's class instead.
+  const ignoresAttributes =
+    volume.metadata.annotations?.[volumeAnnotations.provisionedBy] === localProvisioner && isMeantFor(volume, claim);
   if (!ignoresAttributes && (spec?.volumeAttributesClassName ?? '') !== volumeAttributesClassName)
     return 'volumeAttributesClassName does not match';
   if ((spec?.volumeMode ?? 'Filesystem') !== volumeMode) return 'incompatible volumeMode';

@@ -1,5 +1,8 @@
 import type { ObjectReference, Persisted, PersistentVolumeClaim } from '@flotilla/api';
 
+/** The provisioner of the default StorageClass, whose volumes are directories on a node. */
+export const localProvisioner = 'flotilla.local/folder';
+
 /** Kubernetes' annotations for volume binding and provisioning. */
 export const volumeAnnotations = {
   /** On a claim: binding has completed. */

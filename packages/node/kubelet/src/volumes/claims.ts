@@ -12,7 +12,7 @@ import {
   type Volume,
 } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
-import { controllerOf, isReachableFrom, volumeAnnotations } from '@flotilla/controller-kit';
+import { controllerOf, isReachableFrom, localProvisioner, volumeAnnotations } from '@flotilla/controller-kit';
 import { podUid } from '../pod-model/pod-state.js';
 import { VolumeError } from './payload.js';
 
@@ -45,7 +45,6 @@ export interface PersistentSource {
 const gidAnnotation = 'pv.beta.kubernetes.io/gid';
 /** The predecessor of `spec.mountOptions`. It takes precedence, and applies only to NFS among the supported types. */
 const mountOptionsAnnotation = 'volume.beta.kubernetes.io/mount-options';
-const localProvisioner = 'flotilla.local/folder';
 
 interface Resources {
   readonly claims: Pick<ResourceClient<PersistentVolumeClaim>, 'get'>;

@@ -1,7 +1,7 @@
 import type { Node, Persisted, PersistentVolume, PersistentVolumeClaim, StorageClass } from '@flotilla/api';
-import { claimReference, volumeAnnotations } from '@flotilla/controller-kit';
+import { claimReference, localProvisioner, volumeAnnotations } from '@flotilla/controller-kit';
 
-export const provisioner = 'flotilla.local/folder';
+export const provisioner = localProvisioner;
 const hostname = 'kubernetes.io/hostname';
 const singleNodeAccessModes = ['ReadWriteOnce', 'ReadWriteOncePod'];
 

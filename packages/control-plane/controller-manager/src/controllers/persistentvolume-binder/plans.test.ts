@@ -144,6 +144,25 @@ for (const [what, asked, volumes, expected, others] of [
     'VolumeMismatch',
   ],
   [
+    'skips a pre-bound, statically provisioned local volume that lacks its attributes class',
+    claim({ volumeAttributesClassName: 'fast' }),
+    [volume('b', '9Gi', { claimRef: held(), local: { path: '/b' } })],
+    'FailedBinding',
+  ],
+  [
+    "binds the local provisioner's volume although it lacks the attributes class",
+    claim({ volumeAttributesClassName: 'fast' }),
+    [
+      volume(
+        'b',
+        '9Gi',
+        { claimRef: held(), local: { path: '/b' } },
+        { 'pv.kubernetes.io/provisioned-by': 'flotilla.local/folder' },
+      ),
+    ],
+    'b',
+  ],
+  [
     'gets the alphabetically first of two default classes of equal age, honoring the beta annotation',
     claim(),
     [],
