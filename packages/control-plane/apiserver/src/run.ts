@@ -103,9 +103,10 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const webhooks = new WebhookClient(clock, random, tracer);
   const counted = admissionMetrics(metrics);
   const strictAddresses = context.featureGates?.get('StrictIPCIDRValidation');
+  const advertiseAddress = advertisedAddress(flags.advertiseAddress, flags.bindAddress);
   const plugins = pluginsOf({
     ...flags,
-    advertiseAddress: advertisedAddress(flags.advertiseAddress, flags.bindAddress),
+    advertiseAddress,
     strictAddresses,
     admissionConfig,
     webhooks,
@@ -154,7 +155,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       anonymous: authentication.anonymous,
       frontProxy: authentication.frontProxy,
       issuerDocuments: authentication.issuerDocuments,
-      handlers: handlersOf(flags, context, registry, kubelets),
+      handlers: handlersOf(flags, context, registry, kubelets, advertiseAddress),
       audit: openAudit(flags, context),
       tracer,
       flowControl,
@@ -275,11 +276,12 @@ function handlersOf(
   { clock, random }: DaemonContext,
   registry: Registry,
   kubelets: KubeletClient,
+  advertiseAddress: string,
 ): ReadonlyMap<string, SubresourceHandler> {
   return new Map([
     ['pods/log', podLogHandler(registry, kubelets)],
     ['serviceaccounts/token', tokenRequestHandler(tokenIssuer(flags, registry, clock))],
     ...podStreamHandlers(registry, kubelets),
-    ...proxyHandlers(registry, kubelets, random, advertisedAddress(flags.advertiseAddress, flags.bindAddress)),
+    ...proxyHandlers(registry, kubelets, random, advertiseAddress),
   ]);
 }
