@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkout } from '@flotilla/e2e/harness/cluster.js';
+import { flotillaBundle } from '@flotilla/testing';
 
 /** Paths of the stock binaries; Flotilla's component is used for each one that is omitted. */
 export interface Programs {
@@ -38,7 +38,7 @@ export class ControlLoops {
     ];
     const start = (name: string, path: string | undefined, more: readonly string[]) => {
       const log = openSync(join(folder, `${name}.log`), 'a');
-      const ours = [join(checkout, 'packages/cli/bundle/main.js'), name, '--secure-port=0', '--log-level=info'];
+      const ours = [flotillaBundle, name, '--secure-port=0', '--log-level=info'];
       const theirs = ['--secure-port=0', '--kube-api-qps=100000', '--kube-api-burst=100000'];
       const args = [...(path === undefined ? ours : theirs), ...common, ...more];
       const child = spawn(path ?? process.execPath, args, { stdio: ['ignore', log, log] });

@@ -5,10 +5,10 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defined, silentLogger } from '@flotilla/base';
 import { ApiClient } from '@flotilla/client';
-import { checkout } from '@flotilla/e2e/harness/cluster.js';
 import { StoreCluster } from '@flotilla/e2e/harness/store-cluster.js';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { TestAuthority, type TestPair, type TestSubject } from '@flotilla/process/testing';
+import { flotillaBundle } from '@flotilla/testing';
 import { Client } from 'undici';
 import { requiredProgram, type Subject } from './programs.js';
 import type { Target } from './target.js';
@@ -111,7 +111,7 @@ export class ServerUnderTest {
     const [program = '', ...args] =
       this.#subject === 'stock'
         ? [requiredProgram('kube-apiserver'), `--advertise-address=${address}`, '--endpoint-reconciler-type=none']
-        : [process.execPath, join(checkout, 'packages/cli/bundle/main.js'), 'apiserver', '--log-level=warn'];
+        : [process.execPath, flotillaBundle, 'apiserver', '--log-level=warn'];
     this.#child = spawn(program, [...args, ...this.#flags()], {
       stdio: ['ignore', log, log],
     });

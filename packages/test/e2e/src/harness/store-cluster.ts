@@ -4,9 +4,8 @@ import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TestAuthority, type TestPair } from '@flotilla/process/testing';
-import { eventually, findProgram } from '@flotilla/testing';
+import { eventually, findProgram, flotillaBundle } from '@flotilla/testing';
 import { Agent, request } from 'undici';
-import { checkout } from './cluster.js';
 import { PeerNetwork } from './peer-network.js';
 
 /** Flotilla's store, or etcd as the reference. Both take the same flags. */
@@ -179,7 +178,7 @@ export class StoreMember {
     const [command, args] =
       program === 'etcd'
         ? ['etcd', ['--logger=zap', '--log-level=warn']]
-        : [process.execPath, [join(checkout, 'packages/cli/bundle/main.js'), 'store', '--log-level=warn']];
+        : [process.execPath, [flotillaBundle, 'store', '--log-level=warn']];
     this.#child = spawn(command, [...args, ...this.#flags()], {
       stdio: ['ignore', log, log],
       env: { ...process.env, ...env },

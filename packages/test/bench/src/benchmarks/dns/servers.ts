@@ -2,8 +2,8 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkout, type TestCluster } from '@flotilla/e2e/harness/cluster.js';
-import { eventually } from '@flotilla/testing';
+import type { TestCluster } from '@flotilla/e2e/harness/cluster.js';
+import { eventually, flotillaBundle } from '@flotilla/testing';
 import type { Target } from './specs.js';
 
 const port = 5_300;
@@ -23,7 +23,7 @@ export function isInstalled(coredns: string): boolean {
  */
 export function startOurs(cluster: TestCluster, address: string, upstream: string): Promise<ServerUnderTest> {
   const flags = [`--kubeconfig=${cluster.kubeconfig}`, `--bind-address=${address}`, `--port=${port}`, `--upstream=${upstream}`];
-  const program = join(checkout, 'packages/cli/bundle/main.js');
+  const program = flotillaBundle;
   return start('flotilla', process.execPath, [program, 'dns', ...flags], address, cluster);
 }
 

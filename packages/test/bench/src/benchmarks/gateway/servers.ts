@@ -4,9 +4,8 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { kinds } from '@flotilla/api';
 import { FakeCluster } from '@flotilla/client/testing';
-import { checkout } from '@flotilla/e2e/harness/cluster.js';
 import type { TestPair } from '@flotilla/process/testing';
-import { eventually } from '@flotilla/testing';
+import { eventually, flotillaBundle } from '@flotilla/testing';
 
 const backend = { host: '127.200.0.1', port: 8_000 } as const;
 const port = 8_443;
@@ -62,7 +61,7 @@ export async function startGateway(folder: string, { certFile, keyFile }: TestPa
   const host = '127.200.0.2';
   const flags = [`--kubeconfig=${kubeconfig}`, `--bind-address=${host}`, '--http-port=8080', `--https-port=${port}`];
   const tls = [`--tls-cert-file=${certFile}`, `--tls-private-key-file=${keyFile}`];
-  const child = start(process.execPath, [join(checkout, 'packages/cli/bundle/main.js'), 'gateway', ...flags, ...tls]);
+  const child = start(process.execPath, [flotillaBundle, 'gateway', ...flags, ...tls]);
   await listening(host, port);
   return { name: 'flotilla', host, port, pids: [child.pid ?? 0] };
 }

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defined } from '@flotilla/base';
-import { checkout } from '@flotilla/e2e/harness/cluster.js';
+import { flotillaBundle } from '@flotilla/testing';
 import type { Target } from '../../servers/target.js';
 import { writeKubeconfig } from '../../servers/write-kubeconfig.js';
 import { nodeName, podRange } from './objects.js';
@@ -26,7 +26,7 @@ export class ProxyUnderTest {
   start(): void {
     const args = [`--kubeconfig=${this.kubeconfig}`, `--hostname-override=${nodeName}`, '--log-level=warn'];
     const flags = ['--proxy-mode=nftables', `--cluster-cidr=${podRange}`, '--service-cluster-ip-range=10.96.0.0/16'];
-    this.#child = spawn(process.execPath, [join(checkout, 'packages/cli/bundle/main.js'), 'proxy', ...args, ...flags], {
+    this.#child = spawn(process.execPath, [flotillaBundle, 'proxy', ...args, ...flags], {
       stdio: ['ignore', 'ignore', 'inherit'],
     });
   }

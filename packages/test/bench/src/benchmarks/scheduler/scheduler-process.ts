@@ -1,8 +1,7 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { defined } from '@flotilla/base';
-import { checkout } from '@flotilla/e2e/harness/cluster.js';
+import { flotillaBundle } from '@flotilla/testing';
 
 /** A scheduler process: Flotilla's, or a given kube-scheduler binary. */
 export class SchedulerProcess {
@@ -18,7 +17,7 @@ export class SchedulerProcess {
     const common = [`--kubeconfig=${kubeconfig}`, '--leader-elect=false'];
     // Raise kube-scheduler's client rate limit, which is 50 requests per second by default.
     const limits = ['--kube-api-qps=5000', '--kube-api-burst=5000', ...(peer === undefined ? [] : flagsOfOld(peer))];
-    const ours = [join(checkout, 'packages/cli/bundle/main.js'), 'scheduler', ...common, '--secure-port=0', '--log-level=warn'];
+    const ours = [flotillaBundle, 'scheduler', ...common, '--secure-port=0', '--log-level=warn'];
     const args = peer === undefined ? ours : [...common, ...limits, '--secure-port=0'];
     this.#child = spawn(peer ?? process.execPath, args, {
       stdio: ['ignore', 'ignore', peer === undefined ? 'inherit' : 'ignore'],

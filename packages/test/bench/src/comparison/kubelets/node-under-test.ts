@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkout } from '@flotilla/e2e/harness/cluster.js';
 import { containerdConfiguration } from '@flotilla/kubelet/testing';
+import { flotillaBundle } from '@flotilla/testing';
 import type { OwnMachine } from './own-machine.js';
 
 export const nodeName = 'node-1';
@@ -38,7 +38,7 @@ export class NodeUnderTest {
     common.push(`--node-ip=${machine.address}`, `--root-dir=${join(machine.folder, 'kubelet')}`);
     if (kubelet === undefined) {
       writeFileSync(config, this.#configuration('builtin://', {}));
-      this.#start('kubelet', process.execPath, [join(checkout, 'packages/cli/bundle/main.js'), 'kubelet', ...common]);
+      this.#start('kubelet', process.execPath, [flotillaBundle, 'kubelet', ...common]);
       return;
     }
     const endpoint = `unix://${this.#startContainerd()}`;
