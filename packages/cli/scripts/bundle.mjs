@@ -12,6 +12,7 @@ import { lazyBuiltins } from './builtin-imports.mjs';
 import { directImports } from './direct-imports.mjs';
 import { licensesOf } from './licenses.mjs';
 import { copyNativeAddons, nativeAddons } from './native-addons.mjs';
+import { fastObjectSpreads } from './object-spreads.mjs';
 import { publishBundle } from './publish-bundle.mjs';
 import { packageDir } from './workspace.mjs';
 
@@ -33,7 +34,7 @@ const ownFiles = {
   name: 'own-files',
   setup({ onLoad }) {
     onLoad({ filter: /\/packages\/([\w-]+\/){1,2}dist\/.*\.js$/ }, ({ path }) => ({
-      contents: withOwnAddress(path, lazyBuiltins(directImports(readFileSync(path, 'utf8')))),
+      contents: withOwnAddress(path, lazyBuiltins(directImports(fastObjectSpreads(readFileSync(path, 'utf8'))))),
     }));
   },
 };
