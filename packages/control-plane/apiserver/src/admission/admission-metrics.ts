@@ -34,9 +34,16 @@ const webhookSecondsBuckets = [0.005, 0.025, 0.1, 0.5, 1, 2.5, 10, 25];
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Histogram series keyed by their joined label values, which avoids sorting labels per request. */
+interface Series {
+  readonly type: string;
+  readonly operation: string;
+  readonly rejected: boolean;
+  readonly seconds: Buckets;
+}
+
+/** Histogram series by name. A name has only a few, so searching them is faster than building a key from the labels. */
 class SeriesOf {
-  readonly all = new Map<string, { readonly labels: Labels; readonly seconds: Buckets }>();
+  readonly #byName = new Map<string, readonly Series[]>();
   readonly #buckets: readonly number[];
 
   constructor(buckets: readonly number[]) {
@@ -44,18 +51,19 @@ class SeriesOf {
   }
 
   observe(seconds: number, name: string, type: string, operation: string, rejected: boolean): void {
-    const key = `${name} ${type} ${operation} ${rejected}`;
-    let series = this.all.get(key);
+    const named = this.#byName.get(name) ?? [];
+    let series = named.find((one) => one.type === type && one.operation === operation && one.rejected === rejected);
     if (series === undefined) {
-      const labels = { ...(name === '' ? {} : { name }), type, operation, rejected: String(rejected) };
-      series = { labels, seconds: new Buckets(this.#buckets) };
-      this.all.set(key, series);
+      series = { type, operation, rejected, seconds: new Buckets(this.#buckets) };
+      this.#byName.set(name, [...named, series]);
     }
     series.seconds.observe(seconds);
   }
 
   *read(): Iterable<readonly [Labels, Buckets]> {
-    for (const { labels, seconds } of this.all.values()) yield [labels, seconds];
+    for (const [name, named] of this.#byName)
+      for (const { type, operation, rejected, seconds } of named)
+        yield [{ ...(name === '' ? {} : { name }), type, operation, rejected: String(rejected) }, seconds];
   }
 }
 

@@ -45,11 +45,14 @@ export class LiveCatalogue implements Catalogue {
   }
 
   find(group: string, version: string, plural: string): Definition | undefined {
-    return this.#index.byPath.get(`${group}/${version}/${plural}`);
+    return this.#index.byPath
+      .get(group)
+      ?.get(plural)
+      ?.find((definition) => definition.version === version);
   }
 
   ofResource({ group, resource }: GroupResource): Definition | undefined {
-    return this.#index.byResource.get(`${group}/${resource}`);
+    return this.#index.byResource.get(group)?.get(resource)?.[0];
   }
 
   ofKind({ group, version, kind }: GroupVersion & { readonly kind: string }): Definition | undefined {
@@ -79,25 +82,30 @@ export class LiveCatalogue implements Catalogue {
  * Lookup tables for resource definitions. If two have the same name, the first wins, so a CRD cannot shadow a
  * built-in kind.
  */
+/** Definitions by group and plural. A write needs dozens of lookups, and a joined key would be hashed for each. */
+type Versions = Map<string, Map<string, readonly Definition[]>>;
+
 class Index {
   readonly definitions: readonly Definition[];
-  readonly byPath = new Map<string, Definition>();
-  readonly byResource = new Map<string, Definition>();
+  readonly byPath: Versions = new Map();
+  readonly byResource: Versions = new Map();
   readonly byKind = new Map<string, Definition>();
 
   constructor(definitions: readonly Definition[]) {
     this.definitions = definitions;
-    for (const definition of unlisted)
-      this.byPath.set(`${definition.group}/${definition.version}/${definition.plural}`, definition);
+    for (const definition of unlisted) addVersion(this.byPath, definition);
     for (const definition of definitions) {
-      const { group, version, plural, kind } = definition;
-      addFirst(this.byPath, `${group}/${version}/${plural}`, definition);
-      addFirst(this.byResource, `${group}/${plural}`, definition);
-      addFirst(this.byKind, `${group}/${version}/${kind}`, definition);
+      const { group, version, kind } = definition;
+      addVersion(this.byPath, definition);
+      addVersion(this.byResource, definition);
+      const key = `${group}/${version}/${kind}`;
+      if (!this.byKind.has(key)) this.byKind.set(key, definition);
     }
   }
 }
 
-function addFirst(index: Map<string, Definition>, key: string, definition: Definition): void {
-  if (!index.has(key)) index.set(key, definition);
+function addVersion(index: Versions, definition: Definition): void {
+  const { group, plural } = definition;
+  const resources = index.get(group) ?? new Map<string, readonly Definition[]>();
+  index.set(group, resources.set(plural, [...(resources.get(plural) ?? []), definition]));
 }
