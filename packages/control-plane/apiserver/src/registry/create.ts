@@ -93,8 +93,7 @@ async function insert(
   const once = !generated && hook === undefined;
   let namesLeft = generateNameAttemptsMax;
   for (let attempt = 1; attempt <= updateAttemptsMax; attempt++) {
-    // Cloning preserves the type, so the cast is safe.
-    const draft = once ? prepared : (cloneJson(prepared) as Draft<KubernetesObject>);
+    const draft = once ? prepared : copyForAttempt(prepared);
     const meta = draft.metadata ?? {};
     if (generated) meta.name = generateName(base, context.random);
     prepareForCreate(definition, draft);
@@ -113,6 +112,16 @@ async function insert(
     if (!generated || --namesLeft === 0) throw exists(definition, result.object, generated);
   }
   throw statusErrors.serverTimeout(resourceOf(definition), 'create', 1);
+}
+
+/** A deep copy that shares managedFields, which are up to half of an object and are never mutated. */
+function copyForAttempt(prepared: Draft<KubernetesObject>): Draft<KubernetesObject> {
+  const managedFields = prepared.metadata?.managedFields;
+  const metadata = { ...prepared.metadata, managedFields: managedFields && [] };
+  // Cloning preserves the type, so the cast is safe.
+  const copy = cloneJson({ ...prepared, metadata }) as Draft<KubernetesObject>;
+  if (copy.metadata !== undefined && managedFields !== undefined) copy.metadata.managedFields = managedFields;
+  return copy;
 }
 
 async function put(

@@ -1,4 +1,4 @@
-import { type FieldSet, itself } from './field-set.js';
+import { type FieldSet, itself, leaf } from './field-set.js';
 import { compareElements } from './path-element.js';
 
 /**
@@ -6,6 +6,7 @@ import { compareElements } from './path-element.js';
  * @returns `set` itself if it is already in order
  */
 export function sortFields(set: FieldSet): FieldSet {
+  if (set === leaf) return set;
   let previous: string | undefined;
   let isOrdered = true;
   let replaced: Map<string, FieldSet> | undefined;
