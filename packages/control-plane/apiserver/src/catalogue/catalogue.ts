@@ -78,13 +78,13 @@ export class LiveCatalogue implements Catalogue {
   }
 }
 
+/** Definitions by group and plural. A write needs dozens of lookups, and a joined key would be hashed for each. */
+type Versions = Map<string, Map<string, readonly Definition[]>>;
+
 /**
  * Lookup tables for resource definitions. If two have the same name, the first wins, so a CRD cannot shadow a
  * built-in kind.
  */
-/** Definitions by group and plural. A write needs dozens of lookups, and a joined key would be hashed for each. */
-type Versions = Map<string, Map<string, readonly Definition[]>>;
-
 class Index {
   readonly definitions: readonly Definition[];
   readonly byPath: Versions = new Map();
