@@ -3,12 +3,13 @@
 // CommonJS package, such as `import('undici')`, esbuild provides only the default export.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { buildPage } from '../../addons/dashboard/scripts/build-page.mjs';
 import { daemonNames } from '../dist/daemons.js';
 import { lazyBuiltins } from './builtin-imports.mjs';
+import { warmCompileCache } from './compile-cache.mjs';
 import { directImports } from './direct-imports.mjs';
 import { licensesOf } from './licenses.mjs';
 import { copyNativeAddons, nativeAddons } from './native-addons.mjs';
@@ -78,7 +79,8 @@ const shared = {
   minifyWhitespace: true,
   lineLimit: 160,
   legalComments: 'none',
-  define: { 'globalThis.flotillaBuild': JSON.stringify(described()) },
+  // JSON text, because for an object esbuild would add an initializer call to every module.
+  define: { 'globalThis.flotillaBuild': JSON.stringify(JSON.stringify(described())) },
   // Define `require`, because bundled CommonJS packages use it to load Node.js built-ins.
   banner: { js: "import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);" },
   plugins: [ownFiles, nativeAddons(addons)],
@@ -117,3 +119,11 @@ writeFileSync(join(output, 'LICENSES.txt'), licensesOf([...inputs, ...(await cop
 const imports = { '#daemon/*': './*.js', '#test-cluster': './testing.js' };
 writeFileSync(join(output, 'package.json'), JSON.stringify({ type: 'module', imports }));
 publishBundle(output, join(cli, 'bundle'));
+// Cache entries are keyed by absolute path, so they would be useless in the image.
+if (!isForImage) {
+  const files = Object.keys(main.metafile.outputs).map((path) => basename(path));
+  warmCompileCache(
+    join(cli, 'bundle'),
+    files.filter((file) => file.endsWith('.js') && file !== 'main.js'),
+  );
+}

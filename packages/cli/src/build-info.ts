@@ -8,7 +8,7 @@ interface Build {
 }
 
 /** Set by the bundler; see `scripts/bundle.mjs`. */
-const build = (globalThis as { readonly flotillaBuild?: Build }).flotillaBuild;
+const build: Partial<Build> = JSON.parse((globalThis as { readonly flotillaBuild?: string }).flotillaBuild ?? '{}');
 
 export interface BuildMetadata extends Build {
   /** The package's version. */
@@ -18,5 +18,5 @@ export interface BuildMetadata extends Build {
 /** The version, commit and build date of this installation. */
 export function buildMetadata(): BuildMetadata {
   const { version } = JSON.parse(readFileSync(join(checkoutRoot, 'package.json'), 'utf8')) as { readonly version: string };
-  return { version, gitCommit: build?.gitCommit ?? '', buildDate: build?.buildDate ?? '' };
+  return { version, gitCommit: build.gitCommit ?? '', buildDate: build.buildDate ?? '' };
 }

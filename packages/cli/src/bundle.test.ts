@@ -5,10 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { checkoutRoot } from '@flotilla/cluster';
+import { flotillaBundle as bundle } from '@flotilla/testing';
 import { daemonNames } from './daemons.js';
 
-const bundle = join(checkoutRoot, 'packages/cli/bundle/main.js');
 const run = (...args: readonly string[]) => promisify(execFile)(process.execPath, [bundle, ...args]);
 
 for (const name of daemonNames) {
@@ -39,4 +38,15 @@ test("a bundled daemon does not load the modules behind Node.js' lazy exports", 
   const { stderr } = await promisify(execFile)(process.execPath, ['--import', report, bundle, 'store', '--help']);
   assert.match(stderr, /NativeModule http,/);
   assert.doesNotMatch(stderr, /internal\/(deps\/undici|crypto\/webcrypto)/);
+});
+
+test('a daemon with a small young generation keeps that limit, and V8 still accepts cached code', async () => {
+  const report =
+    'data:text/javascript,import v8 from "node:v8"; process.on("exit", () => console.error(v8.cachedDataVersionTag(), v8.getHeapStatistics().heap_size_limit))';
+  const probe = async (...args: readonly string[]) =>
+    (await promisify(execFile)(process.execPath, ['--import', report, ...args])).stderr.split(' ').map(Number);
+  const [defaultTag, defaultLimit] = await probe('--input-type=module', '--eval=0');
+  const [tag, limit] = await probe('--max-semi-space-size=2', bundle, 'proxy', '--help');
+  assert.equal(tag, defaultTag);
+  assert.ok(limit! < defaultLimit!);
 });

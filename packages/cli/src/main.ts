@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { useCodeCaches } from './code-caches.js';
 import { daemonNamed, loadDaemon } from './daemons.js';
 
 /**
@@ -8,6 +9,8 @@ import { daemonNamed, loadDaemon } from './daemons.js';
 // A non-root user's PATH lacks the sbin directories, but a rootless cluster needs pivot_root and nft from them.
 const directories = (process.env['PATH'] ?? '').split(':');
 process.env['PATH'] = [...new Set([...directories, '/usr/local/sbin', '/usr/sbin', '/sbin'])].join(':');
+
+useCodeCaches();
 
 const [first, ...rest] = process.argv.slice(2);
 const name = daemonNamed(first);

@@ -8,7 +8,7 @@ interface Build {
   readonly buildDate: string;
 }
 
-const build = (globalThis as { readonly flotillaBuild?: Build }).flotillaBuild;
+const build: Partial<Build> = JSON.parse((globalThis as { readonly flotillaBuild?: string }).flotillaBuild ?? '{}');
 
 /**
  * The `/version` response: the Kubernetes release that is served, with Flotilla's build metadata.
@@ -21,9 +21,9 @@ export const versionInfo = {
   minCompatibilityMajor: '1',
   minCompatibilityMinor: String(kubernetesRelease.minor - 1),
   gitVersion: kubernetesVersion,
-  gitCommit: build?.gitCommit ?? '',
-  gitTreeState: build?.gitTreeState ?? '',
-  buildDate: build?.buildDate ?? '1970-01-01T00:00:00Z',
+  gitCommit: build.gitCommit ?? '',
+  gitTreeState: build.gitTreeState ?? '',
+  buildDate: build.buildDate ?? '1970-01-01T00:00:00Z',
   goVersion: `node${process.versions.node}`,
   compiler: 'tsc',
   platform: `${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`,

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import tls from 'node:tls';
-import { setFlagsFromString } from 'node:v8';
-import { ConfigError, defineDaemon, notifyReady, tlsPolicy, warnIgnored } from '@flotilla/process';
+import { ConfigError, defineDaemon, notifyReady, setV8FlagAfterStartup, tlsPolicy, warnIgnored } from '@flotilla/process';
 import { readConfig, type StoreFlags } from './config.js';
 import { readFeatureGates } from './feature-gates.js';
 import { flagTable } from './flag-table.js';
@@ -54,5 +53,5 @@ function restrictTls({ tlsMinVersion = 'TLS1.2', cipherSuites = [] }: StoreFlags
  * times its live size makes those collections rarer; otherwise they take a quarter of the CPU time under a load of puts.
  */
 function growHeapFaster(): void {
-  setFlagsFromString('--heap-growing-percent=200');
+  setV8FlagAfterStartup('--heap-growing-percent=200');
 }

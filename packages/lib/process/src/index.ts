@@ -71,5 +71,6 @@ export { addDelegatedAccessFlags, addServingFlags, type ServingFlags, servingOpt
 export { systemClock, systemRandom } from './system-clock.js';
 export { type ReloadingTls, reloadingTls, type TlsMaterial, type TlsPaths } from './tls.js';
 export { addTlsPolicyFlags, type TlsPolicy, type TlsPolicyFlags, tlsPolicy } from './tls-policy.js';
+export { setV8FlagAfterStartup } from './v8-flags.js';
 export { workQueueMetrics } from './work-queue-metrics.js';
 export { type ZPages, zPages } from './z-pages.js';

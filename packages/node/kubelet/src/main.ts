@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
 import type { Logger } from '@flotilla/base';
 import {
   defineDaemon,
@@ -7,6 +6,7 @@ import {
   kubernetesRelease,
   listFlag,
   restClientMetrics,
+  setV8FlagAfterStartup,
   systemClock,
   warnIgnored,
   zPages,
@@ -174,7 +174,7 @@ async function readFields({ config, configDir, rootDir }: KubeletFlags, log: Log
  * size makes collections more frequent, which costs a busy kubelet a few percent of CPU time.
  */
 function keepHeapSmall(): void {
-  setFlagsFromString('--semi-space-growth-factor=1');
+  setV8FlagAfterStartup('--semi-space-growth-factor=1');
 }
 
 async function stopPodsOf(rootDir: string, remove: boolean): Promise<void> {

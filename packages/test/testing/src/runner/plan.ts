@@ -30,8 +30,8 @@ export function isComplete(mode: Plan['mode']): boolean {
   return mode === 'all' || mode === 'release';
 }
 
-/** The end-to-end smoke test, which exercises every daemon and real containers. */
-const smokeTest = /^packages\/test\/e2e\/src\/containers\.test\.ts$/;
+/** The smoke tests for a newer Node.js: every daemon with real containers, and the code caches, which differ by version. */
+const smokeTest = /^packages\/(test\/e2e\/src\/containers|cli\/src\/code-caches|lib\/http\/src\/undici)\.test\.ts$/;
 
 /**
  * The packages whose tests also run on a newer Node.js, because they use APIs that differ between versions:
