@@ -30,17 +30,22 @@ const topLevelAwait = /^(await |(const|let|for|if) [^\n]*(?<!=>.*)\bawait )/m;
 const mostlyWaiting = /\/(proxy|store|store-client|runtimes|images|gateway|dns|cli)\/src\//;
 
 /**
- * Test files that take minutes. Each gets its own process and starts first, because at the end of the run it
+ * The longest test files. Each gets its own process and starts first, because at the end of the run it
  * would leave the other cores idle.
  */
 const longest =
-  /\/(simulation|builtin-runtime|crun|fallback|cri-runtime|cri-kubelet|e2e\/.*\/(systemd|soak|compose|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard))\.test\.ts$/;
+  /\/(simulation|serving\/contract|builtin-runtime|crun|fallback|cri-runtime|cri-kubelet|e2e\/.*\/(systemd|soak|compose|up|containers|machine-faults|images|faults|machines|high-availability|why|dashboard))\.test\.ts$/;
 
 /** Whether an end-to-end file runs several control planes or machines. */
 export function hasLargeCluster(path: string): boolean {
   return /\/(systemd|install|soak|compose|up|machine-faults|faults|machines|high-availability|dashboard|create-cluster)\.test\.ts$/.test(
     path,
   );
+}
+
+/** Whether an end-to-end file builds a root file system or an image before it starts a cluster. These take longest of all. */
+export function buildsSystem(path: string): boolean {
+  return /\/e2e\/src\/(systemd\/|compose\.test\.ts$)/.test(path);
 }
 
 export function isEndToEnd(path: string): boolean {
@@ -70,6 +75,7 @@ export function formBatches(files: readonly TestFile[], skipsSlowTests: boolean)
 
 function weight(batch: Batch): number {
   const [first = ''] = batch;
+  if (buildsSystem(first)) return 4 * filesPerBatchMax;
   if (batch.length === 1) return longest.test(first) ? 3 * filesPerBatchMax : 1;
   return batch.length + (mostlyWaiting.test(first) ? filesPerBatchMax : 0);
 }

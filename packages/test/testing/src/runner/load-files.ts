@@ -2,6 +2,7 @@
 import { createRequire } from 'node:module';
 import { after, afterEach, describe, type TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { failureDetails, runCleanups } from '../runner-hooks.js';
 
 /** How long sockets, timers and child processes may take to close after the last test. */
@@ -22,6 +23,8 @@ if (files.length === 1) {
   // `require` evaluates a module synchronously, so its tests and hooks belong to the suite of its file.
   const require = createRequire(import.meta.url);
   for (const file of files) describe(file, () => void require(file));
+  // Most code in a batch runs too briefly to repay the optimizing compiler, which spends most of its time on inlined functions.
+  setFlagsFromString('--no-turbo-inlining');
 }
 
 // Register the shared cleanup last, so that it runs after the test files' own `after` hooks.

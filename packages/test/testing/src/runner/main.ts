@@ -3,7 +3,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findProgram } from '../find-program.js';
-import { type Batch, hasLargeCluster, isEndToEnd } from './batches.js';
+import { type Batch, buildsSystem, hasLargeCluster, isEndToEnd } from './batches.js';
 import { installCondaPackages, linkCondaTools } from './conda-tools.js';
 import { installSystemTools, linkUnpackedTools, unpackTools } from './debian-tools.js';
 import { searchPath, testEnvironment } from './environment.js';
@@ -76,7 +76,7 @@ function batchTask(batch: Batch, suffix: string, options: Omit<RunOptions, 'time
   const [first = ''] = batch;
   const label = (batch.length === 1 ? first : `${first} and ${batch.length - 1} more`) + suffix;
   const files = new Map(batch.map((file) => [join(checkout, compiledPath(file)), file + suffix]));
-  const timeoutMs = /\/(systemd\/|compose\.test\.ts$)/.test(first) ? longBatchTimeoutMs : batchTimeoutMs;
+  const timeoutMs = buildsSystem(first) ? longBatchTimeoutMs : batchTimeoutMs;
   const run = async () => {
     const { tests, ...rest } = await runFile([...files.keys()], { ...options, timeoutMs });
     return { ...rest, results: groupByFile(tests, files, label) };
