@@ -2,18 +2,20 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, fileRequires, longRun, program } from '@flotilla/testing';
-import { checkout, TestCluster } from './harness/cluster.js';
+import { checkout, type TestCluster } from './harness/cluster.js';
 import { Prometheus } from './harness/prometheus.js';
-import { namespaceHosts, recentKubectl } from './harness/requirements.js';
+import { recentKubectl } from './harness/requirements.js';
+import { sharedCluster, useSharedCluster } from './harness/shared-cluster.js';
 
-const { after, before, test } = fileRequires(longRun, namespaceHosts, recentKubectl, program('prometheus'));
+const { after, before, test } = fileRequires(longRun, sharedCluster, recentKubectl, program('prometheus'));
 
+const rbac = ['--namespace=default', '-f', join(checkout, 'packages/examples/prometheus/rbac.yaml')];
 let cluster: TestCluster;
 let prometheus: Prometheus;
 
 before(async () => {
-  cluster = await TestCluster.start({ hosts: 'namespaces', bare: true, nodes: 1, controlPlanes: 1 });
-  await cluster.kubectl(['apply', '-f', join(checkout, 'packages/examples/prometheus/rbac.yaml')]);
+  cluster = await useSharedCluster('one node', 'prometheus');
+  await cluster.kubectl(['apply', ...rbac]);
   await cluster.kubectl(['apply', '-f', '-'], { stdin: JSON.stringify(measuredPod) });
   await cluster.kubectl(['wait', '--for=condition=Ready', 'pod/measured', '--timeout=50s']);
   const [, ca = ''] = await cluster.curlCredentials();
@@ -31,12 +33,13 @@ before(async () => {
     },
     files: {
       'ca.crt': readFileSync(ca, 'utf8'),
-      token: (await cluster.kubectl(['create', 'token', 'prometheus'])).trim(),
+      token: (await cluster.kubectl(['create', 'token', 'prometheus', '--namespace=default'])).trim(),
     },
   });
 });
 after(async () => {
   await prometheus?.stop();
+  await cluster?.kubectl(['delete', ...rbac]);
   await cluster?.wipe();
 });
 
@@ -85,7 +88,7 @@ test('Prometheus scrapes every component and the annotated pods', async () => {
     const answers = await prometheus.query('answers');
     assert.deepEqual(
       answers.map(({ metric, value }) => [metric['namespace'], metric['pod'], value]),
-      [['default', 'measured', 42]],
+      [['prometheus', 'measured', 42]],
     );
   });
 });
