@@ -75,8 +75,7 @@ export function formBatches(files: readonly TestFile[], skipsSlowTests: boolean)
 
 function weight(batch: Batch): number {
   const [first = ''] = batch;
-  if (buildsSystem(first)) return 4 * filesPerBatchMax;
-  if (batch.length === 1) return longest.test(first) ? 3 * filesPerBatchMax : 1;
+  if (batch.length === 1) return longest.test(first) ? (buildsSystem(first) ? 4 : 3) * filesPerBatchMax : 1;
   return batch.length + (mostlyWaiting.test(first) ? filesPerBatchMax : 0);
 }
 
