@@ -23,8 +23,13 @@ if (files.length === 1) {
   // `require` evaluates a module synchronously, so its tests and hooks belong to the suite of its file.
   const require = createRequire(import.meta.url);
   for (const file of files) describe(file, () => void require(file));
-  // Most code in a batch runs too briefly to repay the optimizing compiler, which spends most of its time on inlined functions.
+}
+
+// Most code in a batch runs too briefly to repay V8's optimizing compiler. The flags are set
+// last, because they invalidate the cached code of Node.js' own modules.
+if (files.length > 1) {
   setFlagsFromString('--no-turbo-inlining');
+  if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1000000');
 }
 
 // Register the shared cleanup last, so that it runs after the test files' own `after` hooks.
