@@ -654,6 +654,9 @@ importers:
         specifier: 2.10.0
         version: 2.10.0
     devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../../test/testing
       '@kubernetes/client-node':
         specifier: 2.0.2
         version: 2.0.2

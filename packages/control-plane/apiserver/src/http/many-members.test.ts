@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { fileRequires, longRun } from '@flotilla/testing';
 import { bodyObjectsMax, warningCharactersMax } from '../limits.js';
 import { TestServer } from '../testing/api-servers.js';
 import { cronTabs, establish } from '../testing/custom-resources.js';
+
+const { after, before, test } = fileRequires(longRun);
 
 let server: TestServer;
 before(async () => {

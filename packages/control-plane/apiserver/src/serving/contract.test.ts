@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import { TestServer } from '../testing/api-servers.js';
 import type { Loose } from '../testing/registries.js';
 import { sampleNames, sampleObjects, sampleReviews } from '../testing/sample-objects.js';
@@ -85,7 +86,7 @@ const subresourceBodies: Readonly<Record<string, Loose>> = {
   token: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: {} },
 };
 
-describe('every endpoint of the OpenAPI documents', () => {
+describe('every endpoint of the OpenAPI documents', requires(longRun), () => {
   before(async () => {
     await server.call('/api/v1/namespaces', { method: 'POST', body: { metadata: { name: namespace } } });
     const account = { metadata: { name: 'default' } };

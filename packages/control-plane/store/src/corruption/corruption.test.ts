@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '@flotilla/base';
 import { type Command, encodeCommand } from '@flotilla/mvcc';
-import { eventually } from '@flotilla/testing';
+import { eventually, longRun, requires } from '@flotilla/testing';
 import { Alarms } from '../alarms.js';
 import type { ClusterMember } from '../member.js';
 import { openDatabase } from '../node/level-database.js';
@@ -100,6 +100,7 @@ async function falsify(dataDir: string, value: string, by: string): Promise<void
 }
 
 test('a corrupt member is detected, blocks writes cluster-wide, and fails its initial corruption check', {
+  ...requires(longRun),
   timeout: 90_000,
 }, async (t) => {
   const flags = ['--experimental-corrupt-check-time', '300ms'];

@@ -44,6 +44,7 @@ async function disarm(member: MemberProcess): Promise<void> {
 }
 
 test('a full disk on a member needed for quorum raises NOSPACE until space is freed, and keeps reads and data', {
+  ...requires(longRun),
   timeout: 90_000,
 }, async (t) => {
   const { members, disk } = startOnSmallDisk(t, 160, '127.21.35', 2);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { longRun, requires } from '@flotilla/testing';
 import { fieldErrorsMax } from '../errors/field-error.js';
 import { StatusError } from '../errors/status-error.js';
 import { firstCommonIndex } from '../kinds/batch/job-indexes.js';
@@ -121,7 +122,7 @@ const large: readonly (readonly [string, () => unknown])[] = [
   ['a strategic patch of many items', () => strategicMergePatch('Pod', containers('x'), containers('y'))],
 ];
 for (const [name, run] of large) {
-  test(`processes ${name} in linear time`, () => {
+  test(`processes ${name} in linear time`, requires(longRun), () => {
     const before = process.cpuUsage(); // measure CPU time, because a busy machine inflates wall time
     run();
     const { user, system } = process.cpuUsage(before);

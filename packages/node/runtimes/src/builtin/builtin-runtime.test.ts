@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemClock } from '@flotilla/process';
-import { feature, program, until } from '@flotilla/testing';
+import { feature, longRun, program, until } from '@flotilla/testing';
 import { identify, isAlive } from '../local/proc.js';
 import { readMounts } from '../mount-table.js';
 import { StopDeadline } from '../runtime.js';
@@ -19,7 +19,7 @@ import { openSubject, outputWith, testEngine } from './testing/subject.js';
 import { userNamespaceSuite } from './testing/user-namespace-suite.js';
 
 const test = testEngine('runc', program('runc'));
-fullDiskSuite(test);
+fullDiskSuite((name, body, ...more) => test(name, body, longRun, ...more));
 for (const suite of [processSuite, mountSuite, ociSuite, userNamespaceSuite]) suite(test);
 
 test('a hostPort forwards to its pod until the sandbox is stopped', async (subject) => {
