@@ -7,7 +7,6 @@ import { type Batch, buildsSystem, hasLargeCluster, isEndToEnd } from './batches
 import { installCondaPackages, linkCondaTools } from './conda-tools.js';
 import { installSystemTools, linkUnpackedTools, unpackTools } from './debian-tools.js';
 import { searchPath, testEnvironment } from './environment.js';
-import { hasIdleCpu } from './idle-cpu.js';
 import { lint } from './lint.js';
 import { compiledPath, isComplete, type Plan, planRun, UsageError, usage } from './plan.js';
 import { count, type FileResult, failUnexpectedSkips, formatCounts, formatSummary, groupByFile, indent } from './results.js';
@@ -119,7 +118,7 @@ async function runPlan(plan: Plan, scratch: string, verbose: boolean, signal: Ab
   const cores = Math.min(availableParallelism(), clustersMax);
   heading('Tests');
   const finished = isolated
-    ? await runTasks({ large, heavy, light }, cores, signal, hasIdleCpu)
+    ? await runTasks({ large, heavy, light }, cores, signal)
     : [...(await runTasks({ light }, cores, signal)), ...(await runTasks({ large, heavy }, 1, signal))];
   const results = finished.flat().sort((a, b) => a.label.localeCompare(b.label));
   return isComplete(plan.mode) ? results.map((result) => failUnexpectedSkips(result, expectedSkips)) : results;

@@ -40,20 +40,3 @@ test('a second large-cluster task starts only when no other task is waiting', as
   await runTasks(tasks, 2, new AbortController().signal);
   assert.deepEqual(started, ['large 1', 'heavy 1', 'light', 'heavy 2', 'large 2']);
 });
-
-for (const isIdle of [true, false]) {
-  test(`a second light task ${isIdle ? 'starts' : 'does not start'} beside a cluster on ${isIdle ? 'an idle' : 'a busy'} CPU`, async () => {
-    let started = 0;
-    const cluster = (async () => {
-      for (let turn = 0; turn < 10; turn++) await setImmediate();
-      return started;
-    })();
-    const light = () => {
-      started++;
-      return cluster;
-    };
-    const tasks = { heavy: [() => cluster], light: [light, light, light] };
-    const results = await runTasks(tasks, 1, new AbortController().signal, () => setImmediate(isIdle));
-    assert.deepEqual(results, Array(4).fill(isIdle ? 2 : 1));
-  });
-}

@@ -13,13 +13,11 @@ export interface Tasks<T> {
  * planes); the others take those only when nothing else is left. One extra worker takes only `light` tasks,
  * to use the CPU time that clusters leave idle, and a second one joins it when the last cluster has stopped. No
  * task starts after the signal aborts.
- * @param hasIdleCpu while clusters run, a spare worker takes a `light` task whenever this resolves to true
  */
 export async function runTasks<T>(
   { large = [], heavy = [], light = [] }: Tasks<T>,
   workers: number,
   signal: AbortSignal,
-  hasIdleCpu?: () => Promise<boolean>,
 ): Promise<T[]> {
   const largeQueue = large.values();
   const heavyQueue = heavy.values();
@@ -36,14 +34,6 @@ export async function runTasks<T>(
   };
   const worker = (index: number): Promise<void> =>
     index % 2 === 0 ? work(largeQueue, heavyQueue, lightQueue) : work(heavyQueue, lightQueue, largeQueue);
-  const spareWorker = async (): Promise<void> => {
-    while (hasIdleCpu !== undefined && clustersLeft > 0 && !signal.aborted) {
-      if (!(await hasIdleCpu()) || signal.aborted) continue;
-      const { value: task } = lightQueue.next();
-      if (task === undefined) return;
-      results.push(await task());
-    }
-  };
-  await Promise.all([...Array.from({ length: workers }, (_, index) => worker(index)), work(lightQueue), spareWorker()]);
+  await Promise.all([...Array.from({ length: workers }, (_, index) => worker(index)), work(lightQueue)]);
   return results;
 }
