@@ -46,7 +46,7 @@ async function measure(rounds: number, restMinutes: number): Promise<void> {
 
 /** Measures the default cluster's memory 30 s after 600 pods were created and deleted. */
 export async function measureMemory(): Promise<Figures> {
-  const cluster = await TestCluster.start({ hosts: 'namespaces' });
+  const cluster = await TestCluster.start({ hosts: 'namespaces', dashboard: true });
   try {
     const timer = new PodTimer(await cluster.client());
     await timer.start();
