@@ -1,6 +1,6 @@
 import { resourceTypes } from '@flotilla/api';
 import { keyOf } from '@flotilla/client';
-import { matching, only, together } from '@flotilla/controller-kit';
+import { localProvisioner, matching, only, together } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { referencedClaim } from '../../shared/referenced-claim.js';
 import { needsDeletion, needsProvisioning } from './plan.js';
@@ -23,7 +23,7 @@ export const localVolumeProvisioner: Controller = {
       volumes,
       nodes: informers.informer(resourceTypes.nodes),
       classes,
-      recorder: recorder('flotilla.local/folder'),
+      recorder: recorder(localProvisioner),
       askKubelet: (node, method, volume, signal) =>
         client.request<{ readonly path: string }>({ method, path: `/api/v1/nodes/${node}/proxy/localVolumes/${volume}`, signal }),
     };

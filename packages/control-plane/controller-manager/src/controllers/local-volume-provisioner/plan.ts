@@ -1,18 +1,17 @@
 import type { Node, Persisted, PersistentVolume, PersistentVolumeClaim, StorageClass } from '@flotilla/api';
 import { claimReference, localProvisioner, volumeAnnotations } from '@flotilla/controller-kit';
 
-export const provisioner = localProvisioner;
 const hostname = 'kubernetes.io/hostname';
 const singleNodeAccessModes = ['ReadWriteOnce', 'ReadWriteOncePod'];
 
 export function needsProvisioning({ metadata, spec }: PersistentVolumeClaim): boolean {
-  const isOurs = metadata.annotations?.[volumeAnnotations.provisioner] === provisioner;
+  const isOurs = metadata.annotations?.[volumeAnnotations.provisioner] === localProvisioner;
   return isOurs && (spec.volumeName ?? '') === '' && metadata.deletionTimestamp === undefined;
 }
 
 /** Whether this provisioner must delete the volume: it is Released, with the Delete policy. */
 export function needsDeletion({ metadata, spec, status }: PersistentVolume): boolean {
-  const isOurs = metadata.annotations?.[volumeAnnotations.provisionedBy] === provisioner;
+  const isOurs = metadata.annotations?.[volumeAnnotations.provisionedBy] === localProvisioner;
   // The phase is still Released for a moment after a user clears the claimRef to reuse the volume.
   if (!spec?.claimRef?.uid) return false;
   return isOurs && status?.phase === 'Released' && spec.persistentVolumeReclaimPolicy === 'Delete';
@@ -44,7 +43,7 @@ export function ignoredSettings({ spec }: PersistentVolumeClaim, { metadata, par
   const names = Object.keys(parameters).join(', ');
   if (names !== '') {
     warnings.push(
-      `the parameters of StorageClass "${metadata.name}" are ignored, because ${provisioner} supports none: ${names}`,
+      `the parameters of StorageClass "${metadata.name}" are ignored, because ${localProvisioner} supports none: ${names}`,
     );
   }
   return warnings;
@@ -69,7 +68,7 @@ export function planVolume(
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolume',
-    metadata: { name: volumeName(claim), annotations: { [volumeAnnotations.provisionedBy]: provisioner } },
+    metadata: { name: volumeName(claim), annotations: { [volumeAnnotations.provisionedBy]: localProvisioner } },
     spec: {
       accessModes,
       capacity: { storage: resources?.requests?.['storage'] ?? '0' },

@@ -9,9 +9,9 @@ import {
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type Informer, joinKey, type ObjectReader } from '@flotilla/client';
-import { done, type EventRecorder, type ReconcileResult, volumeAnnotations } from '@flotilla/controller-kit';
+import { done, type EventRecorder, localProvisioner, type ReconcileResult, volumeAnnotations } from '@flotilla/controller-kit';
 import { unlessGone } from '../../shared/not-found.js';
-import { ignoredSettings, needsDeletion, needsProvisioning, planVolume, provisioner, refusalOf, volumeName } from './plan.js';
+import { ignoredSettings, needsDeletion, needsProvisioning, planVolume, refusalOf, volumeName } from './plan.js';
 
 /** Events expire, so the reason why a claim is unsupported is repeated at this interval. */
 const refusalResyncMs = 10 * 60_000;
@@ -41,7 +41,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   const storageClass = claim && classes.get(storageClassOf(claim));
   if (claim === undefined || storageClass === undefined || !needsProvisioning(claim)) return done;
   // The claim's annotation is outdated if the class was recreated with another provisioner.
-  if (storageClass.provisioner !== provisioner) return done;
+  if (storageClass.provisioner !== localProvisioner) return done;
   const failed = (why: string) =>
     recorder.warning(
       claim,
