@@ -33,7 +33,8 @@ after(() => server.close());
 /** The documented paths to test: deprecated `/watch/` paths in `watches`, and non-resource paths in `reads`. */
 const watches: string[] = [];
 const reads: string[] = [];
-const walks = await readWalks();
+const guard = requires(longRun);
+const walks = guard.skip ? [] : await readWalks();
 
 async function readWalks(): Promise<readonly Walk[]> {
   const byResource = new Map<string, { apiVersion: string; id: string; operations: Operation[] }>();
@@ -86,7 +87,7 @@ const subresourceBodies: Readonly<Record<string, Loose>> = {
   token: { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: {} },
 };
 
-describe('every endpoint of the OpenAPI documents', requires(longRun), () => {
+describe('every endpoint of the OpenAPI documents', guard, () => {
   before(async () => {
     await server.call('/api/v1/namespaces', { method: 'POST', body: { metadata: { name: namespace } } });
     const account = { metadata: { name: 'default' } };
