@@ -7,6 +7,7 @@ import type { TLSSocket } from 'node:tls';
 import { StatusError, statusErrors } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import { upgradeResponse } from '@flotilla/http';
+import { schemaController } from '@flotilla/http/server';
 import {
   acceptInBatches,
   listenBacklog,
@@ -114,6 +115,7 @@ export const commonAppOptions = {
   pluginTimeout: 0, // the default of 10 s would fail a start on an overloaded machine
   // Disable fastify's query parser, because `Exchange` parses the query string itself, as Go does.
   routerOptions: { ignoreTrailingSlash: true, maxParamLength: headerBytesMax, querystringParser: () => ({}) },
+  schemaController,
 } satisfies FastifyServerOptions;
 
 /** Adds the hooks and routes. */

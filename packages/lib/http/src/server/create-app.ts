@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import { upgradeResponse } from '../upgrade-response.js';
+import { schemaController } from './schema-controller.js';
 
 export interface AppOptions {
   /** Runs first for every request, including upgrades, unknown paths and malformed URLs. Throw to reject the request. */
@@ -60,7 +61,7 @@ export function createApp(server: Server, options: AppOptions): FastifyInstance 
       // As in Go, the first of repeated parameters wins, so every value is a string.
       querystringParser: (text) => Object.fromEntries([...new URLSearchParams(text)].reverse()),
     },
-    schemaController: { compilersFactory: { buildValidator: () => lazyValidator, buildSerializer: () => noSerializer } } as never, // The cast is needed, because fastify's types allow only Ajv.
+    schemaController,
     // Call `onRequest` here too, because fastify runs no hooks for a malformed URL.
     async frameworkErrors(error, request, reply) {
       try {
@@ -104,20 +105,6 @@ export function createApp(server: Server, options: AppOptions): FastifyInstance 
     for (const socket of upgraded) socket.destroy();
   });
   return app;
-}
-
-/** Loads Ajv and compiles the schema on the route's first request, so that an idle daemon pays for neither. */
-function lazyValidator({ schema, httpPart = 'body' }: { readonly schema: object; readonly httpPart?: string }) {
-  let compiled: Promise<(data: unknown) => void> | undefined;
-  return async (data: unknown) => {
-    compiled ??= import('./compile-schema.js').then(({ compileSchema }) => compileSchema(schema, httpPart));
-    (await compiled)(data);
-    return true;
-  };
-}
-
-function noSerializer(): never {
-  throw new Error('response schemas are not supported');
 }
 
 /** The 4xx status with which fastify rejected a request: a malformed URL, a body that is too large, or a schema violation. */
