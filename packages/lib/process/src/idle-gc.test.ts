@@ -66,6 +66,34 @@ test('collects garbage when the process becomes idle, and again after caches hav
   assert.equal(heap.collections, 5, 'it has ended');
 });
 
+for (const minutes of [2, 20])
+  test(`collects garbage when a light load of ${minutes} minutes ends`, () => {
+    const clock = new ManualClock();
+    const heap = heapOf(10);
+    collectWhenQuiet(clock, heap);
+    Object.assign(heap, { total: 20 * mebibyte, busy: 0.03 });
+    clock.advance(minutes * minuteMs);
+    const underLoad = heap.collections;
+    heap.busy = 0.001;
+    clock.advance(20_000);
+    assert.equal(heap.collections, underLoad + 1);
+    clock.advance(60 * minuteMs);
+    assert.equal(heap.collections, underLoad + 2);
+  });
+
+test('periodic work and idle noise cause no collections', () => {
+  for (const pattern of [[0.03, 0.03, 0], [0.05, 0, 0, 0], [0.002, 0.002, 0.002, 0.002, 0], [0.03]]) {
+    const clock = new ManualClock();
+    const heap = heapOf(10);
+    collectWhenQuiet(clock, heap);
+    for (let poll = 0; poll < 100; poll++) {
+      heap.busy = pattern[poll % pattern.length]!;
+      clock.advance(10_000);
+    }
+    assert.equal(heap.collections, 0, String(pattern));
+  }
+});
+
 test('skips a large heap, whose collection would pause the process for too long', () => {
   const clock = new ManualClock();
   const heap = heapOf(10);

@@ -9,6 +9,10 @@ const periodMs = 10_000;
 const firstPollMs = 60_000;
 /** The process counts as idle below this event loop utilization. */
 const idleUtilizationMax = 0.1;
+/** Above this utilization, for three polls in a row, the process is under a light load, which also grows its heap. */
+const lightLoadMin = 0.005;
+/** A light load has ended when the utilization has fallen by this factor. */
+const lightLoadDrop = 4;
 /** The minimum heap growth that justifies a collection. */
 const gainBytesMin = 4 * 1024 * 1024;
 /** A larger heap is not collected, because the pause takes about 5 ms per 10 MiB. */
@@ -47,32 +51,42 @@ export function collectWhenQuiet(clock: Clock, heap: HeapView = ownHeap()): Canc
   let keptBytes = heap.totalBytes();
   let settling = 0;
   let left = 0;
+  let history: readonly number[] = [];
   let cancel: Cancel;
   const collect = () => {
     heap.collect();
+    history = [];
     left--;
     settling = periodsToSettle;
   };
   const poll = () => {
     cancel = clock.after(periodMs, poll);
-    if (heap.busyPart() >= idleUtilizationMax) {
+    const utilization = heap.busyPart();
+    const hasLoadEnded = endsLightLoad(history, utilization);
+    history = [...history.slice(-3), utilization];
+    if (utilization >= idleUtilizationMax) {
       // Cancel the pending measurement of the idle heap size, so that memory use under load does not become
       // the baseline.
       settling = 0;
       return;
     }
     heap.trim();
-    if (settling > 0) {
+    if (settling > 0 && !hasLoadEnded) {
       if (--settling > 0) return;
       if (left > 0) collect();
       else keptBytes = heap.totalBytes();
-    } else if (heap.totalBytes() > keptBytes + gainBytesMin && heap.usedBytes() < usedBytesMax) {
+    } else if ((hasLoadEnded || heap.totalBytes() > keptBytes + gainBytesMin) && heap.usedBytes() < usedBytesMax) {
       left = collections;
       collect();
     }
   };
   cancel = clock.after(firstPollMs, poll);
   return () => cancel();
+}
+
+/** @param history the utilization at the previous four polls; the last is ignored, because the load may have ended within it */
+function endsLightLoad(history: readonly number[], utilization: number): boolean {
+  return history.length === 4 && Math.min(...history.slice(0, -1)) > Math.max(lightLoadMin, lightLoadDrop * utilization);
 }
 
 /** Returns the `HeapView` of the current process. */
