@@ -11,6 +11,7 @@ import { daemonNames } from '../dist/daemons.js';
 import { lazyBuiltins } from './builtin-imports.mjs';
 import { warmCompileCache } from './compile-cache.mjs';
 import { directImports } from './direct-imports.mjs';
+import { directLibraryImports } from './library-imports.mjs';
 import { licensesOf } from './licenses.mjs';
 import { copyNativeAddons, nativeAddons } from './native-addons.mjs';
 import { fastObjectSpreads } from './object-spreads.mjs';
@@ -34,9 +35,10 @@ const programAddress = /new URL\('\.\/([\w-]+\.js)', import\.meta\.url\)/g;
 const ownFiles = {
   name: 'own-files',
   setup({ onLoad }) {
-    onLoad({ filter: /\/packages\/([\w-]+\/){1,2}dist\/.*\.js$/ }, ({ path }) => ({
-      contents: withOwnAddress(path, lazyBuiltins(directImports(fastObjectSpreads(readFileSync(path, 'utf8'))))),
-    }));
+    onLoad({ filter: /\/packages\/([\w-]+\/){1,2}dist\/.*\.js$/ }, ({ path }) => {
+      const text = directImports(fastObjectSpreads(readFileSync(path, 'utf8')));
+      return { contents: withOwnAddress(path, lazyBuiltins(directLibraryImports(path, text))) };
+    });
   },
 };
 
@@ -65,6 +67,9 @@ function described() {
   return { gitCommit, gitTreeState, buildDate: `${new Date().toISOString().slice(0, 19)}Z` };
 }
 
+/** Fastify requires these on demand: its schema compilers, which every server replaces, and `inject()`, which is for tests. */
+const unusedByFastify = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'];
+
 const addons = new Map();
 const shared = {
   bundle: true,
@@ -74,6 +79,7 @@ const shared = {
   sourcemap: !isForImage,
   logLevel: 'warning',
   metafile: true,
+  external: unusedByFastify,
   // Strip whitespace and comments, because V8 scans the source and keeps it in memory, at two bytes per
   // character if any is not ASCII. The license texts are in LICENSES.txt.
   minifyWhitespace: true,
@@ -95,7 +101,7 @@ const [main, testing] = await Promise.all([
     },
     outdir: output,
     splitting: true,
-    external: ['#test-cluster'],
+    external: [...shared.external, '#test-cluster'],
   }),
   // `flotilla/testing` is built apart: as one more entry point, it would split the daemons' chunks further.
   build({

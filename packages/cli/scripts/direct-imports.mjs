@@ -5,29 +5,30 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { packageDir } from './workspace.mjs';
 
-const importsOfOurs = /^import \{([^}]+)\} from '@flotilla\/([\w-]+)(\/[\w-]+)?';$/gm;
+const importsOfOurs = /^(import|export) \{([^}]+)\} from '(@flotilla\/[\w/-]+)';$/gm;
 const exportsFromFiles = /^export \{([^}]+)\} from '([^']+)';$/gm;
 const manifests = new Map();
 const indexes = new Map();
 
-/** Returns a compiled module with its workspace imports rewritten to bypass package indexes. */
+/** Returns a compiled module with its workspace imports and re-exports rewritten to bypass package indexes. */
 export function directImports(text) {
-  return text.replace(importsOfOurs, (_, names, name, entry = '') => {
-    const index = indexOf(name, entry);
+  return text.replace(importsOfOurs, (_, keyword, names, specifier) => {
+    const index = indexOf(specifier);
     return namesIn(names)
       .map(([wanted, local]) => {
         const { file, name: there } = originOf(index, wanted);
-        return `import { ${there} as ${local} } from ${JSON.stringify(file)};`;
+        return `${keyword} { ${there} as ${local} } from ${JSON.stringify(file)};`;
       })
       .join(' ');
   });
 }
 
-/** Returns the file that a workspace package exports at the subpath `entry`, such as '' or '/testing'. */
-function indexOf(name, entry) {
+/** Resolves a specifier such as `@flotilla/api` or `@flotilla/http/server` to a file. */
+function indexOf(specifier) {
+  const [, name, ...subpath] = specifier.split('/');
   const manifest = manifests.get(name) ?? JSON.parse(readFileSync(join(packageDir(name), 'package.json'), 'utf8'));
   manifests.set(name, manifest);
-  return join(packageDir(name), manifest.exports[`.${entry}`].default);
+  return join(packageDir(name), manifest.exports[['.', ...subpath].join('/')].default);
 }
 
 /** The file that defines what an index exports by that name, and its name there. */
@@ -41,15 +42,16 @@ function exportedFrom(file) {
   if (known !== undefined) return known;
   const found = new Map();
   for (const [, names, from] of readFileSync(file, 'utf8').matchAll(exportsFromFiles)) {
-    if (!from.startsWith('.')) continue;
-    for (const [there, here] of namesIn(names)) found.set(here, { file: join(dirname(file), from), name: there });
+    if (!/^(\.|@flotilla\/)/.test(from)) continue;
+    const source = from.startsWith('.') ? join(dirname(file), from) : indexOf(from);
+    for (const [there, here] of namesIn(names)) found.set(here, { file: source, name: there });
   }
   indexes.set(file, found);
   return found;
 }
 
 /** Parses an import or export list into [name, alias] pairs: `a, b as c` becomes [['a', 'a'], ['b', 'c']]. */
-function namesIn(list) {
+export function namesIn(list) {
   return list
     .split(',')
     .map((item) => item.trim().split(' as '))

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { flotillaBundle as bundle } from '@flotilla/testing';
@@ -50,3 +50,19 @@ test('a daemon with a small young generation keeps that limit, and V8 still acce
   assert.equal(tag, defaultTag);
   assert.ok(limit! < defaultLimit!);
 });
+
+/** The source files behind a bundled daemon and the chunks that it imports statically. */
+function sourcesOf(daemon: string): string {
+  const read = (file: string) => readFileSync(join(dirname(bundle), file), 'utf8');
+  const files = new Set([`${daemon}.js`]);
+  for (const file of files) for (const [chunk] of read(file).matchAll(/chunk-\w{8}\.js/g)) files.add(chunk);
+  return [...files].flatMap((file) => JSON.parse(read(`${file}.map`)).sources).join('\n');
+}
+
+for (const name of ['scheduler', 'controller-manager', 'metrics'])
+  test(`the bundled ${name} omits the unused parts of its libraries`, () => {
+    const sources = sourcesOf(name);
+    assert.match(sources, /\/undici\//);
+    assert.match(sources, /\/prom-client\//);
+    assert.equal(sources.match(/.*\/((undici|prom-client)\/index\.js|re2js\/|ajv\/).*/g), null);
+  });

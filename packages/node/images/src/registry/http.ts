@@ -1,5 +1,5 @@
 import { networkErrorText } from '@flotilla/base';
-import { type Dispatcher, request } from 'undici';
+import type { Dispatcher } from 'undici';
 import { ImageError } from '../image-error.js';
 import { redirectsMax } from '../limits.js';
 
@@ -29,12 +29,13 @@ export async function send(
   const failed = () => `failed to do request: ${method === 'POST' ? 'Post' : 'Get'} "${url.origin}${url.pathname}"`;
   for (let redirects = 0; redirects <= redirectsMax; redirects++) {
     const all = { 'user-agent': 'flotilla', ...headers, ...(authorization && url.origin === from.origin && { authorization }) };
-    const response = await request(url, { method, dispatcher, headers: all, body: body ?? null, signal: signal ?? null }).catch(
-      (error: unknown) => {
+    const target = { origin: url.origin, path: url.pathname + url.search };
+    const response = await dispatcher
+      .request({ ...target, method, headers: all, body: body ?? null, signal: signal ?? null })
+      .catch((error: unknown) => {
         signal?.throwIfAborted();
         throw networkFailure(failed(), error);
-      },
-    );
+      });
     const { location } = response.headers;
     if (![301, 302, 303, 307, 308].includes(response.statusCode) || typeof location !== 'string') return response;
     url = new URL(location, url);

@@ -14,10 +14,7 @@ import { fromJson, parseExactly, toJson } from './json.js';
 
 const posts = new Set([...unaryCalls, ...streamCalls].flatMap(({ paths }) => paths));
 
-/**
- * Stub schema compilers, since no route has a schema. Otherwise Fastify loads its own two, which takes a
- * tenth of a member's startup time.
- */
+/** Stub schema compilers, since no route has a schema. Fastify's own are slow to load, and the bundle omits them. */
 const schemaController = { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } };
 
 function noSchemas(): never {
