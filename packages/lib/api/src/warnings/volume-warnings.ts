@@ -65,16 +65,20 @@ function filesOf(items: readonly { readonly path?: string | undefined }[] = [], 
 
 /** Returns the pairs of paths that are equal or of which one contains the other. */
 function overlaps(files: readonly File[]): string[] {
-  return files.slice(0, filesMax).flatMap((file, index) =>
-    files
-      .slice(0, index)
-      .filter(({ path }) => path !== '' && file.path !== '' && isWithin(path, file.path))
-      .map((other) => `${fileText(file)} with ${fileText(other)}`),
-  );
+  const pairs: string[] = [];
+  const earlier: File[] = [];
+  for (const file of files.slice(0, filesMax)) {
+    if (file.path === '') continue;
+    for (const other of earlier)
+      if (contains(other.path, file.path) || contains(file.path, other.path))
+        pairs.push(`${fileText(file)} with ${fileText(other)}`);
+    earlier.push(file);
+  }
+  return pairs;
 }
 
-function isWithin(a: string, b: string): boolean {
-  return `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`);
+function contains(directory: string, path: string): boolean {
+  return path === directory || (path[directory.length] === '/' && path.startsWith(directory));
 }
 
 function fileText({ path, source }: File): string {
