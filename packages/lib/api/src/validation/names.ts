@@ -56,6 +56,7 @@ export function dns1035LabelProblems(value: string): string[] {
 
 /** Validates a qualified name, `[prefix/]name`, such as a label or annotation key. */
 export function qualifiedNameProblems(value: string): string[] {
+  if (value.length <= labelMax && matches(value, qualified)) return []; // the common case: valid, without a prefix
   const parts = value.split('/');
   const name = parts.at(-1) ?? '';
   const problems: string[] = [];

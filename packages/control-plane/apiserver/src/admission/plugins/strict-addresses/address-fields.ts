@@ -32,9 +32,13 @@ export const addressFields: ReadonlyMap<string, readonly AddressField[]> = new M
   ['networkpolicies', [...ofPeers('spec.ingress[].from[]'), ...ofPeers('spec.egress[].to[]')]],
 ]);
 
+/** Parsed paths. They come from `addressFields`, so the map is bounded. */
+const stepsByPath = new Map<string, readonly string[]>();
+
 /** Calls `visit` with every string at the path, and a function that returns its field path. */
 export function visitTexts(object: unknown, path: string, visit: (text: string, field: () => string) => void): void {
-  const steps = path.match(/\w+|\[\]/g) ?? [];
+  const steps = stepsByPath.get(path) ?? path.match(/\w+|\[\]/g) ?? [];
+  stepsByPath.set(path, steps);
   const indexes: number[] = [];
   const field = () => indexes.reduce((text, index) => text.replace('[]', `[${index}]`), path);
   const walk = (value: unknown, depth: number): void => {
