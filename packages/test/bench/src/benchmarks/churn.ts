@@ -21,7 +21,7 @@ export const benchChurn: Command = new Command('churn')
   .action(measure);
 
 async function measure(rounds: number, restMinutes: number): Promise<void> {
-  const cluster = await TestCluster.start({ hosts: 'namespaces' });
+  const cluster = await TestCluster.start({ hosts: 'namespaces', dashboard: true });
   try {
     const timer = new PodTimer(await cluster.client());
     await timer.start();
