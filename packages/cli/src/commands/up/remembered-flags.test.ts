@@ -82,3 +82,13 @@ test('nodes left by an interrupted resize are still removed, unless the new node
   assert.deepEqual(nodesToRemove(saved, 3), ['node-4']);
   assert.deepEqual(nodesToRemove(saved, 5), []);
 });
+
+test('an image garbage collection threshold that was given to an earlier release is remembered', () => {
+  const given = '--image-gc-high-threshold=90';
+  const saved = savedBy(read([`--component-arg=kubelet:${given}`]));
+  const specs = saved.specs.map((spec) => ({
+    ...spec,
+    args: spec.args.filter((arg) => arg !== '--image-gc-high-threshold=100'),
+  }));
+  assert.deepEqual(read([], { ...saved, specs }).extraArgs, { kubelet: [given] });
+});

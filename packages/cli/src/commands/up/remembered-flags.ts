@@ -103,7 +103,9 @@ function extraArgsOf({ cluster, specs }: SavedCluster, state: StateDir): ExtraAr
       if (formerDefaults.includes(arg)) return false;
       const isRepeated = args.slice(0, i).some((earlier) => nameOf(earlier) === nameOf(arg));
       const isLaterDefault = isFirstRelease(specs) && laterDefaults.includes(nameOf(arg) ?? '');
-      return isRepeated || isLaterDefault || !known.some((own) => nameOf(own) === nameOf(arg));
+      // Earlier releases generated no threshold, so the user gave any that differs from the generated one.
+      const isOwnThreshold = nameOf(arg) === '--image-gc-high-threshold' && !known.includes(arg);
+      return isRepeated || isLaterDefault || isOwnThreshold || !known.some((own) => nameOf(own) === nameOf(arg));
     });
     extraArgs[component] = first === -1 ? [] : args.slice(first);
   }

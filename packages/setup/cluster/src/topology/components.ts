@@ -297,6 +297,12 @@ export function cloudControllerManager({ paths }: Plan, host: Host, pool: readon
   return { name, component: name, host: host.name, args, address, health, stage: stages.helpers };
 }
 
+/**
+ * Disables image garbage collection by disk usage. A workstation's disk is often over the threshold because of other data, and
+ * an image that was loaded from a file cannot be pulled again.
+ */
+export const keepImagesFlag = '--image-gc-high-threshold=100';
+
 export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, host: Host, index?: number): ProcessSpec {
   const port = componentPorts.kubelet;
   const name = numbered('kubelet', index);
@@ -322,6 +328,7 @@ export function kubelet({ cluster, paths, podNetwork, runtime, member }: Plan, h
     ...(member !== undefined && paths.data === '/var/lib/flotilla/data' ? ['--pod-logs-dir=/var/log/pods'] : []),
     // A local cluster shares the disk with other programs, so disk pressure must not evict pods.
     ...(member === undefined ? ['--eviction-hard=memory.available<100Mi'] : []),
+    ...(cluster.bridge === undefined && cluster.compose === undefined ? [] : [keepImagesFlag]),
     ...(cluster.privateHostPaths === undefined ? [] : [`--private-host-paths=${cluster.privateHostPaths.join()}`]),
     ...(paths.wayOut === undefined ? [] : [`--image-proxy=unix://${paths.wayOut}`]),
     ...(cluster.dnsAddress === undefined ? [] : [`--cluster-dns=${cluster.dnsAddress}`]),

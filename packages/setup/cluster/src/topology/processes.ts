@@ -1,7 +1,7 @@
 import { dashboard, dns, gateway, metrics, portForwarder, serviceForwarder } from './addon-components.js';
 import { type AddonName, hasAddon } from './addon-names.js';
 import type { Cluster, Host } from './cluster.js';
-import { apiserver, controllerManager, kubelet, loadbalancer, proxy, scheduler, store } from './components.js';
+import { apiserver, controllerManager, keepImagesFlag, kubelet, loadbalancer, proxy, scheduler, store } from './components.js';
 import { type OutsidePorts, outsideView } from './external-addresses.js';
 import type { ExtraArgs, Plan, ProcessSpec, StatePaths } from './process-spec.js';
 
@@ -121,5 +121,8 @@ function planAddons(plan: Plan): ProcessSpec[] {
 }
 
 function withExtraArgs(specs: readonly ProcessSpec[], extraArgs: ExtraArgs): ProcessSpec[] {
-  return specs.map((spec) => ({ ...spec, args: [...spec.args, ...(extraArgs[spec.component] ?? [])] }));
+  // A flag would override the threshold in the user's own KubeletConfiguration.
+  const hasKubeletConfig = extraArgs.kubelet?.some((arg) => /^--config(-dir)?(=|$)/.test(arg));
+  const isKept = (arg: string) => !hasKubeletConfig || arg !== keepImagesFlag;
+  return specs.map((spec) => ({ ...spec, args: [...spec.args.filter(isKept), ...(extraArgs[spec.component] ?? [])] }));
 }

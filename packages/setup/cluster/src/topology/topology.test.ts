@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addressAt, parseCidr } from './addresses.js';
-import { type Cluster, localCluster } from './cluster.js';
-import { hostProcesses, localProcesses } from './processes.js';
+import { type Cluster, localCluster, namespaceCluster } from './cluster.js';
+import type { ProcessSpec } from './process-spec.js';
+import { hostProcesses, localProcesses, namespaceProcesses } from './processes.js';
 
 const paths = { pki: '/p', data: '/d' };
 const local = localCluster({
@@ -73,4 +74,21 @@ test('each host of a multi-host cluster runs the components of its role, with th
   const args = hostProcesses(cluster, 'node-2', paths).flatMap((spec) => spec.args);
   assert.ok(args.includes('--pod-network=host-routes'));
   assert.throws(() => names('nowhere'), new RangeError('the cluster has no host "nowhere"'));
+});
+
+test('kubelets on a workstation keep unused images on a nearly full disk, unless the user configures them', () => {
+  const threshold = (specs: readonly ProcessSpec[]) =>
+    specs
+      .find(({ name }) => name === 'kubelet-1')!
+      .args.findLast((arg) => arg.startsWith('--image-gc-high-threshold='))
+      ?.split('=')[1];
+  const ranges = { outsideCidr: '127.10.0.0/15', clusterCidr: '10.244.0.0/16', serviceCidr: '10.96.0.0/16' };
+  const cluster = namespaceCluster({ controlPlanes: 1, nodes: 1, apiPort: 6443, ...ranges });
+  const up = (...kubelet: string[]) => threshold(namespaceProcesses(cluster, paths, { kubelet }, { api: 1, stats: 2 }));
+  assert.equal(up(), '100');
+  assert.equal(up('--image-gc-high-threshold=90'), '90');
+  assert.equal(up('--config=/kubelet.yaml'), undefined);
+  assert.equal(up('--config-dir=/kubelet.d'), undefined);
+  assert.equal(threshold(hostProcesses({ ...local, compose: {} }, 'node-1', paths, 'builtin')), '100');
+  assert.equal(threshold(hostProcesses(local, 'node-1', paths, 'builtin')), undefined);
 });
