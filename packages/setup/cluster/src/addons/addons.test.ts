@@ -1,13 +1,19 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { type Endpoints, type ResourceType, resourceTypes } from '@flotilla/api';
+import { type Endpoints, invalid, type ResourceType, resourceTypes, statusErrors } from '@flotilla/api';
+import { ManualClock, silentLogger } from '@flotilla/base';
 import { FakeCluster } from '@flotilla/client/testing';
+import { until } from '@flotilla/testing';
 import { addonNames } from '../topology/addon-names.js';
 import { namespaceCluster } from '../topology/cluster.js';
-import { addonsEverywhere, applyAddons } from './addons.js';
+import { kubeconfigNames } from '../topology/credential-names.js';
+import { addonsEverywhere, applyAddons, introduceAddons, put } from './addons.js';
 import { readyAddresses } from './endpoint-objects.js';
 
 const cluster = namespaceCluster({
@@ -78,4 +84,51 @@ test("disabling add-ons deletes their objects, except those that a user's replac
   await applyAddons(client, { ...cluster, disabledAddons: addonNames }, pki);
   assert.deepEqual(await existing(), ['Service/kube-dns', 'APIService/v1beta1.metrics.k8s.io']);
   assert.equal((await client.resource(apiServices).get('v1beta1.metrics.k8s.io')).spec.service?.name, 'adapter');
+});
+
+test('an unavailable API is reported only after the startup period, however many attempts have failed', async (t) => {
+  const { pki } = await start(t);
+  const api = createServer((_, response) => response.writeHead(503).end()).listen(0, '127.0.0.1');
+  t.after(() => api.close());
+  await once(api, 'listening');
+  const kubeconfig = {
+    'current-context': 'a',
+    contexts: [{ name: 'a', context: { cluster: 'a' } }],
+    clusters: [{ name: 'a', cluster: { server: `http://127.0.0.1:${(api.address() as AddressInfo).port}` } }],
+  };
+  writeFileSync(join(pki, kubeconfigNames.admin), JSON.stringify(kubeconfig));
+  const clock = new ManualClock();
+  const warn = t.mock.fn();
+  void introduceAddons(cluster, pki, { ...silentLogger, warn }, clock);
+  const attemptAfter = (delayMs: number) => {
+    clock.advance(delayMs);
+    return until(() => clock.pending > 0);
+  };
+  for (let attempts = 0; attempts < 20; attempts++) await attemptAfter(5_000);
+  assert.equal(warn.mock.callCount(), 0);
+  await attemptAfter(200_000);
+  assert.equal(warn.mock.callCount(), 1);
+});
+
+test('an allocated cluster IP is an error only if another Service has it, not if another host created the same Service first', async (t) => {
+  const { client } = await start(t);
+  const services = client.resource(resourceTypes.services);
+  const service = (name: string, port: number) => ({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { namespace: 'kube-system', name },
+    spec: { clusterIP: '10.96.0.10', ports: [{ port }] },
+  });
+  const create = services.create.bind(services);
+  let winner = '';
+  t.mock.method(Object.getPrototypeOf(services), 'create', async () => {
+    await create(service(winner, 1));
+    const cause = invalid('spec.clusterIPs', ['10.96.0.10'], 'provided IP is already allocated');
+    throw statusErrors.invalid({ group: '', kind: 'Service' }, 'kube-dns', [cause]);
+  });
+  winner = 'other';
+  await assert.rejects(put(client, service('kube-dns', 53)), /already allocated/);
+  winner = 'kube-dns';
+  await put(client, service('kube-dns', 53));
+  assert.equal((await services.get('kube-dns', { namespace: 'kube-system' })).spec.ports?.[0]?.port, 53);
 });

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { APIService, EndpointSlice, IngressClass, KubernetesObject, Service, StorageClass } from '@flotilla/api';
-import { backoffMs, type Logger, silentLogger, sleep } from '@flotilla/base';
+import { backoffMs, type Clock, type Logger, silentLogger, sleep } from '@flotilla/base';
 import { type ApiClient, isTransientError } from '@flotilla/client';
 import { systemClock, systemRandom } from '@flotilla/process';
 import { openCluster } from '../cluster-client.js';
@@ -13,8 +13,8 @@ import { endpointsOf, readyAddresses, sliceOf } from './endpoint-objects.js';
 import { find, lostRace, remove, write } from './objects.js';
 
 const retry = { baseMs: 500, maxMs: 5_000 } as const;
-/** How many failed attempts to apply the add-ons, about a minute's worth, are expected while the API server starts. */
-const quietFailures = 15;
+/** How long the API may be unavailable while the hosts start. Compose's health checks allow the same time. */
+const apiStartupMs = 300_000;
 const dashboardManifest = 'addons/dashboard/manifests/dashboard.yaml';
 const cloudManifest = 'control-plane/cloud-controller-manager/manifests/rbac.yaml';
 
@@ -60,16 +60,22 @@ export async function applyAddons(
 }
 
 /** `applyAddons` for a host whose API server is still starting: retries until it succeeds. */
-export async function introduceAddons(cluster: Cluster, pki: string, log: Logger = silentLogger): Promise<void> {
+export async function introduceAddons(
+  cluster: Cluster,
+  pki: string,
+  log: Logger = silentLogger,
+  clock: Clock = systemClock,
+): Promise<void> {
+  const quietUntilMs = clock.monotonicMs() + apiStartupMs;
   for (let failures = 0; ; failures++) {
     try {
       const client = await openCluster({ kubeconfig: join(pki, kubeconfigNames.admin), stateDir: '' });
       await applyAddons(client, cluster, pki).finally(() => client.close());
       return;
     } catch (error) {
-      const isStarting = isTransientError(error) && failures < quietFailures;
+      const isStarting = isTransientError(error) && clock.monotonicMs() < quietUntilMs;
       if (!isStarting) log.warn({ err: error }, 'failed to apply the add-ons; retrying');
-      await sleep(systemClock, backoffMs(failures + 1, retry, systemRandom));
+      await sleep(clock, backoffMs(failures + 1, retry, systemRandom));
     }
   }
 }
@@ -78,7 +84,6 @@ export async function introduceAddons(cluster: Cluster, pki: string, log: Logger
 export async function put(client: ApiClient, object: KubernetesObject): Promise<void> {
   await retryLostRaces(async () => {
     if (isClass(object) && (await client.resource(resourceTypeOf(object)).list()).items.length > 0) return;
-    // Read first: creating an existing Service fails with a cluster IP conflict, not AlreadyExists.
     await write(client, object, await find(client, object));
   });
 }

@@ -1,4 +1,4 @@
-import { hasReason, type KubernetesObject, type Persisted } from '@flotilla/api';
+import { hasReason, type KubernetesObject, type Persisted, statusErrors } from '@flotilla/api';
 import type { ApiClient } from '@flotilla/client';
 import { resourceTypeOf } from './catalog.js';
 
@@ -28,13 +28,20 @@ export async function write(
   current: Persisted | undefined,
   signal?: AbortSignal,
 ): Promise<void> {
+  if (current === undefined) return create(client, object, signal);
   const resource = client.resource(resourceTypeOf(object));
-  if (current === undefined) {
-    await resource.create(object, { signal });
-    return;
-  }
   const { resourceVersion } = current.metadata;
   await resource.update({ ...object, metadata: { ...object.metadata, resourceVersion } }, { signal });
+}
+
+async function create(client: ApiClient, object: KubernetesObject, signal: AbortSignal | undefined): Promise<void> {
+  try {
+    await client.resource(resourceTypeOf(object)).create(object, { signal });
+  } catch (error) {
+    // The API reports a Service that already exists as Invalid, because its own cluster IP or node port is allocated.
+    const existing = object.kind === 'Service' && hasReason(error, 'Invalid') && (await find(client, object, signal));
+    throw existing ? statusErrors.alreadyExists({ group: '', resource: 'services' }, existing.metadata.name) : error;
+  }
 }
 
 /** Deletes an object, unless it is gone or has been recreated since it was read. */
