@@ -67,7 +67,7 @@ describe('docker compose up', () => {
 
   test('the Compose logs contain no JSON records or warnings, and the commands in the startup summary work', async () => {
     const logs = await compose('logs', '--no-log-prefix');
-    assert.doesNotMatch(logs, /^\{|^Warning/m);
+    assert.equal(logs.match(/^(\{|Warning|Error).*/gm), null);
     assert.ok(logs.includes(`The cluster is ready.\nExample    ${example.url}\nDashboard  http://127.0.0.1:8480/login/`), logs);
     const curl = manual('--token');
     for (const line of `${curl}${manual('admin-external.conf')}`.trim().split('\n')) assert.ok(logs.includes(line), line);

@@ -1,6 +1,6 @@
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { ignoreCodes } from '@flotilla/base';
+import { ignoreCodes, type Logger } from '@flotilla/base';
 import {
   type Cluster,
   hasAdminKubeconfig,
@@ -16,6 +16,7 @@ import { ComposeHost, runSupervisor } from '@flotilla/supervisor';
 import { Option } from 'commander';
 import { addClusterFlags, readClusterFlags } from '../cluster-flags.js';
 import type { Subcommand } from '../command.js';
+import { summaryLogger } from './summary-logger.js';
 
 /** The command that runs on each machine or container of a multi-host cluster. */
 export const host: Subcommand = {
@@ -48,7 +49,7 @@ export const host: Subcommand = {
     if (hasAdminKubeconfig(saved)) link(join(state.pki, kubeconfigNames.admin), state.kubeconfig);
 
     const isSummary = options['logs'] === 'summary';
-    const log = await createLogger({ name: 'supervisor', level: isSummary ? 'error' : 'info', format: 'json' });
+    const log = isSummary ? summaryLogger('error', console.log) : await jsonLogger('supervisor');
     const print = isSummary ? console.log : (line: string) => log.info({}, line);
     print(`Starting ${specs.map((spec) => spec.name).join(', ')}`);
     const compose = cluster.compose && new ComposeHost({ state, cluster, name, log, print });
@@ -56,11 +57,15 @@ export const host: Subcommand = {
     // The first control plane applies the add-ons' objects. Repeating that at each start restores
     // deleted ones.
     if (name === cluster.controlPlanes[0]?.name)
-      void introduceAddons(cluster, state.pki, await createLogger({ name: 'addons', level: 'info', format: 'json' }));
+      void introduceAddons(cluster, state.pki, isSummary ? summaryLogger('warn', console.log) : await jsonLogger('addons'));
     await runSupervisor(state, saved, { output: isSummary ? 'files' : 'inherit', log, compose });
     return 0;
   },
 };
+
+function jsonLogger(name: string): Promise<Logger> {
+  return createLogger({ name, level: 'info', format: 'json' });
+}
 
 function processesOf(cluster: Cluster, name: string, state: StateDir, runtime: Plan['runtime']): readonly ProcessSpec[] {
   const { pki, data, controlSocket, resolvConf } = state;
