@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, statfsSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,6 +6,7 @@ import { findProgram } from '../find-program.js';
 import { type Batch, buildsSystem, hasLargeCluster, isEndToEnd } from './batches.js';
 import { installCondaPackages, linkCondaTools } from './conda-tools.js';
 import { installSystemTools, linkUnpackedTools, unpackTools } from './debian-tools.js';
+import { diskWarning } from './disk-warning.js';
 import { searchPath, testEnvironment } from './environment.js';
 import { lint } from './lint.js';
 import { compiledPath, isComplete, type Plan, planRun, UsageError, usage } from './plan.js';
@@ -100,6 +101,8 @@ async function runPlan(plan: Plan, scratch: string, verbose: boolean, signal: Ab
   const isolated = sandbox.length > 0;
   if (!isolated)
     console.error('Warning: cannot create a network namespace, so test clusters run one at a time on loopback addresses.');
+  const warning = plan.mode !== 'default' && plan.e2e.length > 0 && diskWarning(tmpdir(), statfsSync(scratch));
+  if (warning) console.error(warning);
   const options = { node: process.execPath, env, sandbox, scratch, signal };
   const task = (batch: Batch) => batchTask(batch, '', options, verbose);
   const onNewerNode = (endToEnd: boolean) =>
