@@ -8,6 +8,11 @@ export const responseTimeoutMs = 65_000;
 /** The idle timeout of a connection. It exceeds the 10 s interval of Lease and status updates. */
 export const keepAliveMs = 90_000;
 /**
+ * A silent request connection gets a TCP keepalive probe after this long. If a virtual IP has moved, its new holder resets the
+ * connection. The kernel responds to probes, so a slow server keeps its requests.
+ */
+export const tcpKeepAliveMs = 5_000;
+/**
  * Request connections per server. Bounds the TLS handshakes when many informers list at startup.
  * Watches and streams do not count.
  */

@@ -15,6 +15,7 @@ import {
   pingSuspectMs,
   responseTimeoutMs,
   retryAfterAttemptsMax,
+  tcpKeepAliveMs,
 } from './limits.js';
 import type { Query, RawRequest, RawResponse } from './raw-request.js';
 import { Reachability } from './reachability.js';
@@ -144,7 +145,7 @@ export class Transport {
   #openAgent(connections: number | null): Agent {
     return new Agent({
       connections,
-      connect: { ...this.tls(), timeout: connectTimeoutMs },
+      connect: { ...this.tls(), timeout: connectTimeoutMs, keepAliveInitialDelay: tcpKeepAliveMs },
       keepAliveTimeout: keepAliveMs,
       keepAliveMaxTimeout: 2 * keepAliveMs,
       headersTimeout: responseTimeoutMs,
