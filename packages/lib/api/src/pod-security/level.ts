@@ -18,6 +18,8 @@ export interface PodSecurityPolicy {
 
 const strictness: readonly string[] = ['privileged', 'baseline', 'restricted'] satisfies PodSecurityLevel[];
 const prefix = 'pod-security.kubernetes.io/';
+const modes = ['enforce', 'audit', 'warn'] as const;
+const policyLabels = modes.flatMap((mode) => [`${prefix}${mode}`, `${prefix}${mode}-version`]);
 const unrestricted: LevelVersion = { level: 'privileged', version: 'latest' };
 
 /** The policy of a namespace without Pod Security labels. */
@@ -50,10 +52,7 @@ export function podSecurityPolicyOf(
   readonly policy: PodSecurityPolicy;
   readonly errors: readonly FieldError[];
 } {
-  const modes = ['enforce', 'audit', 'warn'] as const;
-  if (!modes.some((mode) => `${prefix}${mode}` in labels || `${prefix}${mode}-version` in labels)) {
-    return { policy: defaults, errors: [] };
-  }
+  if (!policyLabels.some((label) => label in labels)) return { policy: defaults, errors: [] };
   const errors: FieldError[] = [];
   const read = (mode: (typeof modes)[number], unreadable: PodSecurityLevel): LevelVersion => ({
     level: readLevel(labels, `${prefix}${mode}`, unreadable, errors) ?? defaults[mode].level,

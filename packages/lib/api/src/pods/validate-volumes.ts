@@ -127,7 +127,8 @@ export function validateVolumes(volumes: readonly Draft<Volume>[], field: string
 }
 
 function validateSource(volume: Draft<Volume>, at: string, pod: string | undefined): FieldError[] {
-  const given = sourceNames.filter((name) => volume[name] !== undefined);
+  const keys = Object.keys(volume); // Searching a volume's few keys is faster than reading each absent source.
+  const given = sourceNames.filter((name) => keys.includes(name) && volume[name] !== undefined);
   const [first, ...others] = given;
   if (first === undefined) return [required(at, 'must specify a volume type')];
   const errors = validateOne(first, volume, at);

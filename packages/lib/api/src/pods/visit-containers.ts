@@ -8,9 +8,10 @@ export function containersOf(spec: Draft<PodSpec>): readonly Draft<Container>[] 
 
 /** Returns each container with its field path, in Kubernetes' order: init, regular, ephemeral. */
 export function containersWithPaths(spec: Draft<PodSpec>, field: string): readonly (readonly [Draft<Container>, string])[] {
-  return (['initContainers', 'containers', 'ephemeralContainers'] as const).flatMap((name) =>
-    (spec[name] ?? []).map((container: Draft<Container>, index) => [container, `${field}.${name}[${index}]`] as const),
-  );
+  const found: [Draft<Container>, string][] = [];
+  for (const name of ['initContainers', 'containers', 'ephemeralContainers'] as const)
+    for (const [index, container] of (spec[name] ?? []).entries()) found.push([container, `${field}.${name}[${index}]`]);
+  return found;
 }
 
 /** The PodStatus fields that hold container statuses. */
