@@ -60,7 +60,7 @@ importers:
         version: link:../../lib/system
       '@flotilla/why':
         specifier: workspace:*
-        version: link:../../lib/why
+        version: link:../why
       fastify:
         specifier: 5.12.8
         version: 5.12.8
@@ -234,6 +234,25 @@ importers:
         specifier: 20.19.43
         version: 20.19.43
 
+  packages/addons/why:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../../lib/api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../../lib/base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../../lib/client
+      '@flotilla/scheduling':
+        specifier: workspace:*
+        version: link:../../control-plane/scheduling
+    devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
   packages/cli:
     dependencies:
       '@flotilla/api':
@@ -310,10 +329,10 @@ importers:
         version: link:../lib/system
       '@flotilla/test-cluster':
         specifier: workspace:*
-        version: link:../test/test-cluster
+        version: link:../setup/test-cluster
       '@flotilla/why':
         specifier: workspace:*
-        version: link:../lib/why
+        version: link:../addons/why
       '@flotilla/yaml':
         specifier: workspace:*
         version: link:../lib/yaml
@@ -348,6 +367,9 @@ importers:
       '@flotilla/http':
         specifier: workspace:*
         version: link:../../lib/http
+      '@flotilla/pki':
+        specifier: workspace:*
+        version: link:../../lib/pki
       '@flotilla/process':
         specifier: workspace:*
         version: link:../../lib/process
@@ -464,6 +486,9 @@ importers:
       acme-client:
         specifier: 5.4.0
         version: 5.4.0
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*
@@ -514,12 +539,15 @@ importers:
       '@flotilla/controller-kit':
         specifier: workspace:*
         version: link:../../lib/controller-kit
+      '@flotilla/http':
+        specifier: workspace:*
+        version: link:../../lib/http
       '@flotilla/process':
         specifier: workspace:*
         version: link:../../lib/process
       '@flotilla/scheduling':
         specifier: workspace:*
-        version: link:../../lib/scheduling
+        version: link:../scheduling
       '@flotilla/tracing':
         specifier: workspace:*
         version: link:../../lib/tracing
@@ -533,6 +561,25 @@ importers:
       '@flotilla/testing':
         specifier: workspace:*
         version: link:../../test/testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
+  packages/control-plane/scheduling:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../../lib/api
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../../lib/base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../../lib/client
+      '@flotilla/controller-kit':
+        specifier: workspace:*
+        version: link:../../lib/controller-kit
+    devDependencies:
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -635,7 +682,7 @@ importers:
         version: link:../control-plane/scheduler
       '@flotilla/scheduling':
         specifier: workspace:*
-        version: link:../lib/scheduling
+        version: link:../control-plane/scheduling
       '@flotilla/store':
         specifier: workspace:*
         version: link:../control-plane/store
@@ -788,6 +835,16 @@ importers:
         specifier: 20.19.43
         version: 20.19.43
 
+  packages/lib/feature-gates:
+    dependencies:
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../base
+    devDependencies:
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
   packages/lib/http:
     dependencies:
       '@flotilla/base':
@@ -859,6 +916,9 @@ importers:
       '@flotilla/base':
         specifier: workspace:*
         version: link:../base
+      '@flotilla/feature-gates':
+        specifier: workspace:*
+        version: link:../feature-gates
       '@flotilla/pki':
         specifier: workspace:*
         version: link:../pki
@@ -920,25 +980,6 @@ importers:
         specifier: 4.10.2
         version: 4.10.2
 
-  packages/lib/scheduling:
-    dependencies:
-      '@flotilla/api':
-        specifier: workspace:*
-        version: link:../api
-      '@flotilla/base':
-        specifier: workspace:*
-        version: link:../base
-      '@flotilla/client':
-        specifier: workspace:*
-        version: link:../client
-      '@flotilla/controller-kit':
-        specifier: workspace:*
-        version: link:../controller-kit
-    devDependencies:
-      '@types/node':
-        specifier: 20.19.43
-        version: 20.19.43
-
   packages/lib/store-client:
     dependencies:
       '@flotilla/base':
@@ -998,25 +1039,6 @@ importers:
       '@flotilla/testing':
         specifier: workspace:*
         version: link:../../test/testing
-      '@types/node':
-        specifier: 20.19.43
-        version: 20.19.43
-
-  packages/lib/why:
-    dependencies:
-      '@flotilla/api':
-        specifier: workspace:*
-        version: link:../api
-      '@flotilla/base':
-        specifier: workspace:*
-        version: link:../base
-      '@flotilla/client':
-        specifier: workspace:*
-        version: link:../client
-      '@flotilla/scheduling':
-        specifier: workspace:*
-        version: link:../scheduling
-    devDependencies:
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
@@ -1088,6 +1110,9 @@ importers:
       '@flotilla/images':
         specifier: workspace:*
         version: link:../images
+      '@flotilla/pki':
+        specifier: workspace:*
+        version: link:../../lib/pki
       '@flotilla/process':
         specifier: workspace:*
         version: link:../../lib/process
@@ -1208,6 +1233,9 @@ importers:
       '@flotilla/store-client':
         specifier: workspace:*
         version: link:../../lib/store-client
+      '@flotilla/system':
+        specifier: workspace:*
+        version: link:../../lib/system
       age-encryption:
         specifier: 0.3.1
         version: 0.3.1
@@ -1370,6 +1398,55 @@ importers:
         specifier: 20.19.43
         version: 20.19.43
 
+  packages/setup/test-cluster:
+    dependencies:
+      '@flotilla/api':
+        specifier: workspace:*
+        version: link:../../lib/api
+      '@flotilla/apiserver':
+        specifier: workspace:*
+        version: link:../../control-plane/apiserver
+      '@flotilla/base':
+        specifier: workspace:*
+        version: link:../../lib/base
+      '@flotilla/client':
+        specifier: workspace:*
+        version: link:../../lib/client
+      '@flotilla/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@flotilla/controller-kit':
+        specifier: workspace:*
+        version: link:../../lib/controller-kit
+      '@flotilla/controller-manager':
+        specifier: workspace:*
+        version: link:../../control-plane/controller-manager
+      '@flotilla/kubelet':
+        specifier: workspace:*
+        version: link:../../node/kubelet
+      '@flotilla/pki':
+        specifier: workspace:*
+        version: link:../../lib/pki
+      '@flotilla/process':
+        specifier: workspace:*
+        version: link:../../lib/process
+      '@flotilla/runtimes':
+        specifier: workspace:*
+        version: link:../../node/runtimes
+      '@flotilla/scheduler':
+        specifier: workspace:*
+        version: link:../../control-plane/scheduler
+      '@flotilla/store-client':
+        specifier: workspace:*
+        version: link:../../lib/store-client
+    devDependencies:
+      '@flotilla/testing':
+        specifier: workspace:*
+        version: link:../../test/testing
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+
   packages/test/bench:
     dependencies:
       '@flotilla/api':
@@ -1433,9 +1510,6 @@ importers:
       '@flotilla/api':
         specifier: workspace:*
         version: link:../../lib/api
-      '@flotilla/apiserver':
-        specifier: workspace:*
-        version: link:../../control-plane/apiserver
       '@flotilla/base':
         specifier: workspace:*
         version: link:../../lib/base
@@ -1445,9 +1519,6 @@ importers:
       '@flotilla/controller-kit':
         specifier: workspace:*
         version: link:../../lib/controller-kit
-      '@flotilla/controller-manager':
-        specifier: workspace:*
-        version: link:../../control-plane/controller-manager
       '@flotilla/kubelet':
         specifier: workspace:*
         version: link:../../node/kubelet
@@ -1457,15 +1528,15 @@ importers:
       '@flotilla/runtimes':
         specifier: workspace:*
         version: link:../../node/runtimes
-      '@flotilla/scheduler':
-        specifier: workspace:*
-        version: link:../../control-plane/scheduler
       '@flotilla/sim':
         specifier: workspace:*
         version: link:../sim
       '@flotilla/store-client':
         specifier: workspace:*
         version: link:../../lib/store-client
+      '@flotilla/test-cluster':
+        specifier: workspace:*
+        version: link:../../setup/test-cluster
       commander:
         specifier: 14.0.3
         version: 14.0.3
@@ -1552,46 +1623,6 @@ importers:
       '@flotilla/raft':
         specifier: workspace:*
         version: link:../../lib/raft
-    devDependencies:
-      '@flotilla/testing':
-        specifier: workspace:*
-        version: link:../testing
-      '@types/node':
-        specifier: 20.19.43
-        version: 20.19.43
-
-  packages/test/test-cluster:
-    dependencies:
-      '@flotilla/api':
-        specifier: workspace:*
-        version: link:../../lib/api
-      '@flotilla/base':
-        specifier: workspace:*
-        version: link:../../lib/base
-      '@flotilla/client':
-        specifier: workspace:*
-        version: link:../../lib/client
-      '@flotilla/cluster':
-        specifier: workspace:*
-        version: link:../../setup/cluster
-      '@flotilla/cluster-sim':
-        specifier: workspace:*
-        version: link:../cluster-sim
-      '@flotilla/kubelet':
-        specifier: workspace:*
-        version: link:../../node/kubelet
-      '@flotilla/pki':
-        specifier: workspace:*
-        version: link:../../lib/pki
-      '@flotilla/process':
-        specifier: workspace:*
-        version: link:../../lib/process
-      '@flotilla/runtimes':
-        specifier: workspace:*
-        version: link:../../node/runtimes
-      '@flotilla/store-client':
-        specifier: workspace:*
-        version: link:../../lib/store-client
     devDependencies:
       '@flotilla/testing':
         specifier: workspace:*

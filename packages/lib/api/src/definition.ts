@@ -55,6 +55,8 @@ export interface LocalConversion {
 /** Webhook conversion. Converts objects in batches and preserves their order. */
 export interface RemoteConversion {
   readonly remote: true;
+  /** Whether the CRD's status names no other stored version, so that label selectors can use the stored labels. */
+  readonly isOnlyStoredVersion?: boolean;
   /** @throws StatusError if the webhook fails */
   toStorage(objects: readonly KubernetesObject[]): Promise<readonly KubernetesObject[]>;
   /** @throws StatusError if the webhook fails */
@@ -171,6 +173,11 @@ export interface Definition<T extends KubernetesObject = KubernetesObject> {
    * default these are the errors of `validate` for an update that changes nothing.
    */
   validateStored?(object: Draft<T>): readonly FieldError[];
+  /**
+   * Rules that earlier releases did not enforce. An update may keep the stored object's errors, and an upgraded
+   * cluster only warns until its owner opts in.
+   */
+  validateStrictly?(draft: Draft<T>): readonly FieldError[];
   /** Additional validation on create. */
   validateCreate?(draft: Draft<T>): readonly FieldError[];
   /** Additional validation on update: immutable fields and allowed transitions. */
@@ -181,6 +188,7 @@ export interface Definition<T extends KubernetesObject = KubernetesObject> {
    * @param old the stored object, on an update of the main resource
    */
   warnings?(draft: Draft<T>, old?: T): readonly string[];
+  statusWarnings?(draft: Draft<T>): readonly string[];
   /**
    * Modifies the object on its first delete request, for example to add a finalizer.
    * @param now RFC 3339

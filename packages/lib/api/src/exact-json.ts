@@ -1,4 +1,4 @@
-import { setMember } from './json.js';
+import { setOwnProperty } from './json.js';
 
 /**
  * JSON with exact signed 64-bit integers, as in Kubernetes. Integers beyond 2^53, which JavaScript
@@ -36,7 +36,7 @@ export function isInt64(value: unknown): value is number | bigint {
 }
 
 /** Converts an integer to the representation that `parseJson` uses. */
-export function wholeNumber(exact: bigint): number | bigint {
+export function toJsonInteger(exact: bigint): number | bigint {
   const rounded = Number(exact);
   return Number.isSafeInteger(rounded) || BigInt.asIntN(64, exact) !== exact ? rounded : exact;
 }
@@ -45,13 +45,13 @@ export function wholeNumber(exact: bigint): number | bigint {
  * A reviver for YAML parsers that return every integer as a `bigint`. It keeps a `bigint` only for an int64
  * that is not a safe integer.
  */
-export function reviveWhole(_name: unknown, value: unknown): unknown {
-  return typeof value === 'bigint' ? wholeNumber(value) : value;
+export function reviveInteger(_name: unknown, value: unknown): unknown {
+  return typeof value === 'bigint' ? toJsonInteger(value) : value;
 }
 
 /** Increments a counter such as `metadata.generation`. Wraps around on int64 overflow, as in Go. */
 export function increment(value: number | bigint): number | bigint {
-  return wholeNumber(BigInt.asIntN(64, BigInt(value) + 1n));
+  return toJsonInteger(BigInt.asIntN(64, BigInt(value) + 1n));
 }
 
 /**
@@ -124,7 +124,7 @@ class Reader {
       const name = this.#string();
       this.#next(); // Advance to the colon after the property name.
       this.#at += 1;
-      setMember(result, name, this.value());
+      setOwnProperty(result, name, this.value());
       if (this.#next() === ',') this.#at += 1;
     }
     this.#at += 1;
@@ -161,7 +161,7 @@ class Reader {
     const [token = '', fraction, exponent] = numberToken.exec(this.#text) ?? [];
     this.#at += token.length;
     const isWhole = fraction === undefined && exponent === undefined && token.length >= longDigits && token.length <= int64Length;
-    return isWhole ? wholeNumber(BigInt(token)) : Number(token);
+    return isWhole ? toJsonInteger(BigInt(token)) : Number(token);
   }
 
   #skip<T>(length: number, value: T): T {

@@ -1,6 +1,8 @@
 export { isIpv4, isIpv6 } from '@flotilla/base';
 export {
-  type Applied,
+  type ApplyResult,
+  /** @deprecated Use `ApplyResult`. */
+  type ApplyResult as Applied,
   type ApplySchema,
   applyConfig,
   applySchemaOf,
@@ -30,6 +32,20 @@ export {
   tableOf,
   tableRowOf,
 } from './columns/table.js';
+export { type AcmeReason, acmeAnnotations, acmeNames } from './conventions/acme-protocol.js';
+export {
+  type BackupVolume,
+  backupAnnotations,
+  backupScheduleLabel,
+  type RestoredVolume,
+  type VolumeNote,
+  volumeFrameHeaderBytes,
+  volumeFrames,
+} from './conventions/backup-protocol.js';
+export { gatewayIdentity } from './conventions/gateway-identity.js';
+export { networkPods, proxyIdentity } from './conventions/proxy-identity.js';
+export { currentCertificateAnnotation, reservedNameReason } from './conventions/serving-request.js';
+export { type WireguardEntry, WireguardTopology, wireguardAnnotation } from './conventions/wireguard.js';
 export { type CustomDefinitionParts, customDefinition, type RuleCheck, schemaOf } from './custom/custom-definition.js';
 export type {
   Conversion,
@@ -61,52 +77,60 @@ export {
   asStatusError,
   hasCause,
   hasReason,
+  ignoreNotFound,
   StatusError,
   type StatusReason,
   statusErrorFrom,
   statusErrors,
 } from './errors/status-error.js';
-export { increment, isInt64, jsonText, parseJson, reviveWhole, wholeNumber } from './exact-json.js';
+export {
+  increment,
+  isInt64,
+  jsonText,
+  parseJson,
+  reviveInteger,
+  /** @deprecated Use `reviveInteger`. */
+  reviveInteger as reviveWhole,
+  toJsonInteger,
+  /** @deprecated Use `toJsonInteger`. */
+  toJsonInteger as wholeNumber,
+} from './exact-json.js';
 export type * from './generated/types.js';
 export {
   cloneJson,
-  equalButEmptyLists,
+  equalIgnoringEmptyLists,
+  /** @deprecated Use `equalIgnoringEmptyLists`. */
+  equalIgnoringEmptyLists as equalButEmptyLists,
   equalJson,
   isNumber,
   isRecord,
   jsonTypeName,
   type Mutable,
   readJson,
-  setMember,
-  sortedMembers,
+  setOwnProperty,
+  /** @deprecated Use `setOwnProperty`. */
+  setOwnProperty as setMember,
   withoutNulls,
+  withSortedKeys,
+  /** @deprecated Use `withSortedKeys`. */
+  withSortedKeys as sortedMembers,
 } from './json.js';
-export { type AcmeReason, acmeAnnotations, acmeNames } from './kinds/acme-protocol.js';
 export { approvalOf, isProtectedGroup } from './kinds/apiextensions/crd-approval.js';
 export { customResourceCleanupFinalizer } from './kinds/apiextensions/custom-resource-definition.js';
 export { ruleForm } from './kinds/apiextensions/hub-form.js';
 export { schemasOf } from './kinds/apiextensions/shared-parts.js';
-export {
-  type BackupVolume,
-  backupAnnotations,
-  backupScheduleLabel,
-  type RestoredVolume,
-  type VolumeNote,
-  volumeFrameHeaderBytes,
-  volumeFrames,
-} from './kinds/backup-protocol.js';
+export { localAvailability } from './kinds/apiregistration/api-service.js';
 export { type CronFields, type CronSchedule, parseCronSchedule, scheduleProblem } from './kinds/batch/cron-schedule.js';
 export { declarableFeatures, featuresToRun, featuresToUpdate, undeclaredFeatures } from './kinds/core/declared-features.js';
 export { needsHealthCheck, needsNodePorts } from './kinds/core/service-traffic.js';
 export { mandatoryFlowSchemas, mandatoryPriorityLevels } from './kinds/flowcontrol/mandatory.js';
-export { gatewayIdentity } from './kinds/gateway-identity.js';
 export { definitionOf, definitionOfKind, definitions, kinds } from './kinds/kinds.js';
-export { networkPods, proxyIdentity } from './kinds/proxy-identity.js';
+export { allowsNamespace, gatewayControllerName, ingressClassOf } from './kinds/networking/gateway-selection.js';
 export { type ResourceNames, type ResourceType, resourceTypes } from './kinds/resource-types.js';
 export { systemPriorityClasses } from './kinds/scheduling/priority-class.js';
-export { currentCertificateAnnotation, reservedNameReason } from './kinds/serving-request.js';
 export { classAnnotation, storageClassOf } from './kinds/storage/class-name.js';
 export { localConversion } from './local-conversion.js';
+export { isReady, podIsTerminal } from './object-state.js';
 export {
   apiVersionOf,
   type Draft,
@@ -138,7 +162,13 @@ export { claimNameOf, claimNamesOf } from './pods/claim-names.js';
 export { defaultPodTemplate } from './pods/default-pod-spec.js';
 export { isMirror, mirrorAnnotation } from './pods/mirror.js';
 export { type Amounts, addAmounts, podAmounts } from './pods/pod-amounts.js';
-export { hasRestartAllRule, mayRunAgain, restartAction } from './pods/restart-rules.js';
+export {
+  hasRestartAllRule,
+  mayRestart,
+  /** @deprecated Use `mayRestart`. */
+  mayRestart as mayRunAgain,
+  restartAction,
+} from './pods/restart-rules.js';
 export { chargeQuotas, type QuotaRequest } from './quota/charge.js';
 export { type CountedObjects, recountQuota } from './quota/recount.js';
 export { inQuotaScopes } from './quota/scopes.js';
@@ -163,12 +193,16 @@ export { parseLabelSelector, SelectorError } from './selectors/parse-label-selec
 export { matchesRequirements, type Requirement } from './selectors/requirement.js';
 export { hardEffects, tolerates, untoleratedTaint } from './selectors/tolerations.js';
 export {
-  cannotBeHandled,
   type DecodedObject,
+  type DecodeErrorMapper,
+  /** @deprecated Use `DecodeErrorMapper`. */
+  type DecodeErrorMapper as Refuse,
   type DecodeOptions,
   decodeObject,
   type FieldValidation,
-  type Refuse,
+  undecodableObjectError,
+  /** @deprecated Use `undecodableObjectError`. */
+  undecodableObjectError as cannotBeHandled,
 } from './strategy/decode-object.js';
 export {
   applyDefaults,
@@ -178,12 +212,14 @@ export {
   prepareForStatusUpdate,
   prepareForUpdate,
 } from './strategy/prepare.js';
+export { strictErrors } from './strategy/ratchet.js';
 export { checkCreate, checkPartUpdate, checkStatusUpdate, checkUpdate } from './strategy/validate.js';
 export { applySchemaDefaults, dropForbiddenNulls } from './structural/apply-schema-defaults.js';
 export { looseDateTimeErrors } from './structural/date-times.js';
 export { isUnchanged } from './structural/is-unchanged.js';
 export { pruneObject } from './structural/prune.js';
 export { ruleErrorPath } from './structural/rule-path.js';
+export { dropForbiddenFields } from './structural/strict-values.js';
 export { additionalSchema, type StructuralSchema } from './structural/structural-schema.js';
 export { validateDomainPrefixedPath } from './validation/domain-prefixed-path.js';
 export { equalSpecs } from './validation/equal-specs.js';

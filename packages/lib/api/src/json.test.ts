@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { equalButEmptyLists } from './json.js';
+import { equalIgnoringEmptyLists } from './json.js';
 
 const cases: readonly [unknown, unknown, boolean][] = [
   [{ a: [] }, {}, true],
@@ -18,7 +18,7 @@ const cases: readonly [unknown, unknown, boolean][] = [
 ];
 for (const [a, b, wanted] of cases) {
   test(`equalButEmptyLists returns ${wanted} for ${JSON.stringify(a)} and ${JSON.stringify(b)}`, () => {
-    assert.equal(equalButEmptyLists(a, b), wanted);
-    assert.equal(equalButEmptyLists(b, a), wanted);
+    assert.equal(equalIgnoringEmptyLists(a, b), wanted);
+    assert.equal(equalIgnoringEmptyLists(b, a), wanted);
   });
 }

@@ -16,7 +16,7 @@ function copy(value: unknown): unknown {
   const result: Record<string, unknown> = {};
   for (const key in value) {
     const member = value[key];
-    if (member !== undefined) setMember(result, key, copy(member));
+    if (member !== undefined) setOwnProperty(result, key, copy(member));
   }
   return result;
 }
@@ -45,18 +45,18 @@ export function equalJson(a: unknown, b: unknown): boolean {
 }
 
 /** Returns a copy with all keys sorted, so that equal values serialize identically. */
-export function sortedMembers(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sortedMembers);
+export function withSortedKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withSortedKeys);
   if (!isRecord(value)) return value;
   const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
-  return Object.fromEntries(entries.map(([name, member]) => [name, sortedMembers(member)]));
+  return Object.fromEntries(entries.map(([name, member]) => [name, withSortedKeys(member)]));
 }
 
 /**
  * Like `equalJson`, but an empty list equals an absent one: Go omits both, and Kubernetes treats
  * them as equal.
  */
-export function equalButEmptyLists(a: unknown, b: unknown): boolean {
+export function equalIgnoringEmptyLists(a: unknown, b: unknown): boolean {
   return equalJson(a, b) || sameItems(a, b); // Try `equalJson` first, because it is faster and usually succeeds.
 }
 
@@ -108,7 +108,7 @@ export function jsonTypeName(value: unknown): string {
  * Sets an own property. Plain assignment would call the `__proto__` setter, and keys such as label
  * names come from users.
  */
-export function setMember(target: Record<string, unknown>, key: string, value: unknown): void {
+export function setOwnProperty(target: Record<string, unknown>, key: string, value: unknown): void {
   if (key === '__proto__') Object.defineProperty(target, key, { value, writable: true, enumerable: true, configurable: true });
   else target[key] = value;
 }

@@ -26,7 +26,20 @@ export {
 export { addressText } from './ip/address-text.js';
 export { type Ip, ipOf, parseIp, parseSubnet, type Subnet, subnetOf } from './ip/canonical.js';
 export { type Cidr, cidrContains, cidrText, networkOf, parseCidr } from './ip/cidr.js';
-export { expandIpv4Pool } from './ip/ipv4-pool.js';
+export {
+  cidrAddress,
+  cidrOf,
+  cidrSize,
+  cidrsOverlap,
+  familyOf,
+  hostCidr,
+  type IpFamily,
+  ipFamilies,
+  isInCidr,
+  joinHostPort,
+  ofFamily,
+  splitCidrs,
+} from './ip/family.js';
 export {
   addressAt,
   type Ipv4Range,
@@ -39,6 +52,7 @@ export {
   parseIpv4Range,
   prefixOf,
 } from './ip/ipv4-range.js';
+export { expandPool, expandPool as expandIpv4Pool } from './ip/pool.js';
 export { urlHost } from './ip/url-host.js';
 export { type Logger, silentLogger } from './logger.js';
 export { ManualClock } from './manual-clock.js';
@@ -65,5 +79,7 @@ export {
   type TrustedList,
 } from './safe-text.js';
 export { SetMap } from './set-map.js';
+export { shellQuote, shellWords } from './shell-quote.js';
+export { unlessAborted } from './unless-aborted.js';
 export { verifiedSubject } from './verified-subject.js';
 export { Wakeup } from './wakeup.js';

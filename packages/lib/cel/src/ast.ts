@@ -96,6 +96,7 @@ export interface Comprehension extends Located {
   readonly result: Expression | undefined;
 }
 
+/** With a `dyn` entry, the static type of `transformMapEntry` is `dyn`, and in cel-go a map. */
 export type ComprehensionMacro =
   | 'all'
   | 'exists'

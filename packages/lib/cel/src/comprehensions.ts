@@ -32,6 +32,7 @@ interface Element {
 
 /**
  * Compiles a comprehension macro, such as `all` or `map`, into a closure that evaluates it.
+ * An iteration with a constant false filter costs one unit, and none in cel-go.
  * @param plan compiles a subexpression into a closure
  */
 export function planComprehension(expression: Comprehension, plan: (part: Expression) => Step): Step {

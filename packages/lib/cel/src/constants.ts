@@ -28,6 +28,7 @@ export function checkConstants(expression: Expression): void {
     return;
   }
   for (const child of childrenOf(expression)) checkConstants(child);
+  // An invalid pattern of `find` or `findAll` fails at run time, and in Kubernetes at compile time.
   const pattern = expression.kind === 'call' && expression.name === 'matches' ? expression.args.at(-1) : undefined;
   if (pattern !== undefined && isConstant(pattern)) checkPattern(constantValue(pattern));
 }

@@ -2,6 +2,7 @@ import type { Expression } from './ast.js';
 
 /**
  * Whether an expression is more than `max` levels deep. Iterative, so it cannot overflow the stack.
+ * Every node with children counts; cel-go counts only some kinds.
  */
 export function deeperThan(expression: Expression, max: number): boolean {
   let level: readonly Expression[] = [expression];

@@ -1,11 +1,18 @@
-export { LazyObject } from './collections.js';
+export { LazyObject, ValueList } from './collections.js';
 export { CelCostError, CostBudget, matchConditionsCostBudget, runtimeCostBudget } from './cost.js';
 export { applyConfigurationType, type Environment, jsonPatchType, mutationEnvironment } from './environment.js';
 export type { DeclaredSize, Path } from './estimate/operand.js';
 export { times, upTo } from './estimate/size.js';
 export type { Activation } from './frame.js';
 export { adapt } from './json-values.js';
-export { type AccessCheck, type AccessQuestion, CelAuthorizer, CelResourceCheck } from './libraries/authorizer.js';
+export {
+  type AccessCheck,
+  type AuthorizationQuery,
+  /** @deprecated Use `AuthorizationQuery`. */
+  type AuthorizationQuery as AccessQuestion,
+  CelAuthorizer,
+  CelResourceCheck,
+} from './libraries/authorizer.js';
 export { functions } from './libraries/libraries.js';
 export { libraryTypes } from './libraries/opaque-types.js';
 export { typeNameMismatches } from './object-literals.js';

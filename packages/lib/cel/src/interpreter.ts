@@ -72,6 +72,7 @@ function planSelect({ operand, field, mode }: Select, rootCost: number): Step {
     const optional = value instanceof CelOptional;
     const container = optional ? value.value : value;
     const member = container === undefined ? undefined : selectField(container, field);
+    // A `dyn` list has no fields, so they are absent. In cel-go, testing for one is an error.
     const isAbsent = member === undefined || (member === null && container instanceof JsonObject);
     if (mode === 'test') return !isAbsent;
     const returnsOptional = optional || mode === 'optional';

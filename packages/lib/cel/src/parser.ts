@@ -1,5 +1,5 @@
 import type { Expression, FieldInitializer, ListLiteral, MapLiteral, ObjectLiteral } from './ast.js';
-import { balanced } from './balanced.js';
+import { balancedTree } from './balanced.js';
 import { deeperThan } from './depth.js';
 import { type Token, tokenize } from './lexer.js';
 import { bytesLiteral, numberLiteral, stringLiteral } from './literals.js';
@@ -119,7 +119,7 @@ class Parser {
       offsets.push(sign.offset);
       terms.push(operand());
     }
-    return balanced(`_${operator}_`, terms, offsets);
+    return balancedTree(`_${operator}_`, terms, offsets);
   }
 
   #binary(level: number): Expression {

@@ -1,6 +1,8 @@
+import type { Expression } from './ast.js';
 import { type CheckedExpression, check } from './checker.js';
 import { checkConstants } from './constants.js';
 import { CostMeter, perCallCostMax } from './cost.js';
+import { childrenOf } from './depth.js';
 import { baseEnvironment, type Environment } from './environment.js';
 import { estimateCost } from './estimate/estimate.js';
 import type { DeclaredSize } from './estimate/operand.js';
@@ -27,6 +29,14 @@ export class Program {
 
   get resultType(): CelType {
     return this.#checked.type;
+  }
+
+  /** Whether the expression contains `variable.field`, `variable.?field` or `has(variable.field)`. */
+  selects(variable: string, field: string): boolean {
+    const contains = (node: Expression): boolean =>
+      (node.kind === 'select' && node.field === field && node.operand.kind === 'identifier' && node.operand.name === variable) ||
+      childrenOf(node).some(contains);
+    return contains(this.#checked.expression);
   }
 
   /**
@@ -81,6 +91,10 @@ export function compile(
   return new Program(source, result.checked);
 }
 
+/**
+ * Reports only the first syntax error; the wording of errors may differ from cel-go's. cel-go also accepts `[,]`,
+ * `google.protobuf` literals and the negation of a `dyn` duration.
+ */
 function parsed(source: string) {
   try {
     return parse(source);

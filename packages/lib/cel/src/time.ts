@@ -5,7 +5,7 @@ import { CelDuration, CelError, CelTimestamp } from './values.js';
 const second = 1_000_000_000n;
 
 /** The range of timestamps (years 1 to 9999) and of a Go duration. */
-export const earliest = -62_135_596_800n * second;
+export const earliestTimestamp = -62_135_596_800n * second;
 const latest = 253_402_300_800n * second - 1n;
 const durationMax = 2n ** 63n - 1n;
 
@@ -50,7 +50,7 @@ function isCalendarDay(text: string): boolean {
 
 /** @throws CelError if the timestamp is outside the years 1 to 9999 */
 export function checkedTimestamp(nanos: bigint, offsetMinutes = 0): CelTimestamp {
-  if (nanos < earliest || nanos > latest) throw new CelError('timestamp overflow');
+  if (nanos < earliestTimestamp || nanos > latest) throw new CelError('timestamp overflow');
   return new CelTimestamp(nanos, offsetMinutes);
 }
 

@@ -1,4 +1,4 @@
-import { isRecord, setMember } from '@flotilla/api';
+import { isRecord, setOwnProperty } from '@flotilla/api';
 import { keyText } from './collections.js';
 import { adapt } from './json-values.js';
 import { durationText, timestampText } from './time.js';
@@ -42,7 +42,7 @@ export function toJson(root: Value): unknown {
     for (const key of map.keys()) {
       if (typeof key !== 'string') throw new CelError(`map key ${keyText(key)} is of type ${valueTypeText(key)}, not string`);
       count(key.length + '"":'.length);
-      setMember(result, key, convert(map.get(key) ?? null, depth + 1));
+      setOwnProperty(result, key, convert(map.get(key) ?? null, depth + 1));
     }
     return result;
   }

@@ -64,7 +64,10 @@ export interface CelList extends Iterable<Value> {
   at(index: number): Value | undefined;
 }
 
-/** The four key types that CEL allows. */
+/**
+ * The four key types that CEL allows.
+ * cel-go accepts others too.
+ */
 export type MapKey = string | bigint | boolean | CelUint;
 
 export interface CelMap {
@@ -164,6 +167,7 @@ export function matchesType(value: Value, type: CelType): boolean {
 
 /**
  * Returns a value's size for cost calculations: its characters, bytes or elements, or otherwise 1.
+ * A character beyond U+FFFF counts twice, and once in cel-go.
  */
 export function sizeOf(value: Value): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return value.length;

@@ -1,5 +1,5 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { type DialOptions, parseProxyUrl, proxyFromEnvironment, type Router } from '@flotilla/http/dial';
+import { type DialOptions, parseProxyUrl, proxyFromEnvironment, type Router, SlowHandshakes } from '@flotilla/http/dial';
 import { trustedCas } from '@flotilla/system';
 import type { ConnectionConfig } from './kubeconfig.js';
 import { connectTimeoutMs, tcpKeepAliveMs } from './limits.js';
@@ -15,7 +15,13 @@ export function dialOptionsOf(connection: ConnectionConfig): DialOptions {
     ...(serverName !== undefined && { servername: serverName }),
     ...(insecureSkipTlsVerify === true && { rejectUnauthorized: false }),
   };
-  return { tls, router: routerOf(connection), timeoutMs: connectTimeoutMs, keepAliveMs: tcpKeepAliveMs };
+  return {
+    tls,
+    router: routerOf(connection),
+    timeoutMs: connectTimeoutMs,
+    slowHandshakes: new SlowHandshakes(),
+    keepAliveMs: tcpKeepAliveMs,
+  };
 }
 
 /** Caches the TLS context, because parsing keys and CAs takes longer than a handshake. */

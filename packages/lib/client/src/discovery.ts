@@ -43,6 +43,27 @@ interface ApiResourceList {
   readonly resources?: readonly ApiResource[] | null;
 }
 
+const aggregatedKind = 'APIGroupDiscoveryList';
+
+interface AggregatedVersion {
+  readonly version: string;
+  readonly freshness?: string;
+  readonly resources?: readonly {
+    readonly resource: string;
+    readonly responseKind?: { readonly kind?: string };
+    readonly scope: string;
+    readonly verbs?: readonly string[] | null;
+  }[];
+}
+
+interface AggregatedDocument {
+  readonly kind?: string;
+  /** The groups. The preferred version of each comes first. */
+  readonly items?:
+    | readonly { readonly metadata?: { readonly name?: string }; readonly versions?: readonly AggregatedVersion[] }[]
+    | null;
+}
+
 interface GroupVersions {
   readonly group: string;
   /** The preferred version comes first. */
@@ -72,12 +93,44 @@ export async function discover(client: ApiClient, signal: AbortSignal, only?: Re
       ),
     ),
   );
+  return { resources: firstVersions(lists.flat()), failed };
+}
+
+/**
+ * Like `discover`, but reads the aggregated documents, which the API server serves without waiting for extension API servers.
+ * Falls back to `discover` if it lacks them.
+ */
+export async function discoverAggregated(client: ApiClient, signal: AbortSignal, only?: ReadonlySet<string>): Promise<Discovery> {
+  const headers = { accept: `application/json;g=apidiscovery.k8s.io;v=v2;as=${aggregatedKind},application/json` };
+  const read = (path: string) => client.request<AggregatedDocument>({ method: 'GET', path, headers, signal });
+  const documents = await Promise.all([read('/api'), read('/apis')]);
+  if (documents.some(({ kind }) => kind !== aggregatedKind)) return discover(client, signal, only);
+  const failed = new Map<string, Error>();
+  const found: ServedResource[] = [];
+  for (const { metadata, versions = [] } of documents.flatMap(({ items }) => items ?? [])) {
+    const group = metadata?.name ?? '';
+    if (only?.has(group) === false) continue;
+    for (const { version, freshness, resources = [] } of versions) {
+      if (freshness === 'Stale') {
+        failed.set(`${group}/${version}`, new Error(`stale GroupVersion discovery: ${group}/${version}`));
+        continue;
+      }
+      for (const { resource: plural, responseKind, scope, verbs } of resources) {
+        const kind = responseKind?.kind; // absent if only subresources are served
+        if (kind) found.push({ group, version, plural, kind, namespaced: scope === 'Namespaced', verbs: verbs ?? [] });
+      }
+    }
+  }
+  return { resources: firstVersions(found), failed };
+}
+
+function firstVersions(resources: readonly ServedResource[]): readonly ServedResource[] {
   const byName = new Map<string, ServedResource>();
-  for (const resource of lists.flat()) {
+  for (const resource of resources) {
     const name = `${resource.plural}.${resource.group}`;
     if (!byName.has(name)) byName.set(name, resource);
   }
-  return { resources: [...byName.values()], failed };
+  return [...byName.values()];
 }
 
 async function groupsOf(client: ApiClient, signal: AbortSignal): Promise<readonly GroupVersions[]> {

@@ -1,11 +1,19 @@
 export type { ResourceNames, ResourceType } from '@flotilla/api';
 export type { Wire, WireListener, WireRequest } from '@flotilla/http';
 export { type AccessTtls, DelegatedAccess } from './access/delegated-access.js';
-export { openPageAccess, pageAccess } from './access/page-access.js';
+export {
+  nonResourceAccess,
+  /** @deprecated Use `nonResourceAccess`. */
+  nonResourceAccess as pageAccess,
+  openNonResourceAccess,
+  /** @deprecated Use `openNonResourceAccess`. */
+  openNonResourceAccess as openPageAccess,
+} from './access/page-access.js';
 export { ApiClient, type ApiClientOptions } from './api-client.js';
 export { ConnectionError, isTransientError } from './connection-error.js';
 export { dialOptionsOf } from './dial-options.js';
-export { type Discovery, discover, discoverVersion, type ServedResource } from './discovery.js';
+export { type Discovery, discover, discoverAggregated, discoverVersion, type ServedResource } from './discovery.js';
+export { isGatewayService, watchGatewayIpv6 } from './gateway-services.js';
 export { byNamespace, byNodeName, byOwnerUid, namespaceIndex, nodeNameIndex, ownerUidIndex } from './indexes.js';
 export { Informer, type InformerHandler } from './informer.js';
 export { InformerFactory } from './informer-factory.js';
@@ -30,5 +38,9 @@ export {
   type WriteOptions,
 } from './resource-client.js';
 export { joinKey, keyOf, resourcePath, splitKey } from './resource-type.js';
-export { refusalOf } from './upgrade-error.js';
+export {
+  readUpgradeError,
+  /** @deprecated Use `readUpgradeError`. */
+  readUpgradeError as refusalOf,
+} from './upgrade-error.js';
 export type { WatchEvent, WatchOptions } from './watch.js';

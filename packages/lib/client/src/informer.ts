@@ -22,6 +22,9 @@ export interface InformerHandler<T extends KubernetesObject> {
  *     pods.addHandler({ added: (pod) => queue.add(keyOf(pod)) });
  *     void pods.run(signal);
  *     await pods.synced(signal);
+ *
+ * Unlike in client-go, the first list may be stale unless `initialResourceVersion` is '', handlers see a later list one change
+ * at a time, and there is no periodic resync: controllers retry errors and set their own timers.
  */
 export class Informer<T extends KubernetesObject> implements ObjectReader<T> {
   readonly resource: ResourceClient<T>;

@@ -71,7 +71,8 @@ for (const [what, text, message] of [
   ['an empty file', '', /is not a kubeconfig/],
   ['no context', 'kind: Config', /no current-context/],
   ['an unknown context', 'current-context: x', /context "x" does not exist/],
-  ['impersonation', good.replace('user: { client', 'user: { as: viewer, client'), /impersonation is not supported/],
+  ['impersonation without a user', good.replace('user: { client', 'user: { as-groups: [a], client'), /add "as"/],
+  ['impersonation of a map', good.replace('user: { client', 'user: { as: {a: b}, client'), /must contain strings/],
   ['a missing CA file', good.replace('ca.crt', 'other.crt'), /cannot read a file that the kubeconfig refers to/],
 ] as const) {
   test(`throws a descriptive KubeconfigError for ${what}`, async () => {

@@ -1,7 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { isRecord } from '@flotilla/api';
 import { ConfigError, errorMessage } from '@flotilla/base';
 import { type ExecConfig, parseExecConfig, parseProxyUrl } from '@flotilla/http/dial';
+
+/** A list is sent as one header per value. */
+export type RequestHeaders = Record<string, string | string[]>;
 
 /** The API server URLs and the client's credentials. Certificates and keys are PEM, not paths. */
 export interface ConnectionConfig {
@@ -16,6 +20,8 @@ export interface ConnectionConfig {
   /** The name that the servers' certificate must carry, when it differs from the URL's host. */
   readonly serverName?: string;
   readonly insecureSkipTlsVerify?: boolean;
+  /** The `Impersonate-*` headers of every request. */
+  readonly impersonation?: RequestHeaders;
   /** The plugin that provides the credentials. */
   readonly exec?: ExecConfig;
   /** The proxy for all connections to the servers. */
@@ -38,6 +44,8 @@ interface KubeconfigOptions {
   readonly servers?: readonly string[];
   /** Omits the user's credentials, for a caller that sets the Authorization header itself. */
   readonly anonymous?: boolean;
+  /** Changes the result, for a caller that keeps newer credentials elsewhere. */
+  readonly adjust?: (connection: ConnectionConfig) => Promise<ConnectionConfig>;
   /** See `ConnectionConfig`. */
   readonly usesProxyVariables?: boolean;
 }
@@ -77,9 +85,10 @@ export async function loadKubeconfig(path: string, options: KubeconfigOptions = 
   } catch (error) {
     throw new KubeconfigError(`kubeconfig ${path} is not YAML: ${errorMessage(error)}`);
   }
-  if (!isFields(config)) throw new KubeconfigError(`${path} is not a kubeconfig`);
-  const { context, anonymous = false, ...overrides } = options;
-  return { ...(await connectionOf(config, path, context, anonymous)), ...overrides, source: { path, ...options } };
+  if (!isRecord(config)) throw new KubeconfigError(`${path} is not a kubeconfig`);
+  const { context, anonymous = false, adjust, ...overrides } = options;
+  const connection = { ...(await connectionOf(config, path, context, anonymous)), ...overrides, source: { path, ...options } };
+  return adjust?.(connection) ?? connection;
 }
 
 /** Tries JSON first, which avoids loading the YAML parser. */
@@ -115,10 +124,6 @@ async function connectionOf(
   if (server === undefined || server === '')
     throw new KubeconfigError(`kubeconfig ${path}: cluster of context "${contextName}" has no server`);
 
-  // Ignoring `as` would send requests with the impersonator's own, usually greater, permissions.
-  if (text(user['as']))
-    throw new KubeconfigError(`kubeconfig ${path}: impersonation is not supported; remove "as" from user "${userName}"`);
-
   const folder = dirname(path);
   const tokenFile = text(user['tokenFile']) || undefined;
   const token = tokenFile === undefined ? text(user['token']) || undefined : (await read(resolve(folder, tokenFile))).trim();
@@ -130,6 +135,7 @@ async function connectionOf(
     token,
     username: text(user['username']),
     password: text(user['password']),
+    impersonation: impersonationOf(user, `kubeconfig ${path}: user "${userName}"`),
     serverName: text(cluster['tls-server-name']),
     insecureSkipTlsVerify: cluster['insecure-skip-tls-verify'] === true ? true : undefined,
     namespace: text(context['namespace']),
@@ -145,11 +151,33 @@ async function connectionOf(
   }
 }
 
+/** A malformed field is an error, because requests would otherwise have other permissions than intended. */
+function impersonationOf(user: Fields, where: string): RequestHeaders | undefined {
+  const headers: RequestHeaders = {};
+  const add = (header: string, field: string, value: unknown = user[field]) => {
+    const values: readonly unknown[] = [value ?? []].flat().filter((one) => one !== '');
+    if (values.some((one) => typeof one !== 'string'))
+      throw new KubeconfigError(`${where}: "${field}" must contain strings; quote its values`);
+    // Node.js writes headers as Latin-1, and the API server reads them as UTF-8.
+    if (values.length > 0) headers[`impersonate-${header}`] = values.map((one) => Buffer.from(String(one)).toString('latin1'));
+  };
+  add('user', 'as');
+  add('uid', 'as-uid');
+  add('group', 'as-groups');
+  const extra = user['as-user-extra'] ?? {};
+  if (!isRecord(extra)) throw new KubeconfigError(`${where}: "as-user-extra" must be a map of lists`);
+  for (const [key, values] of Object.entries(extra))
+    add(`extra-${encodeURIComponent(key).toLowerCase()}`, 'as-user-extra', values);
+  if (Object.keys(headers).length === 0) return undefined;
+  if ('impersonate-user' in headers) return headers;
+  throw new KubeconfigError(`${where} impersonates groups, a UID or extra fields without a user name; add "as"`);
+}
+
 function entry<K extends string>(config: Fields, list: string, field: K, name: string, path: string): Named<K, Fields> {
   const entries = config[list];
-  const found = Array.isArray(entries) ? entries.find((one) => isFields(one) && one['name'] === name) : undefined;
-  const body: unknown = isFields(found) ? found[field] : undefined;
-  if (!isFields(body)) throw new KubeconfigError(`kubeconfig ${path}: ${field} "${name}" does not exist`);
+  const found = Array.isArray(entries) ? entries.find((one) => isRecord(one) && one['name'] === name) : undefined;
+  const body: unknown = isRecord(found) ? found[field] : undefined;
+  if (!isRecord(body)) throw new KubeconfigError(`kubeconfig ${path}: ${field} "${name}" does not exist`);
   return { name, body, field };
 }
 
@@ -167,10 +195,6 @@ async function read(path: string): Promise<string> {
   } catch (error) {
     throw new KubeconfigError(`cannot read a file that the kubeconfig refers to: ${errorMessage(error)}`);
   }
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function text(value: unknown): string | undefined {

@@ -1,7 +1,7 @@
 import { type EndpointSlice, resourceTypes } from '@flotilla/api';
 import { sleep } from '@flotilla/base';
 import type { ApiClient } from './api-client.js';
-import { leaving } from './limits.js';
+import { endpointRemovalWaits } from './limits.js';
 
 /** The label of the EndpointSlices whose endpoints follow the health of a built-in add-on. */
 export const addonSliceLabel = {
@@ -35,14 +35,15 @@ export function afterLeavingService(client: ApiClient, endpoint: AddonEndpoint, 
 async function waitUntilRemoved(client: ApiClient, { service, addresses }: AddonEndpoint): Promise<void> {
   const { clock } = client;
   const slices = client.resource<EndpointSlice>(resourceTypes.endpointSlices);
-  const deadlineMs = clock.monotonicMs() + leaving.timeoutMs;
+  const deadlineMs = clock.monotonicMs() + endpointRemovalWaits.timeoutMs;
   while (clock.monotonicMs() < deadlineMs) {
-    const signal = AbortSignal.timeout(leaving.requestTimeoutMs);
+    const signal = AbortSignal.timeout(endpointRemovalWaits.requestTimeoutMs);
     const { metadata, endpoints } = await slices.get(service, { namespace: 'kube-system', signal });
     if (metadata.labels?.[addonSliceLabel.name] !== addonSliceLabel.value) return;
     const ready = (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).flatMap((one) => one.addresses);
-    if (ready.length === 0) return; // Stop waiting, because no other endpoint can take over the traffic.
-    if (!ready.some((address) => addresses.includes(address))) return sleep(clock, leaving.propagationMs);
-    await sleep(clock, leaving.pollMs);
+    // Stop waiting if no other endpoint can take over the traffic.
+    if (ready.every((address) => addresses.includes(address))) return;
+    if (!ready.some((address) => addresses.includes(address))) return sleep(clock, endpointRemovalWaits.propagationMs);
+    await sleep(clock, endpointRemovalWaits.pollMs);
   }
 }

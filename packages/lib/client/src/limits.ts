@@ -61,7 +61,7 @@ export const accessCacheEntriesMax = 1_000;
  * How long TokenReview and SubjectAccessReview results are cached. These are Kubernetes' defaults for
  * components other than the kubelet.
  */
-export const pageAccessTtls = { tokenMs: 10_000, allowedMs: 10_000, deniedMs: 10_000 };
+export const nonResourceAccessTtls = { tokenMs: 10_000, allowedMs: 10_000, deniedMs: 10_000 };
 
 /** The API must be unreachable for this long before it is logged: failing over to another server takes less. */
 export const unreachableWarnMs = 2_000;
@@ -71,7 +71,7 @@ export const unreachableRepeatMs = 30_000;
  * How long a stopping add-on waits to be removed from its EndpointSlice, and then for the Service proxies to
  * apply that change.
  */
-export const leaving = { timeoutMs: 5_000, requestTimeoutMs: 2_000, pollMs: 100, propagationMs: 1_000 } as const;
+export const endpointRemovalWaits = { timeoutMs: 5_000, requestTimeoutMs: 2_000, pollMs: 100, propagationMs: 1_000 } as const;
 
 /** The timeout of a delegated TokenReview or SubjectAccessReview, including its retries. */
 export const reviewTimeoutMs = 30_000;

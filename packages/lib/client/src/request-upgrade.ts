@@ -6,7 +6,7 @@ import { ConnectionError, mayHaveBeenSent } from './connection-error.js';
 import { responseTimeoutMs } from './limits.js';
 import type { RawRequest } from './raw-request.js';
 import { queryText } from './transport.js';
-import { refusalOf } from './upgrade-error.js';
+import { readUpgradeError } from './upgrade-error.js';
 
 /**
  * Switches a new connection to another protocol. The caller must close it.
@@ -30,7 +30,7 @@ export async function requestUpgrade(
   return new Promise((resolve, reject) => {
     request.on('timeout', () => request.destroy(new Error('timed out waiting for response headers')));
     request.on('error', (error) => reject(new ConnectionError(server, mayHaveBeenSent(error), error)));
-    request.on('response', (response) => void refusalOf(response).then(reject, reject));
+    request.on('response', (response) => void readUpgradeError(response).then(reject, reject));
     request.on('upgrade', (_response, socket, head) => {
       socket.setTimeout(0);
       if (head.length > 0) socket.unshift(head);

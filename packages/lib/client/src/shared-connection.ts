@@ -1,5 +1,6 @@
 import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2';
 import type { Cancel, Clock } from '@flotilla/base';
+import type { RequestHeaders } from './kubeconfig.js';
 import { connectTimeoutMs, keepAliveMs, watchTimeoutSecondsMax } from './limits.js';
 import { monitorWithPings } from './ping-monitor.js';
 
@@ -46,7 +47,7 @@ export class SharedConnection {
     return this.#streams < streamsMax && this.#clock.monotonicMs() < this.#freshUntilMs;
   }
 
-  get(path: string, headers: Readonly<Record<string, string>>): ClientHttp2Stream {
+  get(path: string, headers: RequestHeaders): ClientHttp2Stream {
     const stream = this.#session.request({ ...headers, ':path': path });
     if (this.#streams === 0) this.#wake();
     this.#streams += 1;

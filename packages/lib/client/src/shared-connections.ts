@@ -2,6 +2,7 @@ import type { ClientHttp2Stream } from 'node:http2';
 import type { Clock } from '@flotilla/base';
 import type { DialOptions } from '@flotilla/http/dial';
 import { dialHttp2 } from './dial-http2.js';
+import type { RequestHeaders } from './kubeconfig.js';
 import { type Failover, SharedConnection } from './shared-connection.js';
 
 /** Callbacks into `Transport` that choose another API server and report a dead one. */
@@ -36,7 +37,7 @@ export class SharedConnections {
    * @returns undefined if the server does not support HTTP/2
    * @throws if no connection can be established
    */
-  async get(server: string, path: string, headers: Readonly<Record<string, string>>): Promise<ClientHttp2Stream | undefined> {
+  async get(server: string, path: string, headers: RequestHeaders): Promise<ClientHttp2Stream | undefined> {
     while (server.startsWith('https:') && !this.#others.has(server)) {
       for (const connection of this.#open) {
         if (connection.server === server && connection.hasRoom()) return connection.get(path, headers);
@@ -76,7 +77,9 @@ export class SharedConnections {
 
   async #dial(server: string, timeoutMs?: number): Promise<void> {
     if (this.#closed) throw new Error('the client is closed');
-    const session = await dialHttp2(server, this.#dialOptions, this.#clock, timeoutMs);
+    // A test of whether the old connection is dead must end on time.
+    const options = timeoutMs === undefined ? this.#dialOptions : { ...this.#dialOptions, slowHandshakes: undefined };
+    const session = await dialHttp2(server, options, this.#clock, timeoutMs);
     if (session === undefined) {
       this.#others.add(server);
       return;

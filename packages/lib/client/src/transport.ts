@@ -8,7 +8,7 @@ import { Agent, requestWith, unlessAborted, type Wire } from '@flotilla/http';
 import { connectorOf, type DialOptions, dial, type ExecCredential, ExecPlugin, nodeAgent } from '@flotilla/http/dial';
 import { ConnectionError, mayHaveBeenSent } from './connection-error.js';
 import { dialOptionsOf } from './dial-options.js';
-import { type ConnectionConfig, loadKubeconfig, sameConnection } from './kubeconfig.js';
+import { type ConnectionConfig, loadKubeconfig, type RequestHeaders, sameConnection } from './kubeconfig.js';
 import {
   connectionsMax,
   keepAliveMs,
@@ -178,14 +178,14 @@ export class Transport {
   }
 
   /** Returns the options of `node:http` or `ws` for a request that needs a connection of its own. */
-  upgradeOptions(server: string): { readonly agent: NodeAgent; readonly headers: Record<string, string> } {
+  upgradeOptions(server: string): { readonly agent: NodeAgent; readonly headers: RequestHeaders } {
     return { agent: nodeAgent(new URL(server), this.#dialOptions), headers: this.identity() };
   }
 
-  /** Returns the User-Agent and Authorization headers of every request. */
-  identity(): Record<string, string> {
-    const { token = this.#credential?.token, username, password } = this.#connection;
-    const headers: Record<string, string> = { 'user-agent': this.#options.userAgent ?? 'flotilla' };
+  /** Returns the User-Agent, Authorization and impersonation headers of every request. */
+  identity(): RequestHeaders {
+    const { token = this.#credential?.token, username, password, impersonation } = this.#connection;
+    const headers: RequestHeaders = { 'user-agent': this.#options.userAgent ?? 'flotilla', ...impersonation };
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`;
     else if (username !== undefined) {
       headers['authorization'] = `Basic ${Buffer.from(`${username}:${password ?? ''}`).toString('base64')}`;
@@ -327,6 +327,7 @@ export function queryText(query: Query | undefined): string {
  * executed. A 503 does not, so it is retried only for GET.
  */
 function retryDelayMs(request: RawRequest, response: RawResponse): number | undefined {
+  // client-go also repeats a write after a 5xx response. Here the controller syncs again instead.
   const header = response.headers['retry-after'];
   const seconds = typeof header === 'string' ? Number(header) : Number.NaN;
   if (!Number.isFinite(seconds)) return undefined;

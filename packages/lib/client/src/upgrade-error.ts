@@ -7,6 +7,6 @@ import { statusErrorOf } from './status.js';
  * Reads the error from the response to a rejected upgrade request.
  * @throws if the response is truncated
  */
-export async function refusalOf(response: IncomingMessage): Promise<StatusError> {
+export async function readUpgradeError(response: IncomingMessage): Promise<StatusError> {
   return statusErrorOf(response.statusCode ?? 500, await text(response));
 }

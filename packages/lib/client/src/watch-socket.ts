@@ -5,7 +5,7 @@ import type { EventStream } from './event-stream.js';
 import { connectTimeoutMs, pingTimeoutMs } from './limits.js';
 import { onLines } from './lines.js';
 import type { Transport } from './transport.js';
-import { refusalOf } from './upgrade-error.js';
+import { readUpgradeError } from './upgrade-error.js';
 import type { WatchFeed } from './watch-request.js';
 
 /**
@@ -75,7 +75,7 @@ export class WatchSocket implements WatchFeed {
         onLines(response, (line) => this.#stream.push(line));
         response.on('end', () => this.#stream.end());
       } else
-        refusalOf(response).then(
+        readUpgradeError(response).then(
           (refusal) => this.#stream.fail(refusal),
           () => {}, // reported by the response's error listener
         );

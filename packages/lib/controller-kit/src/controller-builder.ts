@@ -92,7 +92,7 @@ export class ControllerBuilder<O extends KubernetesObject = never> {
 }
 
 /** Combines runnables into one that runs them concurrently. */
-export function together(...runnables: readonly Runnable[]): Runnable {
+export function combineRunnables(...runnables: readonly Runnable[]): Runnable {
   return async (signal) => {
     await Promise.all(runnables.map((run) => run(signal)));
   };

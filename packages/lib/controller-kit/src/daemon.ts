@@ -1,11 +1,14 @@
-// `@flotilla/controller-kit/daemon`: the start-up of a leader-elected daemon. The package's main entry does not load `@flotilla/process`.
+// `@flotilla/controller-kit/daemon`: the start-up of a daemon that uses the API. The package's main entry does not load `@flotilla/process`.
 import { resourceTypes } from '@flotilla/api';
-import { ApiClient, type ApiClientOptions, loadKubeconfig, openPageAccess } from '@flotilla/client';
+import { ApiClient, type ApiClientOptions, loadKubeconfig, openNonResourceAccess } from '@flotilla/client';
 import {
+  type CheckpointFlags,
+  checkpointOptions,
   type DaemonContext,
   electionOf,
   type LeaderElectionFlags,
   leaderGauge,
+  registerBuildInfo,
   requiredFlag,
   restClientMetrics,
   type ServingFlags,
@@ -16,7 +19,9 @@ import {
 import { EventRecorder } from './event-recorder.js';
 import { runElected } from './leader-election.js';
 
-export interface ElectedDaemonFlags extends ServingFlags, LeaderElectionFlags {
+export interface ElectedDaemonFlags extends ConnectionFlags, ServingFlags, LeaderElectionFlags {}
+
+interface ConnectionFlags {
   readonly kubeconfig?: string;
   readonly master?: string;
 }
@@ -25,8 +30,18 @@ export interface ElectedDaemonFlags extends ServingFlags, LeaderElectionFlags {
  * The connection that `--kubeconfig` and `--master` describe.
  * @throws ConfigError, KubeconfigError
  */
-export function loadConnection({ kubeconfig, master }: ElectedDaemonFlags, anonymous = false): ReturnType<typeof loadKubeconfig> {
+export function loadConnection({ kubeconfig, master }: ConnectionFlags, anonymous = false): ReturnType<typeof loadKubeconfig> {
   return loadKubeconfig(requiredFlag('kubeconfig', kubeconfig), { ...(master && { servers: [master] }), anonymous });
+}
+
+/** The API client of a daemon that keeps serving from its checkpoints while the API is down. */
+export async function connectWithCheckpoints(
+  userAgent: string,
+  flags: ConnectionFlags & CheckpointFlags,
+  { clock, random, log, metrics }: DaemonContext,
+): Promise<ApiClient> {
+  const options = { connection: await loadConnection(flags), clock, random, log, userAgent };
+  return new ApiClient({ ...options, onAttempt: restClientMetrics(metrics), checkpoints: checkpointOptions(flags) });
 }
 
 interface ElectedDaemon {
@@ -51,12 +66,14 @@ export async function runElectedDaemon(
   const client = new ApiClient({ ...options, moreHeaders });
   // Leader election has its own client, so that a Lease renewal never waits for a connection that other requests keep busy.
   const leases = new ApiClient({ ...options, userAgent: `${component}/leader-election` });
+  registerBuildInfo(metrics);
   const onLeading = leaderGauge(metrics, component);
-  const access = await openPageAccess(flags, client);
+  const access = await openNonResourceAccess(flags, client);
   const health = await serveHealth({
     ...servingOptions(flags),
     access,
-    checks: {},
+    // Probes of Kubernetes' manifests may name this check. It cannot fail: a leader that cannot renew its Lease exits first.
+    checks: { leaderElection() {} },
     metrics,
     zPages: zPages(component, context),
     log,

@@ -44,6 +44,7 @@ interface Report {
   readonly reason: string;
   readonly message: string;
   readonly fieldPath: string | undefined;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The maximum number of events that wait to be sent. */
@@ -87,8 +88,8 @@ export class EventRecorder {
   }
 
   /** Like `normal`, but records an event of type Warning. */
-  warning(object: Persisted, reason: string, message: string, fieldPath?: string): void {
-    this.#report({ object, type: 'Warning', reason, message, fieldPath });
+  warning(object: Persisted, reason: string, message: string, fieldPath?: string, annotations?: Report['annotations']): void {
+    this.#report({ object, type: 'Warning', reason, message, fieldPath, annotations });
   }
 
   #report(report: Report): void {
@@ -136,10 +137,15 @@ export class EventRecorder {
       }
       recorded.name = eventName(event.involvedObject.name ?? '', clock, random);
     }
-    await events.create({ ...event, metadata: { name: recorded.name, namespace } });
+    await events.create({ ...event, metadata: { ...metadata, name: recorded.name } });
   }
 
-  #event({ object, type, reason, message, fieldPath }: Report, recorded: Recorded, now: string, isCombined: boolean): Event {
+  #event(
+    { object, type, reason, message, fieldPath, annotations }: Report,
+    recorded: Recorded,
+    now: string,
+    isCombined: boolean,
+  ): Event {
     const { component, host } = this.#options;
     const { apiVersion, kind, metadata } = object;
     const involvedObject: ObjectReference = {
@@ -154,7 +160,7 @@ export class EventRecorder {
     return {
       apiVersion: 'v1',
       kind: 'Event',
-      metadata: { name: recorded.name, namespace: metadata.namespace ?? 'default' },
+      metadata: { name: recorded.name, namespace: metadata.namespace ?? 'default', ...(annotations && { annotations }) },
       involvedObject,
       type,
       reason,

@@ -65,7 +65,7 @@ export class ControllerExpectations {
     const expected = this.#byKey.get(key);
     if (expected === undefined) return true;
     for (const [name, version] of expected.creations) {
-      if (version !== undefined && hasReached(version, cacheVersion)) expected.creations.delete(name);
+      if (version !== undefined && hasReachedVersion(version, cacheVersion)) expected.creations.delete(name);
     }
     if (expected.creations.size === 0 && expected.deletions.size === 0) return true;
     // A confirmed creation never expires: the cache is known to be stale, and acting on it would create a duplicate.
@@ -79,7 +79,7 @@ export class ControllerExpectations {
 
   /** A lower resourceVersion means that the store was restored. Confirmed creations may be lost, so let them expire. */
   #observeCacheVersion(cacheVersion: string): void {
-    if (!hasReached(this.#lastCacheVersion, cacheVersion)) {
+    if (!hasReachedVersion(this.#lastCacheVersion, cacheVersion)) {
       for (const { creations } of this.#byKey.values()) for (const name of creations.keys()) creations.set(name, undefined);
     }
     this.#lastCacheVersion = cacheVersion;
@@ -99,6 +99,6 @@ export class ControllerExpectations {
  * Whether a cache at `cacheVersion` includes the write with resourceVersion `version`. Both are
  * decimal integers that may be too large for a float.
  */
-export function hasReached(version: string, cacheVersion: string): boolean {
+export function hasReachedVersion(version: string, cacheVersion: string): boolean {
   return version.length === cacheVersion.length ? version <= cacheVersion : version.length < cacheVersion.length;
 }

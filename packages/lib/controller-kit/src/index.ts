@@ -1,7 +1,13 @@
-export { hardEffects, matchesRequiredNodes, matchesTerm, tolerates, untoleratedTaint } from '@flotilla/api';
+export { hardEffects, matchesRequiredNodes, matchesTerm, podIsTerminal, tolerates, untoleratedTaint } from '@flotilla/api';
 export { type ConditionLike, microTimestamp, timestamp, withCondition, withoutZeroes } from './condition.js';
 export { type ControllerOptions, done, isNamespaceTerminating, type ReconcileResult, runController } from './controller.js';
-export { ControllerBuilder, type Runnable, together } from './controller-builder.js';
+export {
+  ControllerBuilder,
+  combineRunnables,
+  /** @deprecated Use `combineRunnables`. */
+  combineRunnables as together,
+  type Runnable,
+} from './controller-builder.js';
 export { attachedVolumeName, attachmentName, type CsiVolume } from './csi-names.js';
 export { DeadlineError, withDeadline } from './deadline.js';
 export { disruptionTarget } from './disruption-target.js';
@@ -9,7 +15,12 @@ export { type EventHandler, type MapFunction, ownerKeyOf, ownKey, type SelectorO
 export { eventName } from './event-name.js';
 export { EventRecorder, type EventRecorderOptions } from './event-recorder.js';
 export { EventSender } from './event-sender.js';
-export { ControllerExpectations, hasReached } from './expectations.js';
+export {
+  ControllerExpectations,
+  hasReachedVersion,
+  /** @deprecated Use `hasReachedVersion`. */
+  hasReachedVersion as hasReached,
+} from './expectations.js';
 export { type HostPort, hostPortsCollide, hostPortsOf } from './host-ports.js';
 export {
   claimsConfigMap,
@@ -23,10 +34,18 @@ export {
 export { type LeaderElectionOptions, leaseNamespace, runElected } from './leader-election.js';
 export { LeaderElector, type LeaderElectorOptions, LeadershipLostError } from './leader-elector.js';
 export { type LeaseLock, leaseLock } from './lease-lock.js';
+export { keepsLegacy } from './legacy-behavior.js';
 export { type ManagerContext, managerContext, runWhenSynced } from './manager.js';
-export { findVolume, isMeantFor, isReachableFrom, mismatchOf } from './match-volume.js';
+export {
+  findVolume,
+  isBoundToClaim,
+  /** @deprecated Use `isBoundToClaim`. */
+  isBoundToClaim as isMeantFor,
+  isReachableFrom,
+  mismatchOf,
+} from './match-volume.js';
 export { controllerOf, controllerReference, isControlledBy } from './owner-references.js';
-export { msUntilAvailable, podCondition, podIsActive, podIsAvailable, podIsReady, podIsTerminal } from './pod-state.js';
+export { msUntilAvailable, podCondition, podIsActive, podIsAvailable, podIsReady } from './pod-state.js';
 export { changed, matching, only, type Predicate } from './predicates.js';
 export { tryEach } from './try-each.js';
 export { claimReference, localProvisioner, volumeAnnotations } from './volume-claims.js';

@@ -54,14 +54,14 @@ test('reads the Lease while lists fail', async (t) => {
   assert.equal((await lock.get(t.signal))?.spec?.holderIdentity, 'a');
 });
 
-test('records an event on the Lease when it becomes leader', async (t) => {
+test('records events on the Lease when it starts and stops leading', async (t) => {
   const { options } = await setUp(t);
   const events: string[] = [];
   const normal = (object: { kind: string }, reason: string, message: string) => {
     events.push(`${object.kind} ${reason} ${message}`);
   };
   await runElected({ ...options, enabled: true, recorder: { normal } }, async () => {}, t.signal);
-  assert.match(events.join(), /^Lease LeaderElection cp-1_\S+ became leader$/);
+  assert.match(events.join(), /^Lease LeaderElection cp-1_\S+ became leader,Lease LeaderElection cp-1_\S+ stopped leading$/);
 });
 
 test('rejects a retry period of zero', async (t) => {

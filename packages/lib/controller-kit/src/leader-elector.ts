@@ -70,8 +70,7 @@ export class LeaderElector {
     if (!(await this.#acquire(signal))) return;
     const { log, lock, identity } = this.#options;
     log.info({ lease: lock.name, identity }, 'became leader');
-    if (this.#observed !== undefined)
-      this.#options.recorder?.normal(this.#observed, 'LeaderElection', `${identity} became leader`);
+    this.#recordEvent('became leader');
     this.#options.onLeading?.(true);
     const stop = new AbortController();
     const onAbort = () => stop.abort(signal.reason);
@@ -89,11 +88,17 @@ export class LeaderElector {
         });
       await leading;
       await renewing;
+      this.#recordEvent('stopped leading'); // not after a lost Lease, when the process must exit immediately
       await this.#release();
     } finally {
       signal.removeEventListener('abort', onAbort);
       this.#options.onLeading?.(false);
     }
+  }
+
+  #recordEvent(what: string): void {
+    const { recorder, identity } = this.#options;
+    if (this.#observed !== undefined) recorder?.normal(this.#observed, 'LeaderElection', `${identity} ${what}`);
   }
 
   #waitForCleanup(leading: Promise<void>): Promise<void> {

@@ -20,7 +20,7 @@ export function isReachableFrom({ spec }: PersistentVolume, node: Node): boolean
 }
 
 /** Whether the volume's claimRef names this claim: it is bound or pre-bound to it. */
-export function isMeantFor({ spec }: PersistentVolume, { metadata }: Claim): boolean {
+export function isBoundToClaim({ spec }: PersistentVolume, { metadata }: Claim): boolean {
   const { name, namespace, uid = '' } = spec?.claimRef ?? {};
   return name === metadata.name && namespace === metadata.namespace && (uid === '' || uid === metadata.uid);
 }
@@ -35,10 +35,11 @@ export function mismatchOf(volume: Volume, claim: Claim): string | undefined {
   const wanted = resources?.requests?.['storage'] ?? '0';
   if (volume.metadata.deletionTimestamp !== undefined) return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (compareQuantities(spec?.capacity?.['storage'] ?? '0', wanted) < 0) return 'requested PV is too small';
-  if (!isMeantFor(volume, claim) && storageClassOf(volume) !== storageClassOf(claim)) return 'storageClassName does not match';
+  if (!isBoundToClaim(volume, claim) && storageClassOf(volume) !== storageClassOf(claim))
+    return 'storageClassName does not match';
   // The local provisioner's volumes cannot have an attributes class. It warns about the claim's class instead.
   const ignoresAttributes =
-    volume.metadata.annotations?.[volumeAnnotations.provisionedBy] === localProvisioner && isMeantFor(volume, claim);
+    volume.metadata.annotations?.[volumeAnnotations.provisionedBy] === localProvisioner && isBoundToClaim(volume, claim);
   if (!ignoresAttributes && (spec?.volumeAttributesClassName ?? '') !== volumeAttributesClassName)
     return 'volumeAttributesClassName does not match';
   if ((spec?.volumeMode ?? 'Filesystem') !== volumeMode) return 'incompatible volumeMode';
@@ -53,7 +54,7 @@ export function mismatchOf(volume: Volume, claim: Claim): string | undefined {
 export function findVolume(claim: Claim, volumes: readonly Volume[], delayed: boolean): Volume | undefined {
   const { selector } = claim.spec;
   const suits = (volume: Volume) => mismatchOf(volume, claim) === undefined;
-  const meant = volumes.find((volume) => isMeantFor(volume, claim) && suits(volume));
+  const meant = volumes.find((volume) => isBoundToClaim(volume, claim) && suits(volume));
   if (meant !== undefined || delayed) return meant;
   const isFree = ({ metadata, spec, status }: Volume) =>
     spec?.claimRef === undefined &&

@@ -1,11 +1,6 @@
-import type { Pod, PodCondition } from '@flotilla/api';
+import { type Pod, type PodCondition, podIsTerminal } from '@flotilla/api';
 
 type PodState = Pick<Pod, 'metadata' | 'status'>;
-
-/** Whether the pod's phase is Succeeded or Failed. */
-export function podIsTerminal(pod: PodState): boolean {
-  return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
-}
 
 /** Whether the pod counts as a replica: it is neither terminal nor being deleted. */
 export function podIsActive(pod: PodState): boolean {

@@ -1,3 +1,4 @@
+import { unlessAborted } from '@flotilla/base';
 import type { Agent, buildConnector, Dispatcher } from 'undici';
 
 /** An `Agent` that loads undici on its first request, for a daemon that may never send one. */
@@ -15,6 +16,7 @@ export class LazyAgent {
     if (this.#closed) throw new Error('the HTTP client is closed');
     this.#agent ??= import('./undici.js').then((undici) => new undici.Agent(this.#options));
     const response = (await this.#agent).request(options);
+    // undici reports an abort only after the TCP and TLS handshakes have completed or timed out.
     return options.signal instanceof AbortSignal ? unlessAborted(response, options.signal) : response;
   }
 
@@ -29,16 +31,6 @@ export class LazyAgent {
     this.#closed = true;
     await (await this.#agent)?.destroy();
   }
-}
-
-/** undici reports an abort only after the TCP and TLS handshakes have completed or timed out. */
-export function unlessAborted<T>(response: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise<T>((resolve, reject) => {
-    const abort = () => reject(signal.reason);
-    if (signal.aborted) abort();
-    else signal.addEventListener('abort', abort, { once: true });
-    void response.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-  });
 }
 
 /**

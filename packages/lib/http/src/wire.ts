@@ -14,7 +14,7 @@ export interface WireRequest {
   /** The path and query. */
   readonly url: string;
   /** Keyed by lowercase name. */
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: Readonly<Record<string, string | string[]>>;
   readonly body: string | undefined;
 }
 

@@ -7,7 +7,7 @@ import type { KeyRevision } from './record.js';
 const absent: KeyRevision = { main: 0, sub: 0, createRevision: 0, version: 0, bytes: 0 };
 
 /** @returns whether every key of the compare's range (or the one key, present or not) satisfies it */
-export function holds(view: ReadView, compare: Compare): boolean {
+export function evaluateCompare(view: ReadView, compare: Compare): boolean {
   let any = false;
   let all = true;
   view.index.visitLive(keySpan(compare.key, compare.rangeEnd), view.revision, (revision) => {

@@ -2,13 +2,13 @@
  * An item with a deadline. Only the heap sets `slot`: the item's index, or -1 if it is not in a
  * heap.
  */
-export interface Due {
+export interface DeadlineItem {
   dueMs: number;
   slot: number;
 }
 
 /** A min-heap ordered by deadline. Insertion, removal and update take O(log n). */
-export class DeadlineHeap<T extends Due> {
+export class DeadlineHeap<T extends DeadlineItem> {
   readonly #items: T[] = [];
 
   get size(): number {

@@ -1,5 +1,5 @@
 import type { Cancel, Clock } from '@flotilla/base';
-import { DeadlineHeap, type Due } from './deadline-heap.js';
+import { DeadlineHeap, type DeadlineItem } from './deadline-heap.js';
 import type { LeaseObserver } from './lease-set.js';
 import {
   leaseCheckpointIntervalMs,
@@ -11,7 +11,7 @@ import {
 import type { Command, LeaseCheckpoint } from './model.js';
 import type { LeaseRecord } from './record.js';
 
-interface Countdown extends Due {
+interface Countdown extends DeadlineItem {
   readonly id: bigint;
   readonly ttlMs: number;
   renewals: number;

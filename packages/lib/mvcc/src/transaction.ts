@@ -1,6 +1,6 @@
 import { assert, defined } from '@flotilla/base';
 import { binaryBytes, binaryString, keySpan } from './bytes.js';
-import { holds } from './compare.js';
+import { evaluateCompare } from './compare.js';
 import type { KeyHistory } from './key-history.js';
 import type { KeyIndex } from './key-index.js';
 import type { LeaseSet } from './lease-set.js';
@@ -182,7 +182,7 @@ function* opsOf(path: TxnPath): Generator<RequestOp> {
 }
 
 function choosePath(view: ReadView, request: TxnRequest): TxnPath {
-  const succeeded = request.compare.every((compare) => holds(view, compare));
+  const succeeded = request.compare.every((compare) => evaluateCompare(view, compare));
   const branch = succeeded ? request.success : request.failure;
   return { succeeded, steps: branch.map((op) => ('txn' in op ? { path: choosePath(view, op.txn) } : { op })) };
 }

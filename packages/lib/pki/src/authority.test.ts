@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileRequires, program } from '@flotilla/testing';
-import { askForCertificate, CertificateAuthority, SigningRequest } from './index.js';
+import { CertificateAuthority, createSigningRequest, SigningRequest } from './index.js';
 
 const { after, describe, test } = fileRequires(program('openssl'));
 
@@ -105,8 +105,8 @@ describe('SigningRequest', () => {
     );
   });
 
-  test('askForCertificate returns a CSR and its matching private key', async () => {
-    const { request, key } = await askForCertificate({
+  test('createSigningRequest returns a CSR and its matching private key', async () => {
+    const { request, key } = await createSigningRequest({
       commonName: 'system:node:n',
       organizations: ['o'],
       hosts: ['n', '10.0.0.1'],

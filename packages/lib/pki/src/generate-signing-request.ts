@@ -2,7 +2,7 @@ import { webcrypto } from 'node:crypto';
 import { algorithm, exportKey, generalName, nameOf } from './authority.js';
 import { x509 } from './x509.js';
 
-export interface Asked {
+export interface SigningRequestWithKey {
   /** PEM, type `CERTIFICATE REQUEST`. */
   readonly request: string;
   /** The private key in PKCS #8 PEM. It stays with the requester. */
@@ -10,7 +10,7 @@ export interface Asked {
 }
 
 /** Generates a key pair and a certificate signing request (PKCS #10) for it. */
-export async function askForCertificate({
+export async function createSigningRequest({
   commonName,
   organizations = [],
   hosts = [],
@@ -18,7 +18,7 @@ export async function askForCertificate({
   readonly commonName: string;
   readonly organizations?: readonly string[];
   readonly hosts?: readonly string[];
-}): Promise<Asked> {
+}): Promise<SigningRequestWithKey> {
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
   const request = await x509.Pkcs10CertificateRequestGenerator.create({
     name: nameOf(commonName, organizations),

@@ -7,5 +7,13 @@ export {
   type KeyPair,
   type SigningPolicy,
 } from './authority.js';
-export { type Asked, askForCertificate } from './generate-signing-request.js';
+export {
+  createSigningRequest,
+  /** @deprecated Use `createSigningRequest`. */
+  createSigningRequest as askForCertificate,
+  type SigningRequestWithKey,
+  /** @deprecated Use `SigningRequestWithKey`. */
+  type SigningRequestWithKey as Asked,
+} from './generate-signing-request.js';
+export { type Pkcs10, parsePkcs10 } from './pkcs10.js';
 export { SigningRequest } from './signing-request.js';

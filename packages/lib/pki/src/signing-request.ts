@@ -1,4 +1,5 @@
 import { errorMessage } from '@flotilla/base';
+import { decodeRequestPem } from './pkcs10.js';
 import { x509 } from './x509.js';
 
 /** A parsed certificate signing request (CSR; PKCS #10, RFC 2986). */
@@ -20,13 +21,11 @@ export class SigningRequest {
    * @throws RangeError if the CSR is malformed or its signature does not match its public key
    */
   static async parse(pem: string): Promise<SigningRequest> {
-    const body = /-----BEGIN CERTIFICATE REQUEST-----([^-]+)-----END CERTIFICATE REQUEST-----/.exec(pem)?.[1];
-    if (body === undefined) throw new RangeError('PEM block type must be CERTIFICATE REQUEST');
+    const der = decodeRequestPem(pem);
     let parsed: x509.Pkcs10CertificateRequest;
     let holdsKey: boolean;
     try {
-      // Decode as admission does. The library skips PEM headers, and so could find another subject.
-      parsed = new x509.Pkcs10CertificateRequest(new Uint8Array(Buffer.from(body, 'base64')));
+      parsed = new x509.Pkcs10CertificateRequest(der);
       holdsKey = await parsed.verify();
     } catch (error) {
       throw new RangeError(errorMessage(error));

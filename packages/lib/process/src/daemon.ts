@@ -1,20 +1,21 @@
 import { type Clock, ConfigError, type Logger, type Random } from '@flotilla/base';
+import { type FeatureGates, parseFeatureGates } from '@flotilla/feature-gates';
 import { Command, CommanderError } from 'commander';
-import type { ComponentConfig } from './component-config.js';
-import { applyConfigFile } from './config-file.js';
-import { applyEnvironment, type EnvironmentNotice } from './environment.js';
-import { checkFeatureGates, type FeatureGates, parseFeatureGates } from './feature-gates.js';
-import { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting } from './flag-table.js';
-import { flagValues } from './flag-values.js';
-import { listFlag } from './flags.js';
-import { collectWhenQuiet } from './idle-gc.js';
-import { kubernetesRelease } from './kubernetes-release.js';
-import { addLogFlags, logOptions } from './log-flags.js';
-import { createLogger } from './logging.js';
-import { createMetrics, type Metrics } from './metrics.js';
+import type { ComponentConfig } from './flags/component-config.js';
+import { applyConfigFile } from './flags/config-file.js';
+import { applyEnvironment, type EnvironmentNotice } from './flags/environment.js';
+import { checkFeatureGates } from './flags/feature-gates.js';
+import { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting } from './flags/flag-table.js';
+import { flagValues } from './flags/flag-values.js';
+import { listFlag } from './flags/flags.js';
+import { addLogFlags, logOptions } from './logging/log-flags.js';
+import { createLogger } from './logging/logging.js';
+import { collectWhenQuiet } from './memory/idle-gc.js';
+import { createMetrics, type Metrics } from './metrics/metrics.js';
+import { zPageGates } from './serving/z-pages.js';
 import { systemClock, systemRandom } from './system-clock.js';
-import { addVersionFlag } from './version.js';
-import { zPageGates } from './z-pages.js';
+import { kubernetesRelease } from './version/kubernetes-release.js';
+import { addVersionFlag } from './version/version-flag.js';
 
 /** The dependencies that a daemon's `run` receives. */
 export interface DaemonContext {

@@ -1,4 +1,5 @@
 export { ConfigError } from '@flotilla/base';
+export { type FeatureGates, isFeatureGate, isGateEnabled, parseFeatureGates } from '@flotilla/feature-gates';
 // Kept for compatibility. New code imports these from @flotilla/system.
 export {
   abortSocket,
@@ -12,25 +13,31 @@ export {
   isDiskFull,
   type ListenRequest as DoorRequest,
   type ListenResponse as DoorAnswer,
-  leaveRoomForGroups,
-  type NetworkFacts,
+  type NetworkInfo,
+  /** @deprecated Use `NetworkInfo`. */
+  type NetworkInfo as NetworkFacts,
   type NetworkInterface,
-  ownAddress,
   type PortProtocol as DoorProtocol,
   portKey as doorKey,
-  type Relayed,
-  readNetworkFacts,
+  prepareParentCgroup,
+  /** @deprecated Use `prepareParentCgroup`. */
+  prepareParentCgroup as leaveRoomForGroups,
+  primaryAddress,
+  /** @deprecated Use `primaryAddress`. */
+  primaryAddress as ownAddress,
+  readNetworkInfo,
+  /** @deprecated Use `readNetworkInfo`. */
+  readNetworkInfo as readNetworkFacts,
   relaySockets,
   removeAddress,
   Slabs,
+  type SocketRelay,
+  /** @deprecated Use `SocketRelay`. */
+  type SocketRelay as Relayed,
   unitPodsCgroup,
   watchRuleDeletions,
   writeFileAtomic,
 } from '@flotilla/system';
-export { certificatesIn, reloadingCaBundle } from './ca-bundle.js';
-export { addCheckpointFlags, type CheckpointFlags, checkpointOptions } from './checkpoint-flags.js';
-export { componentFlagRules, controlPlaneFlagRules } from './common-flag-rules.js';
-export { type ComponentConfig, clientConnectionFields, leaderElectionFields } from './component-config.js';
 export {
   type Daemon,
   type DaemonContext,
@@ -40,40 +47,60 @@ export {
   runDaemon,
   warnIgnored,
 } from './daemon.js';
-export { parseDuration } from './duration.js';
-export { enterSandbox, type SandboxPlan, sandboxVariable } from './enter-sandbox.js';
-export { checkFeatureGates, type FeatureGates, isFeatureGate, isGateEnabled, parseFeatureGates } from './feature-gates.js';
-export { addFlagTable, checkFlagTable, type FlagTable, type IgnoredSetting, ignoredFlags, rejectedFlags } from './flag-table.js';
-export { booleanFlag, durationFlag, hasCloudController, integerFlag, listFlag, parseInteger, requiredFlag } from './flags.js';
-export { buildInfo, flotillaVersion, flotillaVersionIn, isOlderVersion, unnumberedVersion } from './flotilla-version.js';
-export { followTls } from './follow-tls.js';
-export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './health.js';
-export { HealthMetrics } from './health-metrics.js';
-export { collectWhenQuiet } from './idle-gc.js';
-export { kubernetesRelease, kubernetesVersion } from './kubernetes-release.js';
+export { addCheckpointFlags, type CheckpointFlags, checkpointOptions } from './flags/checkpoint-flags.js';
+export { componentFlagRules, controlPlaneFlagRules } from './flags/common-flag-rules.js';
+export { type ComponentConfig, clientConnectionFields, leaderElectionFields } from './flags/component-config.js';
+export { parseDuration } from './flags/duration.js';
+export { checkFeatureGates } from './flags/feature-gates.js';
+export {
+  addFlagTable,
+  checkFlagTable,
+  type FlagTable,
+  type IgnoredSetting,
+  ignoredFlags,
+  rejectedFlags,
+} from './flags/flag-table.js';
+export {
+  booleanFlag,
+  durationFlag,
+  hasCloudController,
+  integerFlag,
+  listFlag,
+  parseInteger,
+  requiredFlag,
+} from './flags/flags.js';
 export {
   addLeaderElectionFlags,
   electionOf,
   type LeaderElectionFlags,
-} from './leader-election-flags.js';
-export { bufferTlsInput, listen, listenBacklog } from './listen.js';
-export { listenError } from './listen-error.js';
-export { type Koffi, loadKoffi } from './load-koffi.js';
-export { createLogger, type LogOptions } from './logging.js';
-export { machineCode } from './machine-code.js';
-export { createMetrics, leaderGauge, type Metrics } from './metrics.js';
-export { metricsText } from './metrics-text.js';
-export { notifyReady } from './notify-ready.js';
-export { progressPrefix, progressPrinter, withProgress } from './progress.js';
-export { Buckets, type Labels, readHistogram } from './read-histogram.js';
-export { type ReloadingFile, reloadingConfig, reloadingFile } from './reloading-file.js';
-export { requestUrl } from './request-url.js';
-export { restClientMetrics } from './rest-client-metrics.js';
-export { selfSignedPair } from './self-signed-tls.js';
-export { addDelegatedAccessFlags, addServingFlags, type ServingFlags, servingOptions } from './serving-flags.js';
+} from './flags/leader-election-flags.js';
+export { createLogger, type LogOptions } from './logging/logging.js';
+export { progressPrefix, progressPrinter, withProgress } from './logging/progress.js';
+export { collectWhenQuiet } from './memory/idle-gc.js';
+export { createMetrics, leaderGauge, type Metrics } from './metrics/metrics.js';
+export { metricsText } from './metrics/metrics-text.js';
+export { Buckets, type Labels, readHistogram } from './metrics/read-histogram.js';
+export { restClientMetrics } from './metrics/rest-client-metrics.js';
+export { workQueueMetrics } from './metrics/work-queue-metrics.js';
+export { enterSandbox, type SandboxPlan, sandboxVariable } from './native/enter-sandbox.js';
+export { type Koffi, loadKoffi } from './native/load-koffi.js';
+export { machineCode } from './native/machine-code.js';
+export { feedWatchdog, notifyReady } from './native/notify-ready.js';
+export { type ReloadingFile, reloadingConfig, reloadingFile } from './reloading/reloading-file.js';
+export { type FileWatch, filePollIntervalMs, watchFiles } from './reloading/watch-files.js';
+export { type HealthCheck, type HealthOptions, type HealthServer, runChecks, serveHealth } from './serving/health.js';
+export { HealthMetrics } from './serving/health-metrics.js';
+export { bufferTlsInput, listen, listenBacklog } from './serving/listen.js';
+export { listenError } from './serving/listen-error.js';
+export { requestUrl } from './serving/request-url.js';
+export { addDelegatedAccessFlags, addServingFlags, type ServingFlags, servingOptions } from './serving/serving-flags.js';
+export { type ZPages, zPages } from './serving/z-pages.js';
 export { systemClock, systemRandom } from './system-clock.js';
-export { type ReloadingTls, reloadingTls, type TlsMaterial, type TlsPaths } from './tls.js';
-export { addTlsPolicyFlags, type TlsPolicy, type TlsPolicyFlags, tlsPolicy } from './tls-policy.js';
-export { type FileWatch, filePollIntervalMs, watchFiles } from './watch-files.js';
-export { workQueueMetrics } from './work-queue-metrics.js';
-export { type ZPages, zPages } from './z-pages.js';
+export { certificatesIn, reloadingCaBundle } from './tls/ca-bundle.js';
+export { followTls } from './tls/follow-tls.js';
+export { selfSignedPair } from './tls/self-signed-tls.js';
+export { type ReloadingTls, reloadingTls, type TlsMaterial, type TlsPaths } from './tls/tls.js';
+export { addTlsPolicyFlags, type TlsPolicy, type TlsPolicyFlags, tlsPolicy } from './tls/tls-policy.js';
+export { buildInfo, flotillaVersion, flotillaVersionIn, isOlderVersion, unnumberedVersion } from './version/flotilla-version.js';
+export { kubernetesRelease, kubernetesVersion } from './version/kubernetes-release.js';
+export { registerBuildInfo, versionInfo } from './version/version-info.js';

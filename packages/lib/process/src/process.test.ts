@@ -8,8 +8,8 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { silentLogger } from '@flotilla/base';
 import { Command } from 'commander';
-import { applyConfigFile } from './config-file.js';
-import { applyEnvironment } from './environment.js';
+import { applyConfigFile } from './flags/config-file.js';
+import { applyEnvironment } from './flags/environment.js';
 import {
   booleanFlag,
   ConfigError,

@@ -4,7 +4,7 @@ import { startWaitingReads } from './reads.js';
 import { type Entry, entryBytes } from './types.js';
 
 /** Appends an entry to the leader's log. It counts towards the quorum only once it is durable. */
-export function appendOwn(core: Core, type: Entry['type'], data: Uint8Array): Entry {
+export function appendAsLeader(core: Core, type: Entry['type'], data: Uint8Array): Entry {
   const entry: Entry = { index: core.log.lastIndex + 1, term: core.term, type, data };
   core.log.append([entry]);
   core.uncommittedBytes += data.length > 0 ? entryBytes(entry) : 0;

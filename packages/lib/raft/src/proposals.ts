@@ -1,4 +1,4 @@
-import { appendOwn } from './commit.js';
+import { appendAsLeader } from './commit.js';
 import { decodeConfChange, isJoint } from './conf-change.js';
 import type { Core } from './core.js';
 import type { ProposeMessage } from './message.js';
@@ -42,7 +42,7 @@ function proposeAsLeader(core: Core, type: Entry['type'], data: Uint8Array): Pro
   // committed.
   if (core.uncommittedBytes > 0 && core.uncommittedBytes + data.length > core.limits.uncommittedBytesMax) return 'overloaded';
   if (type === 'conf-change' && !mayChangeConf(core, data)) return 'conf-change-pending';
-  const entry = appendOwn(core, type, data);
+  const entry = appendAsLeader(core, type, data);
   if (type === 'conf-change') core.pendingConfIndex = entry.index;
   return 'appended';
 }

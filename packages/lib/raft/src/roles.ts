@@ -1,5 +1,5 @@
 import { assert } from '@flotilla/base';
-import { appendOwn } from './commit.js';
+import { appendAsLeader } from './commit.js';
 import type { Core } from './core.js';
 import { type NodeId, noNode } from './types.js';
 
@@ -39,7 +39,7 @@ export function becomeLeader(core: Core): void {
   // Block membership changes until the existing log is applied, because it may contain one from an earlier term.
   core.pendingConfIndex = core.log.lastIndex;
   // Committing an empty entry in the new term also commits all earlier entries (Raft §5.4.2).
-  appendOwn(core, 'normal', new Uint8Array(0));
+  appendAsLeader(core, 'normal', new Uint8Array(0));
 }
 
 function resetTerm(core: Core, term: number): void {

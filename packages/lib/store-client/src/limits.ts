@@ -24,7 +24,7 @@ export const dialTimeoutMs = 2_000;
  * enough for an API server to renew its lease through another member. Counting checks instead of
  * elapsed time tolerates a stall of this process.
  */
-export const silence = { checkMs: 1_000, checksUntilPing: 2, checksUntilClose: 6 } as const;
+export const idleConnectionLimits = { checkMs: 1_000, checksUntilPing: 2, checksUntilClose: 6 } as const;
 
 /** Delay between attempts to connect, and between retries of a request that was not executed. */
 export const reconnectBackoff = { baseMs: 20, maxMs: 1_000 };
@@ -52,7 +52,7 @@ export const watchWindowBytes = 1024 * 1024;
 export const messageBytesTarget = 256 * 1024;
 
 /** The maximum response size. A range response can hold every object of a resource. */
-export const answerBytesMax = 1024 * 1024 * 1024;
+export const responseBytesMax = 1024 * 1024 * 1024;
 
 /**
  * etcd disconnects clients that send HTTP/2 pings more often than every 5 s, or without an active

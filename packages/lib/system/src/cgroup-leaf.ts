@@ -17,7 +17,7 @@ export const unitPodsCgroup = 'flotilla';
  * @returns the directory of the parent for new cgroups, or undefined without cgroup v2
  * @throws Error if this user may not write to the cgroup
  */
-export function leaveRoomForGroups(root = '/'): string | undefined {
+export function prepareParentCgroup(root = '/'): string | undefined {
   const mounted = join(root, 'sys/fs/cgroup');
   if (!existsSync(join(mounted, 'cgroup.controllers'))) return undefined;
   const own = /^0::(.*)$/m.exec(readFileSync(join(root, 'proc/self/cgroup'), 'utf8'))?.[1] ?? '/';

@@ -1,8 +1,16 @@
 export { writeFileAtomic } from './atomic-write.js';
-export { leaveRoomForGroups, unitPodsCgroup } from './cgroup-leaf.js';
+export { ByteReader } from './byte-reader.js';
+export {
+  prepareParentCgroup,
+  /** @deprecated Use `prepareParentCgroup`. */
+  prepareParentCgroup as leaveRoomForGroups,
+  unitPodsCgroup,
+} from './cgroup-leaf.js';
 export { checkoutRoot } from './checkout-root.js';
 export { connectTcp, connectTimeoutError, connectToHost } from './connect-tcp.js';
 export { isDiskFull } from './disk-full.js';
+export { interfacesWith, ipv6Problem, stableIpv6Addresses } from './ipv6.js';
+export { enableIpv6Forwarding } from './ipv6-forwarding.js';
 export {
   addAddress,
   announceAddress,
@@ -11,10 +19,29 @@ export {
   type NetworkInterface,
   removeAddress,
 } from './network-interface.js';
-export { type NetworkFacts, ownAddress, readNetworkFacts } from './own-address.js';
+export {
+  type NetworkInfo,
+  /** @deprecated Use `NetworkInfo`. */
+  type NetworkInfo as NetworkFacts,
+  primaryAddress,
+  /** @deprecated Use `primaryAddress`. */
+  primaryAddress as ownAddress,
+  readNetworkInfo,
+  /** @deprecated Use `readNetworkInfo`. */
+  readNetworkInfo as readNetworkFacts,
+} from './own-address.js';
+export { parseCertificate } from './parse-certificate.js';
 export { type ListenRequest, type ListenResponse, type PortProtocol, portKey } from './port-publishing-protocol.js';
 export { relayDatagrams } from './relay-datagrams.js';
 export { canaryChain, hasCanary, watchRuleDeletions } from './ruleset-watch.js';
 export { Slabs } from './slabs.js';
-export { abortSocket, type Relayed, relaySockets } from './socket-relay.js';
+export {
+  abortSocket,
+  relaySockets,
+  type SocketRelay,
+  /** @deprecated Use `SocketRelay`. */
+  type SocketRelay as Relayed,
+} from './socket-relay.js';
 export { trustedCas } from './system-cas.js';
+export { hasSystemd, isShuttingDown } from './systemd-state.js';
+export { hasWireguardDevice, isPublicAddress, readWireguardMtu, wireguard } from './wireguard.js';

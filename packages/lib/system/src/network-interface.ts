@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
-import { errorMessage } from '@flotilla/base';
+import { errorMessage, familyOf, hostCidr, isInCidr, isIpv4 } from '@flotilla/base';
 
 const run = promisify(execFile);
 /** The timeout of `arping`, which takes about a second to send two gratuitous ARP packets. */
@@ -19,17 +19,12 @@ export interface NetworkInterface {
 /** @param wanted the interface's name; undefined selects the one whose subnet contains the virtual IP */
 export function findInterface(virtualIp: string, wanted: string | undefined): NetworkInterface | undefined {
   for (const [name, addresses = []] of Object.entries(networkInterfaces())) {
-    for (const { address, netmask, mac, family } of addresses) {
-      if (family !== 'IPv4' || address === virtualIp || netmask === '255.255.255.255') continue;
-      if (wanted === undefined ? sameSubnet(address, virtualIp, netmask) : name === wanted) return { name, address, mac };
+    for (const { address, cidr, mac, family } of addresses) {
+      if (family !== familyOf(virtualIp) || address === virtualIp || cidr === hostCidr(address)) continue;
+      if (wanted === undefined ? isInCidr(virtualIp, cidr ?? '') : name === wanted) return { name, address, mac };
     }
   }
   return undefined;
-}
-
-function sameSubnet(a: string, b: string, netmask: string): boolean {
-  const [first, second, mask] = [a, b, netmask].map((text) => text.split('.').map(Number));
-  return mask?.every((bits, i) => ((first?.[i] ?? 0) & bits) === ((second?.[i] ?? 0) & bits)) === true;
 }
 
 /**
@@ -63,11 +58,11 @@ export function isAddressMissing({ name }: NetworkInterface, address: string): b
 
 /**
  * Sends gratuitous ARP with `arping`. If that is missing or fails, sets the interface's MAC address
- * to its current value, which makes the kernel send it.
+ * to its current value, which makes the kernel send it. IPv6's neighbor advertisement is always sent that way.
  */
 export async function announceAddress({ name, mac }: NetworkInterface, address: string): Promise<void> {
-  if (await announceWithArping(name, address)) return;
-  writeFileSync(`/proc/sys/net/ipv4/conf/${name}/arp_notify`, '1');
+  if (isIpv4(address) && (await announceWithArping(name, address))) return;
+  writeFileSync(`/proc/sys/net/${isIpv4(address) ? `ipv4/conf/${name}/arp_notify` : `ipv6/conf/${name}/ndisc_notify`}`, '1');
   await run('ip', ['link', 'set', 'dev', name, 'address', networkInterfaces()[name]?.[0]?.mac ?? mac]);
 }
 

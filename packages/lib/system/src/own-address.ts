@@ -7,13 +7,13 @@ interface Address {
   readonly internal: boolean;
 }
 
-export interface NetworkFacts {
+export interface NetworkInfo {
   /** The contents of `/proc/net/route`. */
   readonly routes: string;
   readonly interfaces: Readonly<Record<string, readonly Address[] | undefined>>;
 }
 
-export function readNetworkFacts(): NetworkFacts {
+export function readNetworkInfo(): NetworkInfo {
   let routes = '';
   try {
     routes = readFileSync('/proc/net/route', 'utf8');
@@ -27,7 +27,7 @@ export function readNetworkFacts(): NetworkFacts {
  * Returns this machine's IPv4 address on the interface with the default route, or else its first
  * usable address.
  */
-export function ownAddress({ routes, interfaces }: NetworkFacts): string | undefined {
+export function primaryAddress({ routes, interfaces }: NetworkInfo): string | undefined {
   const defaults = routes
     .split('\n')
     .slice(1)

@@ -5,7 +5,7 @@ import type { Clock } from '@flotilla/base';
 const halfClosedQuietMs = 30_000;
 
 /** A pair of relayed sockets. */
-export interface Relayed {
+export interface SocketRelay {
   readonly bytesFromClient: number;
   readonly bytesFromBackend: number;
   /** Closes the client and backend sockets with a TCP RST. */
@@ -18,8 +18,13 @@ export interface Relayed {
  * peer cannot mistake a truncated stream for a complete one. Both sockets must have been created
  * with `allowHalfOpen`.
  */
-export function relaySockets(client: Socket, backend: Socket, clock: Clock, onClosed: (relayed: Relayed) => void): Relayed {
-  const relayed: Relayed = {
+export function relaySockets(
+  client: Socket,
+  backend: Socket,
+  clock: Clock,
+  onClosed: (relayed: SocketRelay) => void,
+): SocketRelay {
+  const relayed: SocketRelay = {
     get bytesFromClient() {
       return client.bytesRead;
     },

@@ -174,3 +174,11 @@ test('random input is read or rejected with a YamlError', () => {
     }
   }
 });
+
+test("the header of a block scalar may be on a later line, in its key's column", () => {
+  assert.deepEqual(read('a:\n|\n  x\nb: 1\n'), { a: 'x\n', b: 1 });
+  assert.deepEqual(read('d:\n  a: # note\n\n  |-\n    k:\n    |\n  b:\n  >\n    y\n'), { d: { a: 'k:\n|', b: 'y\n' } });
+  assert.deepEqual(read('- a:\n  |\n    x\n'), [{ a: 'x\n' }]);
+  assert.throws(() => read('a: 1\n|\n  x\n'), YamlError);
+  assert.throws(() => read('a:\n|\n  x\nb: "\\q"\n'), /line 4/);
+});

@@ -1,3 +1,4 @@
+// Unlike Kubernetes, this folds no long lines and quotes the key `<<`. A parser reads the intended values either way.
 import { dump, Schema, Type } from 'js-yaml';
 import { floatText, isStringInYaml12, plainValue } from './scalars.js';
 

@@ -2,6 +2,7 @@
 // rules need: the order of merge keys, the types of keys, duplicates and the use of aliases. So a
 // listener replaces each value that the parser finishes with the index of a node.
 import { type LoadOptions, loadAll, Schema, type State, Type, YAMLException } from 'js-yaml';
+import { withBlockHeaders } from './block-headers.js';
 import { aliasBytesMax, depthMax, nodeBytes } from './limits.js';
 import { YamlError } from './yaml-error.js';
 
@@ -65,6 +66,11 @@ function unusedCharacter(text: string): string | undefined {
 }
 
 function buildTrees(text: string, marker: string | undefined): readonly YamlNode[] {
+  return withBlockHeaders(text, (repaired) => loadTrees(repaired, text, marker));
+}
+
+/** Errors have js-yaml's wording instead of that of Kubernetes' parser, and count the lines of `text` from its start. */
+function loadTrees(repaired: string, text: string, marker: string | undefined): readonly YamlNode[] {
   const builder = new TreeBuilder(text, marker);
   const options: LoadOptions & { readonly maxDepth: number } = {
     schema: anyTag,
@@ -73,7 +79,7 @@ function buildTrees(text: string, marker: string | undefined): readonly YamlNode
     listener: (event, state) => (event === 'open' ? builder.open(state.position) : builder.close(state as ParserState)),
   };
   try {
-    return loadAll(text, null, options).map((root) => builder.nodeOf(root, 0));
+    return loadAll(repaired, null, options).map((root) => builder.nodeOf(root, 0));
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     throw new YamlError(reasonOf(error, text), text, error.mark.position);

@@ -1,7 +1,7 @@
 import { isRecord } from '../json.js';
-import { type ApplySchema, memberSchema, resolved } from './apply-schema.js';
+import { type ApplySchema, deduceSchema, fieldSchema } from './apply-schema.js';
 import { byElement } from './compare.js';
-import { type FieldSet, isEmptySet, isMember, itself, leaf, nodeOf, noFields } from './field-set.js';
+import { type FieldSet, isEmptySet, isMember, leaf, nodeOf, noFields, selfKey } from './field-set.js';
 import { appliedFields } from './fields-of.js';
 
 /** One value of the object that is searched for fields to prune, with its schema and field ownership. */
@@ -31,13 +31,13 @@ export function abandonedFields(schema: ApplySchema, merged: unknown, last: Fiel
  * @param gone whether an ancestor is being pruned
  */
 function abandonedBelow({ schema, value, last, owners }: Place, covered: boolean, gone: boolean): FieldSet {
-  const type = resolved(schema, value);
+  const type = deduceSchema(schema, value);
   if (type.kind === 'scalar' || typeof value !== 'object' || value === null) return noFields;
   const items = type.kind === 'list' && type.listType !== 'atomic' && Array.isArray(value) ? byElement(type, value) : undefined;
   let result: Record<string, FieldSet> | undefined;
   for (const element in last) {
     const node = last[element];
-    if (element === itself || node === undefined) continue;
+    if (element === selfKey || node === undefined) continue;
     // A leaf that still has an owner is pruned only together with an ancestor.
     if (!gone && isEmptySet(node) && owners.some((owner) => isOwnedLeaf(owner[element]))) continue;
     const name = element.slice(2);
@@ -50,7 +50,7 @@ function abandonedBelow({ schema, value, last, owners }: Place, covered: boolean
     const isOwned = others.some((other) => isNamed || isMember(other));
     const isCovered = covered || own;
     const goes = gone || (isCovered && !isOwned);
-    const below = type.kind === 'map' ? memberSchema(type, name) : type.items;
+    const below = type.kind === 'map' ? fieldSchema(type, name) : type.items;
     const left =
       own && goes && isField(below, item, isNamed)
         ? leaf
@@ -77,7 +77,7 @@ function memberOf(value: object, name: string): unknown {
 function isField(schema: ApplySchema, value: unknown, isNamed: boolean): boolean {
   if (!isNamed || typeof value !== 'object' || value === null || (Object.keys(value).length === 0 && !Array.isArray(value)))
     return true;
-  const type = resolved(schema, value);
+  const type = deduceSchema(schema, value);
   const isAtomic = type.kind === 'scalar' || (type.kind === 'map' ? type.atomic : type.listType === 'atomic');
   return isAtomic || appliedFields(type, value) !== noFields;
 }

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { StatusError } from '../errors/status-error.js';
 import { equalJson } from '../json.js';
 import type { KubernetesObject } from '../objects.js';
-import { type Applied, applyConfig } from './apply-config.js';
+import { type ApplyResult, applyConfig } from './apply-config.js';
 import { compareObjects } from './compare.js';
 import { equalSets, isEmptySet } from './field-set.js';
 import { appliedFields } from './fields-of.js';
@@ -73,7 +73,7 @@ const apply = (live: KubernetesObject, body: unknown, manager: string, force = t
   stored(applyConfig(ownership, live, body, { manager, force }));
 
 /** Simulates a round trip through storage, which drops nulls. */
-function stored({ object, managedFields }: Applied): KubernetesObject {
+function stored({ object, managedFields }: ApplyResult): KubernetesObject {
   const text = JSON.stringify(
     { ...object, metadata: { ...(object['metadata'] as object), managedFields } },
     (_, value) => value ?? undefined,

@@ -1,5 +1,5 @@
 import type { ManagedFieldsEntry } from '../generated/types.js';
-import { equalJson, isRecord, setMember } from '../json.js';
+import { equalJson, isRecord, setOwnProperty } from '../json.js';
 import type { KubernetesObject } from '../objects.js';
 import { capUpdateManagers } from './cap-managers.js';
 import { conflictError } from './conflicts.js';
@@ -8,8 +8,9 @@ import { appliedFields } from './fields-of.js';
 import { withLastApplied, withoutAdopted } from './last-applied.js';
 import { type Manager, managedFieldsOf, managerKey } from './managers.js';
 import { mergeApplied } from './merge.js';
-import { type Ownership, settle, systemFields } from './ownership.js';
+import { computeOwnershipChange, type Ownership, systemFields } from './ownership.js';
 import { prune } from './prune.js';
+import { resizableFields } from './resize-fields.js';
 import { sortFields } from './sort-fields.js';
 import { ownersBeforeApply } from './update-owners.js';
 
@@ -19,7 +20,7 @@ export interface ApplyOptions {
   readonly force: boolean;
 }
 
-export interface Applied {
+export interface ApplyResult {
   /**
    * The result, without managedFields. A null field means that the field was removed. Shares
    * structure with the live object and the configuration.
@@ -35,18 +36,19 @@ export interface Applied {
  * @throws StatusError Conflict if the configuration changes another manager's fields without
  *   `force`
  */
-export function applyConfig(ownership: Ownership, live: KubernetesObject, config: unknown, options: ApplyOptions): Applied {
+export function applyConfig(ownership: Ownership, live: KubernetesObject, config: unknown, options: ApplyOptions): ApplyResult {
   const managers = ownersBeforeApply(ownership, live);
   const before = withoutOwners(live);
   const { apiVersion, subresource, schema } = ownership;
   const identity = { name: options.manager, operation: 'Apply', subresource, apiVersion } as const;
   const by = managerKey(identity);
   const last = managers.find((manager) => managerKey(manager) === by);
-  const wanted = exclude(appliedFields(schema, config), ownership.reset);
+  const writable = exclude(appliedFields(schema, config), ownership.reset);
+  const wanted = subresource === 'resize' ? resizableFields(writable) : writable;
   const applier: Manager = { ...identity, time: last?.time, fields: wanted };
   const merged = mergeApplied(schema, before, config);
   const pruned = prune(ownership, merged, last, [...managers.filter((manager) => manager !== last), applier]);
-  const { conflicts, others } = settle(ownership, managers, before, pruned, by);
+  const { conflicts, others } = computeOwnershipChange(ownership, managers, before, pruned, by);
   // The last-applied annotation describes the whole object, so an applied Scale neither uses nor replaces it.
   const isScale = subresource === 'scale';
   const unforced = options.force ? [] : conflicts;
@@ -66,6 +68,6 @@ export function applyConfig(ownership: Ownership, live: KubernetesObject, config
 function withoutOwners(live: KubernetesObject): Record<string, unknown> {
   const { managedFields: _, ...metadata } = live.metadata;
   const result: Record<string, unknown> = {};
-  for (const [name, value] of Object.entries(live)) setMember(result, name, name === 'metadata' ? metadata : value);
+  for (const [name, value] of Object.entries(live)) setOwnProperty(result, name, name === 'metadata' ? metadata : value);
   return result;
 }

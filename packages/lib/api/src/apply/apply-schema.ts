@@ -42,6 +42,9 @@ export interface UntypedSchema {
   readonly kind: 'untyped';
   /** If true, the value is owned and replaced as a whole. If false, nested maps are merged key by key. */
   readonly atomic: boolean;
+  /** The schemas that apply if the value is an object or a list, for a CRD field that has `properties` or `items` but no `type`. */
+  readonly map?: MapSchema;
+  readonly list?: ListSchema;
 }
 
 export const untypedScalar: ScalarSchema = { kind: 'scalar', type: 'untyped' };
@@ -53,13 +56,13 @@ const granularMapOfAny: MapSchema = { kind: 'map', atomic: false, field: () => u
 const listOfAny: ListSchema = { kind: 'list', listType: 'atomic', keys: [], keyDefaults: {}, items: atomicUntyped };
 
 /** Deduces a concrete schema from the value if `schema` is untyped. */
-export function resolved(schema: ApplySchema, value: unknown): Exclude<ApplySchema, UntypedSchema> {
+export function deduceSchema(schema: ApplySchema, value: unknown): Exclude<ApplySchema, UntypedSchema> {
   if (schema.kind !== 'untyped') return schema;
-  if (Array.isArray(value)) return listOfAny;
+  if (Array.isArray(value)) return schema.list ?? listOfAny;
   if (typeof value !== 'object' || value === null) return untypedScalar;
-  return schema.atomic ? atomicMapOfAny : granularMapOfAny;
+  return schema.map ?? (schema.atomic ? atomicMapOfAny : granularMapOfAny);
 }
 
-export function memberSchema(schema: MapSchema, name: string): ApplySchema {
+export function fieldSchema(schema: MapSchema, name: string): ApplySchema {
   return schema.field(name) ?? schema.items ?? granularUntyped;
 }

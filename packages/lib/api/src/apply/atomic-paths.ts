@@ -1,12 +1,12 @@
 import { isRecord } from '../json.js';
-import { type ApplySchema, resolved } from './apply-schema.js';
+import { type ApplySchema, deduceSchema } from './apply-schema.js';
 
 /**
  * Returns the paths of the atomic lists, maps and structs that a configuration sets. Merging
  * replaces such a value as a whole. Like Kubernetes, follows only declared fields.
  */
 export function atomicPaths(schema: ApplySchema, config: unknown, path = ''): readonly string[] {
-  const type = resolved(schema, config);
+  const type = deduceSchema(schema, config);
   if (type.kind === 'list' && Array.isArray(config)) {
     const below = config.flatMap((item, index) => atomicPaths(type.items, item, `${path}[${index}]`));
     return type.listType === 'atomic' ? [path, ...below] : below;

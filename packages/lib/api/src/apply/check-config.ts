@@ -1,5 +1,5 @@
 import { isNumber, isRecord } from '../json.js';
-import { type ApplySchema, type ListSchema, type MapSchema, resolved, type ScalarSchema } from './apply-schema.js';
+import { type ApplySchema, deduceSchema, type ListSchema, type MapSchema, type ScalarSchema } from './apply-schema.js';
 import { goSyntax, goText } from './go-text.js';
 import { ElementError, elementText, fieldElement, itemElement } from './path-element.js';
 
@@ -16,7 +16,7 @@ export function configProblems(schema: ApplySchema, config: unknown): readonly s
 
 function check(schema: ApplySchema, value: unknown, path: string, problems: string[]): void {
   if (value === null || value === undefined) return;
-  const type = resolved(schema, value);
+  const type = deduceSchema(schema, value);
   if (type.kind === 'scalar') checkScalar(type, value, path, problems);
   else if (type.kind === 'list') checkList(type, value, path, problems);
   else checkMap(type, value, path, problems);

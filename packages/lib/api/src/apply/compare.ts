@@ -1,6 +1,6 @@
 import { equalJson, isRecord } from '../json.js';
-import { type ApplySchema, type ListSchema, type MapSchema, memberSchema, resolved } from './apply-schema.js';
-import { type FieldSet, isMember, leaf, noFields } from './field-set.js';
+import { type ApplySchema, deduceSchema, fieldSchema, type ListSchema, type MapSchema } from './apply-schema.js';
+import { type FieldSet, isMember, leaf, nodeOf, noFields, selfKey } from './field-set.js';
 import { allFields } from './fields-of.js';
 import { fieldElement, itemElement } from './path-element.js';
 
@@ -37,14 +37,25 @@ function changesOf(schema: ApplySchema, old: unknown, now: unknown, ignored: Fie
   if (old === now) return undefined;
   if (old === undefined) return { added: allFields(schema, now, ignored) };
   if (now === undefined) return { removed: allFields(schema, old, ignored) };
-  const type = resolved(schema, now ?? old);
+  const type = deduceSchema(schema, now ?? old);
   if (type.kind === 'map' && !type.atomic && isMapOrNull(old) && isMapOrNull(now)) {
     return isEmpty(old) && isEmpty(now) ? leafChange(old, now) : changesOfMap(type, old ?? {}, now ?? {}, ignored);
   }
   if (type.kind === 'list' && type.listType !== 'atomic' && isListOrNull(old) && isListOrNull(now)) {
     return isEmpty(old) && isEmpty(now) ? leafChange(old, now) : changesOfList(type, old ?? [], now ?? []);
   }
-  return leafChange(old, now);
+  return schema.kind === 'untyped' ? changesOfUntyped(schema, old, now) : leafChange(old, now);
+}
+
+/** An untyped value that becomes an object, or stops being one, also gains or loses that object's fields. */
+function changesOfUntyped(schema: ApplySchema, old: unknown, now: unknown): Changes | undefined {
+  if (equalJson(old, now)) return undefined;
+  const fieldsIn = (value: unknown) => {
+    const { [selfKey]: _, ...below } = allFields(schema, value);
+    return nodeOf(below, false);
+  };
+  const [removed, added] = [fieldsIn(old), fieldsIn(now)];
+  return { ...modifiedLeaf, ...(removed && { removed }), ...(added && { added }) };
 }
 
 function leafChange(old: unknown, now: unknown): Changes | undefined {
@@ -64,14 +75,14 @@ function changesOfMap(
     if (skip !== noFields && isMember(skip)) continue;
     const before = own(type, old, name);
     const after = own(type, now, name);
-    if (before !== after) changes = put(changes, element, changesOf(memberSchema(type, name), before, after, skip));
+    if (before !== after) changes = put(changes, element, changesOf(fieldSchema(type, name), before, after, skip));
   }
   for (const name in now) {
     if (Object.hasOwn(old, name)) continue;
     const element = fieldElement(name);
     const skip = ignored[element] ?? noFields;
     if (skip !== noFields && isMember(skip)) continue;
-    changes = put(changes, element, changesOf(memberSchema(type, name), own(type, old, name), now[name], skip));
+    changes = put(changes, element, changesOf(fieldSchema(type, name), own(type, old, name), now[name], skip));
   }
   return changes;
 }

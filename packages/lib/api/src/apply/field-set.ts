@@ -16,7 +16,7 @@ export interface FieldSet {
 type Members = Record<string, FieldSet>;
 
 /** The key that marks a node's own field as a member of the set. */
-export const itself = '.';
+export const selfKey = '.';
 /** A field without children. */
 export const leaf: FieldSet = Object.freeze({});
 /** The empty set. */
@@ -29,7 +29,7 @@ export function isEmptySet(set: FieldSet): boolean {
 
 /** Whether a non-root node's own field is in the set. */
 export function isMember(node: FieldSet): boolean {
-  return node[itself] !== undefined || isEmptySet(node);
+  return node[selfKey] !== undefined || isEmptySet(node);
 }
 
 /**
@@ -38,7 +38,7 @@ export function isMember(node: FieldSet): boolean {
  */
 export function nodeOf(children: FieldSet, member: boolean): FieldSet | undefined {
   if (isEmptySet(children)) return member ? leaf : undefined;
-  return member ? { [itself]: leaf, ...children } : children;
+  return member ? { [selfKey]: leaf, ...children } : children;
 }
 
 /** Returns the fields that are in either set. Returns `a` itself if it contains all of `b`. */
@@ -47,7 +47,7 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   let result: Members | undefined;
   for (const element in b) {
     const added = b[element];
-    if (element === itself || added === undefined) continue;
+    if (element === selfKey || added === undefined) continue;
     const present = a[element];
     const joined = present === undefined ? added : unionOfNodes(present, added);
     if (joined === present) continue;
@@ -67,8 +67,8 @@ export function unionOf(sets: readonly FieldSet[]): FieldSet {
 function unionOfNodes(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
   const children = union(a, b);
-  const isPlain = children[itself] !== undefined || isEmptySet(children) || !(isMember(a) || isMember(b));
-  return isPlain ? children : { [itself]: leaf, ...children };
+  const isPlain = children[selfKey] !== undefined || isEmptySet(children) || !(isMember(a) || isMember(b));
+  return isPlain ? children : { [selfKey]: leaf, ...children };
 }
 
 /**
@@ -99,7 +99,7 @@ function filtered(a: FieldSet, b: FieldSet, keep: (ours: FieldSet, theirs: Field
   for (const element in b) {
     const ours = a[element];
     const theirs = b[element];
-    if (element === itself || ours === undefined || theirs === undefined) continue;
+    if (element === selfKey || ours === undefined || theirs === undefined) continue;
     const kept = keep(ours, theirs);
     if (kept === ours) continue;
     result ??= { ...a };
@@ -114,7 +114,7 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   for (const element in a) {
     const ours = a[element];
     const theirs = b[element];
-    if (element === itself || ours === undefined || theirs === undefined) continue;
+    if (element === selfKey || ours === undefined || theirs === undefined) continue;
     const shared = nodeOf(intersection(ours, theirs), isMember(ours) && isMember(theirs));
     if (shared !== undefined) result[element] = shared;
   }
@@ -126,21 +126,21 @@ export function equalSets(a: FieldSet, b: FieldSet): boolean {
   if (a === b) return true;
   let unmatched = 0;
   for (const element in a) {
-    if (element === itself) continue;
+    if (element === selfKey) continue;
     const ours = a[element];
     const theirs = b[element];
     if (ours === undefined || theirs === undefined) return false;
     if (ours !== theirs && (isMember(ours) !== isMember(theirs) || !equalSets(ours, theirs))) return false;
     unmatched--;
   }
-  for (const element in b) if (element !== itself) unmatched++;
+  for (const element in b) if (element !== selfKey) unmatched++;
   return unmatched === 0;
 }
 
 /** Yields each field's path as a list of elements. Siblings come before their descendants. */
 export function* pathsOf(set: FieldSet, above: readonly string[] = []): Iterable<readonly string[]> {
   const elements = Object.keys(set)
-    .filter((element) => element !== itself)
+    .filter((element) => element !== selfKey)
     .sort(compareElements);
   for (const element of elements) if (isMember(set[element] ?? noFields)) yield [...above, element];
   for (const element of elements) yield* pathsOf(set[element] ?? noFields, [...above, element]);
@@ -159,7 +159,7 @@ export function setOf(...paths: readonly (readonly string[])[]): FieldSet {
 }
 
 function withoutItself(node: FieldSet): FieldSet {
-  if (node[itself] === undefined) return node;
-  const { [itself]: _, ...children } = node;
+  if (node[selfKey] === undefined) return node;
+  const { [selfKey]: _, ...children } = node;
   return children;
 }

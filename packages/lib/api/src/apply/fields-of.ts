@@ -1,6 +1,6 @@
 import { isRecord } from '../json.js';
-import { type ApplySchema, memberSchema, resolved } from './apply-schema.js';
-import { type FieldSet, isMember, itself, leaf, nodeOf, noFields } from './field-set.js';
+import { type ApplySchema, deduceSchema, fieldSchema } from './apply-schema.js';
+import { type FieldSet, isMember, leaf, nodeOf, noFields, selfKey } from './field-set.js';
 import { fieldElement, itemElement } from './path-element.js';
 
 /**
@@ -14,7 +14,7 @@ export function appliedFields(schema: ApplySchema, value: unknown): FieldSet {
 
 /** @param member whether to include the field itself in addition to its descendants */
 function appliedNode(schema: ApplySchema, value: unknown, member: boolean): FieldSet | undefined {
-  const type = resolved(schema, value);
+  const type = deduceSchema(schema, value);
   if (type.kind === 'scalar') return leaf;
   const isAtomic = type.kind === 'map' ? type.atomic : type.listType === 'atomic';
   if (isAtomic) return leaf;
@@ -24,7 +24,7 @@ function appliedNode(schema: ApplySchema, value: unknown, member: boolean): Fiel
       const item = value[name];
       const declared = type.field(name);
       const counts = declared === undefined || item === null || (isRecord(item) && Object.keys(item).length === 0);
-      const node = appliedNode(declared ?? memberSchema(type, name), item, counts);
+      const node = appliedNode(declared ?? fieldSchema(type, name), item, counts);
       if (node !== undefined) children[fieldElement(name)] = node;
     }
   } else if (type.kind === 'list' && Array.isArray(value)) {
@@ -42,7 +42,7 @@ function appliedNode(schema: ApplySchema, value: unknown, member: boolean): Fiel
  * list.
  */
 export function allFields(schema: ApplySchema, value: unknown, ignored: FieldSet = noFields): FieldSet {
-  const type = resolved(schema, value);
+  const type = deduceSchema(schema, value);
   if (type.kind === 'map' && !type.atomic && isRecord(value)) {
     const node: Record<string, FieldSet> = {};
     let empty = true;
@@ -51,14 +51,14 @@ export function allFields(schema: ApplySchema, value: unknown, ignored: FieldSet
       const element = fieldElement(name);
       const skip = ignored[element];
       if (item === undefined || (skip !== undefined && isMember(skip))) continue;
-      if (empty) node[itself] = leaf;
+      if (empty) node[selfKey] = leaf;
       empty = false;
-      node[element] = allFields(memberSchema(type, name), item, skip);
+      node[element] = allFields(fieldSchema(type, name), item, skip);
     }
     return empty ? leaf : node;
   }
   if (type.kind === 'list' && type.listType !== 'atomic' && Array.isArray(value) && value.length > 0) {
-    const node: Record<string, FieldSet> = { [itself]: leaf };
+    const node: Record<string, FieldSet> = { [selfKey]: leaf };
     for (const item of value) {
       const element = itemElement(type, item);
       node[element] = node[element] === undefined ? allFields(type.items, item) : leaf;

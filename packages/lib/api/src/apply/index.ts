@@ -1,4 +1,4 @@
-export { type Applied, applyConfig } from './apply-config.js';
+export { type ApplyResult, applyConfig } from './apply-config.js';
 export type { ApplySchema } from './apply-schema.js';
 export { atomicPaths } from './atomic-paths.js';
 export { configProblems } from './check-config.js';

@@ -1,5 +1,5 @@
-import { equalJson, isRecord, setMember } from '../json.js';
-import { type ApplySchema, type ListSchema, type MapSchema, memberSchema, resolved } from './apply-schema.js';
+import { equalJson, isRecord, setOwnProperty } from '../json.js';
+import { type ApplySchema, deduceSchema, fieldSchema, type ListSchema, type MapSchema } from './apply-schema.js';
 import { byElement } from './compare.js';
 import { itemElement } from './path-element.js';
 
@@ -14,7 +14,7 @@ export function mergeApplied(schema: ApplySchema, live: unknown, config: unknown
   if (live === undefined || live === null) return config;
   // Treat null as omitted here, so that a manifest with an empty `annotations:` does not remove other field managers' entries.
   if (config === null && hasOwnedParts(schema, live)) return live;
-  const type = resolved(schema, config);
+  const type = deduceSchema(schema, config);
   if (type.kind === 'map' && !type.atomic && isRecord(live) && isRecord(config)) return mergeMaps(type, live, config);
   if (type.kind === 'list' && type.listType !== 'atomic' && Array.isArray(live) && Array.isArray(config)) {
     const merged = mergeLists(type, live, config);
@@ -25,7 +25,7 @@ export function mergeApplied(schema: ApplySchema, live: unknown, config: unknown
 
 /** Whether the value has entries or items that are owned individually. */
 function hasOwnedParts(schema: ApplySchema, value: unknown): boolean {
-  const type = resolved(schema, value);
+  const type = deduceSchema(schema, value);
   if (type.kind === 'map') return !type.atomic && isRecord(value) && Object.keys(value).length > 0;
   return type.kind === 'list' && type.listType !== 'atomic' && Array.isArray(value) && value.length > 0;
 }
@@ -34,10 +34,10 @@ function mergeMaps(type: MapSchema, live: Record<string, unknown>, config: Recor
   let result: Record<string, unknown> | undefined;
   for (const name in config) {
     const before = Object.hasOwn(live, name) ? live[name] : undefined;
-    const merged = mergeApplied(memberSchema(type, name), before, config[name]);
+    const merged = mergeApplied(fieldSchema(type, name), before, config[name]);
     if (merged === before) continue;
     result ??= { ...live };
-    setMember(result, name, merged);
+    setOwnProperty(result, name, merged);
   }
   return result ?? live;
 }

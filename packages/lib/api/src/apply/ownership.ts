@@ -2,6 +2,7 @@ import type { ApplySchema } from './apply-schema.js';
 import { type Comparison, compareObjects } from './compare.js';
 import { difference, type FieldSet, intersection, isEmptySet, noFields, setOf, union } from './field-set.js';
 import { type Manager, managerKey } from './managers.js';
+import { resizableFields } from './resize-fields.js';
 
 /** The context for tracking field ownership in one request: its kind, version and subresource. */
 export interface Ownership {
@@ -61,7 +62,7 @@ export interface Conflict {
 }
 
 /** The effect of a change to an object on its field managers. */
-export interface Settlement {
+export interface OwnershipChange {
   /** The changed fields, in the request's version. */
   readonly comparison: Comparison;
   /** The other field managers that own fields which this write changes. */
@@ -78,9 +79,19 @@ export interface Settlement {
  * managers still own.
  * @param by the key of the field manager that makes the change
  */
-export function settle(ownership: Ownership, managers: readonly Manager[], old: unknown, now: unknown, by: string): Settlement {
+export function computeOwnershipChange(
+  ownership: Ownership,
+  managers: readonly Manager[],
+  old: unknown,
+  now: unknown,
+  by: string,
+): OwnershipChange {
   const ignored = ignoredFields(ownership.reset);
-  const comparison = compareObjects(ownership.schema, old, now, ignored);
+  const all = compareObjects(ownership.schema, old, now, ignored);
+  const comparison =
+    ownership.subresource === 'resize'
+      ? { added: resizableFields(all.added), modified: resizableFields(all.modified), removed: resizableFields(all.removed) }
+      : all;
   const changes = new Map<string, Change | undefined>([[ownership.apiVersion, changeOf(comparison)]]);
   const conflicts: Conflict[] = [];
   const others: Manager[] = [];

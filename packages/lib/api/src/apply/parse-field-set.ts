@@ -1,6 +1,6 @@
 import { jsonText, parseJson } from '../exact-json.js';
 import { isRecord } from '../json.js';
-import { type FieldSet, itself, nodeOf, noFields } from './field-set.js';
+import { type FieldSet, nodeOf, noFields, selfKey } from './field-set.js';
 
 /**
  * Parses FieldsV1 sent by a client. Drops path elements of unknown types and canonicalizes keys.
@@ -13,13 +13,13 @@ export function parseFieldSet(input: unknown): FieldSet | undefined {
 function parseChildren(input: Record<string, unknown>): FieldSet | undefined {
   const children: Record<string, FieldSet> = {};
   for (const [text, value] of Object.entries(input)) {
-    if (text === itself) continue;
+    if (text === selfKey) continue;
     const element = parseElement(text);
     if (element === 'unknown') continue;
     if (element === undefined || !isRecord(value)) return undefined;
     const below = parseChildren(value);
     if (below === undefined) return undefined;
-    const member = Object.keys(value).length === 0 || Object.hasOwn(value, itself);
+    const member = Object.keys(value).length === 0 || Object.hasOwn(value, selfKey);
     const node = nodeOf(below, member);
     if (node !== undefined) children[element] = node;
   }

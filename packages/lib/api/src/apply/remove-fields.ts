@@ -1,5 +1,5 @@
-import { isRecord, setMember } from '../json.js';
-import { type ApplySchema, memberSchema, resolved } from './apply-schema.js';
+import { isRecord, setOwnProperty } from '../json.js';
+import { type ApplySchema, deduceSchema, fieldSchema } from './apply-schema.js';
 import { type FieldSet, isEmptySet, isMember } from './field-set.js';
 import { fieldElement, itemElement } from './path-element.js';
 
@@ -10,13 +10,13 @@ import { fieldElement, itemElement } from './path-element.js';
  */
 export function removeFields(schema: ApplySchema, value: unknown, set: FieldSet): unknown {
   if (isEmptySet(set)) return value;
-  const type = resolved(schema, value);
+  const type = deduceSchema(schema, value);
   if (type.kind === 'map' && !type.atomic && isRecord(value)) {
     const left: Record<string, unknown> = {};
     for (const [name, item] of Object.entries(value)) {
       const node = set[fieldElement(name)];
-      if (node === undefined) setMember(left, name, item);
-      else if (!isMember(node)) setMember(left, name, removeFields(memberSchema(type, name), item, node));
+      if (node === undefined) setOwnProperty(left, name, item);
+      else if (!isMember(node)) setOwnProperty(left, name, removeFields(fieldSchema(type, name), item, node));
     }
     return Object.keys(left).length === 0 ? null : left;
   }

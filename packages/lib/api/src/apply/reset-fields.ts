@@ -26,6 +26,9 @@ const specAndCertificate = setOf(['f:spec'], ['f:status', 'f:certificate']);
  * @param subresource empty for the main resource
  */
 export function resetFieldsOf(definition: Definition, subresource: string): FieldSet {
+  const isCsr = definition.storagePath === 'certificatesigningrequests';
+  if (isCsr && subresource === '') return setOf(['f:spec'], ['f:status']);
+  if (isCsr && subresource === 'status') return setOf(['f:spec'], ['f:status', 'f:conditions']);
   if (subresource === 'status') return resetByStatus(definition);
   if (subresource === 'approval') return specAndCertificate;
   if (subresource === 'finalize') return status;

@@ -1,5 +1,5 @@
 import type { ApplySchema } from './apply-schema.js';
-import { type FieldSet, isEmptySet, itself, leaf } from './field-set.js';
+import { type FieldSet, isEmptySet, leaf, selfKey } from './field-set.js';
 import type { Manager } from './managers.js';
 import type { Ownership } from './ownership.js';
 
@@ -21,7 +21,7 @@ function fitChildren(schema: ApplySchema, set: FieldSet): FieldSet {
   let result: Record<string, FieldSet> | undefined;
   for (const element in set) {
     const node = set[element];
-    if (element === itself || node === undefined || isEmptySet(node)) continue;
+    if (element === selfKey || node === undefined || isEmptySet(node)) continue;
     const below = childSchema(schema, element);
     if (below === undefined) continue;
     const fitted = isAtomic(below) ? leaf : fitChildren(below, node);

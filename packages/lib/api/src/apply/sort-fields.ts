@@ -1,4 +1,4 @@
-import { type FieldSet, itself, leaf } from './field-set.js';
+import { type FieldSet, leaf, selfKey } from './field-set.js';
 import { compareElements } from './path-element.js';
 
 /**
@@ -29,7 +29,7 @@ export function sortFields(set: FieldSet): FieldSet {
 const numericItem = /^(?:v:|k:.*":)-?\d/;
 
 function compare(a: string, b: string): number {
-  if (a === itself || b === itself) return a === itself ? -1 : 1;
+  if (a === selfKey || b === selfKey) return a === selfKey ? -1 : 1;
   if (a[0] !== 'f' && numericItem.test(a) && numericItem.test(b)) return compareElements(a, b);
   return a < b ? -1 : 1;
 }

@@ -45,7 +45,7 @@ function schemaOf(schema: unknown, isOpen: boolean): ApplySchema {
     case 'number':
       return { kind: 'scalar', type: 'numeric' };
     default:
-      return granularUntyped;
+      return { ...granularUntyped, map: mapSchema(schema, true), list: listSchema(schema, true) };
   }
 }
 

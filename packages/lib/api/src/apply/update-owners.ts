@@ -4,7 +4,7 @@ import type { KubernetesObject } from '../objects.js';
 import { capUpdateManagers } from './cap-managers.js';
 import { difference, equalSets, isEmptySet, noFields, union } from './field-set.js';
 import { type Manager, managedFieldsOf, managerKey, managersOf, parseManagers } from './managers.js';
-import { type Ownership, type Settlement, settle } from './ownership.js';
+import { computeOwnershipChange, type Ownership, type OwnershipChange } from './ownership.js';
 import { ElementError } from './path-element.js';
 import { fitToSchema } from './schema-changes.js';
 import { sortFields } from './sort-fields.js';
@@ -56,9 +56,11 @@ export function ownersBeforeApply(ownership: Ownership, live: KubernetesObject):
  * Computes an update's effect on field ownership. Returns undefined if a list item has no valid key:
  * managedFields are then dropped, and validation reports the error in the object.
  */
-function settlement(...[ownership, managers, live, draft, by]: Parameters<typeof settle>): Settlement | undefined {
+function settlement(
+  ...[ownership, managers, live, draft, by]: Parameters<typeof computeOwnershipChange>
+): OwnershipChange | undefined {
   try {
-    return settle(ownership, managers, live, draft, by);
+    return computeOwnershipChange(ownership, managers, live, draft, by);
   } catch (error) {
     if (error instanceof ElementError) return undefined;
     throw error;

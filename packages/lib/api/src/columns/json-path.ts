@@ -1,4 +1,4 @@
-import { wholeNumber } from '../exact-json.js';
+import { toJsonInteger } from '../exact-json.js';
 import { equalJson, isNumber, isRecord } from '../json.js';
 
 type Step =
@@ -186,7 +186,7 @@ function operand(text: string): Operand {
   const quoted = /^(['"])(.*)\1$/s.exec(text);
   if (quoted !== null) return { value: (quoted[2] ?? '').replace(/\\(.)/g, '$1') };
   if (text === 'true' || text === 'false') return { value: text === 'true' };
-  const number = /^-?\d{1,19}$/.test(text) ? wholeNumber(BigInt(text)) : Number(text);
+  const number = /^-?\d{1,19}$/.test(text) ? toJsonInteger(BigInt(text)) : Number(text);
   if (text === '' || Number.isNaN(number)) throw new SyntaxError(`unrecognized operand ${JSON.stringify(text)}`);
   return { value: number };
 }

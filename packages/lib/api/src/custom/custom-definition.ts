@@ -9,6 +9,7 @@ import { define, scaleOf, statusOf } from '../kinds/define.js';
 import type { Draft, KubernetesObject } from '../objects.js';
 import { applySchemaDefaults, dropForbiddenNulls } from '../structural/apply-schema-defaults.js';
 import { checkListTypes } from '../structural/check-list-types.js';
+import { strictValueErrors } from '../structural/strict-values.js';
 import type { StructuralSchema } from '../structural/structural-schema.js';
 import { propertySchema } from '../structural/structural-schema.js';
 import { validateEmbedded } from '../structural/validate-embedded.js';
@@ -20,10 +21,11 @@ import { publishedModel } from './published-schema.js';
 import { selectableFields } from './selectable-fields.js';
 
 /** Evaluates a schema's CEL validation rules against an object and, on update, the old object. */
-export type RuleCheck = (
-  object: Readonly<Record<string, unknown>>,
-  old: Readonly<Record<string, unknown>> | undefined,
-) => RuleFindings;
+export interface RuleCheck {
+  (object: Readonly<Record<string, unknown>>, old: Readonly<Record<string, unknown>> | undefined): RuleFindings;
+  /** Set if a stored rule does not compile. Returns an error for each value that such a rule applies to. */
+  uncompiled?: (object: object) => readonly FieldError[];
+}
 
 interface RuleFindings {
   readonly errors: readonly FieldError[];
@@ -58,7 +60,8 @@ export function customDefinition(
   const hasStatus = version.subresources?.status !== undefined;
   const { scale } = version.subresources ?? {};
   const gvk = [group, version.name, names.kind] as const;
-  const checks = checksOf(version, schema, parts.rulesOf(schema));
+  const rules = parts.rulesOf(schema);
+  const checks = checksOf(version, schema, rules);
   return define<KubernetesObject>({
     group,
     version: version.name,
@@ -95,6 +98,11 @@ export function customDefinition(
     prepareForCreate(draft) {
       if (hasStatus && 'status' in draft) delete draft.status;
     },
+    validateStrictly: (object) => [
+      ...(rules.uncompiled?.(object) ?? []),
+      ...strictValueErrors(schema, object),
+      ...checkSelector(object, scale?.labelSelectorPath),
+    ],
     ...checks,
   });
 }
@@ -229,6 +237,12 @@ function checkReplicas(object: object, path: string | undefined): FieldError[] {
   }
   if (value < 0) return [invalid(path, value, 'should be a non-negative integer')];
   return value > 2 ** 31 - 1 ? [invalid(path, value, `should be less than or equal to ${2 ** 31 - 1}`)] : [];
+}
+
+function checkSelector(object: object, path = ''): FieldError[] {
+  const value = path === '' ? '' : (valueAt(object, path) ?? '');
+  if (typeof value === 'string') return [];
+  return [invalid(path, '', `${path} accessor error: ${goText(value)} is of the type ${goTypeOf(value)}, expected string`)];
 }
 
 function scaleRules(scale: {

@@ -1,7 +1,8 @@
-import { cloneJson, isRecord } from '../json.js';
+import { cloneJson } from '../json.js';
 import { type Decoded, DecodeError, decodeModel } from '../schema/decode.js';
+import { decodeEmbedded } from '../structural/decode-embedded.js';
 import { pruneObject, reportedPaths } from '../structural/prune.js';
-import { memberSchema, type StructuralSchema } from '../structural/structural-schema.js';
+import { fieldSchema, type StructuralSchema } from '../structural/structural-schema.js';
 
 /**
  * Decodes a custom resource. The metadata is decoded as for built-in kinds. The rest is only pruned
@@ -25,28 +26,6 @@ export function decodeCustom(schema: StructuralSchema, input: Record<string, unk
   }
   // Push one path at a time, because spreading them could exceed the limit on function arguments.
   for (const path of pruneObject(value, schema)) unknown.push(path);
-  for (const name of Object.keys(value)) decodeEmbedded(value[name], memberSchema(schema, name), name, unknown);
+  for (const name of Object.keys(value)) decodeEmbedded(value[name], fieldSchema(schema, name), name, unknown);
   return { value, unknownFields: reportedPaths(unknown) };
-}
-
-/**
- * Decodes the metadata of embedded resources. Invalid metadata is left for validation to report.
- * @param unknown collects the paths of the dropped fields
- */
-function decodeEmbedded(value: unknown, schema: StructuralSchema | undefined, path: string, unknown: string[]): void {
-  if (schema === undefined || typeof value !== 'object') return;
-  if (Array.isArray(value)) {
-    for (const [index, item] of value.entries()) decodeEmbedded(item, schema.items, `${path}[${index}]`, unknown);
-  }
-  if (!isRecord(value)) return;
-  if (schema['x-kubernetes-embedded-resource'] === true && value['metadata'] !== undefined) {
-    try {
-      const meta = decodeModel('ObjectMeta', value['metadata'] ?? {});
-      value['metadata'] = meta.value;
-      for (const field of meta.unknownFields) unknown.push(`${path}.metadata.${field}`);
-    } catch (error) {
-      if (!(error instanceof DecodeError)) throw error;
-    }
-  }
-  for (const name of Object.keys(value)) decodeEmbedded(value[name], memberSchema(schema, name), `${path}.${name}`, unknown);
 }

@@ -1,7 +1,7 @@
 import { type Cell, type Column, nameColumn, sinceText } from '../columns/column.js';
 import { JsonPath } from '../columns/json-path.js';
 import type { CustomResourceColumnDefinition } from '../generated/types.js';
-import { isNumber, sortedMembers } from '../json.js';
+import { isNumber, withSortedKeys } from '../json.js';
 import { goJson } from '../values/go-quoted.js';
 import { parseTime } from '../values/time.js';
 
@@ -75,5 +75,5 @@ function dateText(value: string, nowMs: number): string {
 function textOf(value: unknown): string {
   if (typeof value === 'string') return value;
   if (value === null) return '<no value>';
-  return goJson(sortedMembers(value));
+  return goJson(withSortedKeys(value));
 }

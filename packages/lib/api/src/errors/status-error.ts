@@ -189,3 +189,8 @@ function detailsOf({ group, resource }: GroupResource, name: string): StatusDeta
 function quoted(text: string): string {
   return JSON.stringify(text);
 }
+
+/** For `catch`: rethrows every error but NotFound. */
+export function ignoreNotFound(error: unknown): undefined {
+  if (!hasReason(error, 'NotFound')) throw error;
+}

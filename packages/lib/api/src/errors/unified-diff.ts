@@ -1,5 +1,5 @@
 import { jsonText } from '../exact-json.js';
-import { sortedMembers } from '../json.js';
+import { withSortedKeys } from '../json.js';
 import { type LineEdit, lineEdits } from '../line-edits.js';
 
 const contextLines = 3;
@@ -19,7 +19,7 @@ export function unifiedDiff(before: unknown, now: unknown): string {
 }
 
 function linesOf(value: unknown): string[] {
-  return jsonText(sortedMembers(value), 1).split('\n');
+  return jsonText(withSortedKeys(value), 1).split('\n');
 }
 
 /**

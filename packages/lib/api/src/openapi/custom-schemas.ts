@@ -1,5 +1,5 @@
 import { additionalSchema, type StructuralSchema } from '../structural/structural-schema.js';
-import type { Documented } from './operation-types.js';
+import type { DocumentedResource } from './operation-types.js';
 import { reference, type SchemaContext, type SchemaObject } from './schema-object.js';
 
 const metaPackage = 'io.k8s.apimachinery.pkg.apis.meta.v1';
@@ -16,7 +16,7 @@ interface TypeMeta {
  * @param descriptions the descriptions of `apiVersion` and `kind` that built-in kinds use
  */
 export function customSchemas(
-  definition: Documented,
+  definition: DocumentedResource,
   schema: StructuralSchema,
   context: SchemaContext,
   descriptions: Readonly<Record<string, string>>,

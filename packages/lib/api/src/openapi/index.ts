@@ -1,6 +1,10 @@
 export { encodeOpenApiV2 } from './gnostic.js';
 export { type ExtensionOpenApiV2, mergeOpenApiV2 } from './merge-v2.js';
-export type { Documented } from './operation-types.js';
+export type {
+  DocumentedResource,
+  /** @deprecated Use `DocumentedResource`. */
+  DocumentedResource as Documented,
+} from './operation-types.js';
 export { apiPath } from './operations.js';
 export { openApiV2 } from './v2.js';
 export { type ApiInfo, openApiV3, openApiV3Roots } from './v3.js';

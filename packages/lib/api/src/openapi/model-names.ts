@@ -1,5 +1,5 @@
 import { modelNames, modelSchema, type Schema } from '../schema/schema.js';
-import type { Documented } from './operation-types.js';
+import type { DocumentedResource } from './operation-types.js';
 
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 
@@ -51,7 +51,7 @@ export type ModelNames = ReadonlyMap<string, string>;
  * Assigns each model to the first API group that uses it. The core group goes first, so that
  * PodSpec belongs to core although apps uses it too.
  */
-export function publishedNames(definitions: readonly Documented[]): ModelNames {
+export function publishedNames(definitions: readonly DocumentedResource[]): ModelNames {
   const names = new Map(metaModels.map((model) => [model, `${meta}.${model}`]));
   names.set('VersionInfo', 'io.k8s.apimachinery.pkg.version.Info');
   const claim = (model: string, group: string, version: string) => {
@@ -76,7 +76,7 @@ export function publishedNames(definitions: readonly Documented[]): ModelNames {
 /**
  * Returns the models that a resource's endpoints use: the kind, its list and its subresource kinds.
  */
-export function modelsOf(definition: Documented): string[] {
+export function modelsOf(definition: DocumentedResource): string[] {
   const list = `${definition.model}List`;
   const others = definition.subresources.map(({ kind }) => kind).filter((kind) => kind !== definition.kind);
   return [definition.model, list, ...others].filter(hasModel);

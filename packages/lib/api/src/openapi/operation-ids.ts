@@ -1,5 +1,5 @@
 import type { GroupVersion } from '../objects.js';
-import type { Action, Documented, Method } from './operation-types.js';
+import type { Action, DocumentedResource, Method } from './operation-types.js';
 
 const actionWords: Readonly<Record<Action, string>> = {
   list: 'list',
@@ -29,7 +29,7 @@ export function tagOf({ group, version }: GroupVersion): string {
  * it as the method name.
  */
 export function operationId(
-  definition: Documented,
+  definition: DocumentedResource,
   spot: {
     readonly path: string;
     readonly method: Method;
@@ -39,7 +39,7 @@ export function operationId(
   },
 ): string {
   const { path, method, action, subresource, onward } = spot;
-  const api = apiWords(definition);
+  const api = operationGroupVersion(definition);
   const within = path.includes('{namespace}') ? 'Namespaced' : '';
   const everywhere = definition.namespaced && within === '' ? 'ForAllNamespaces' : '';
   const collection = action === 'deletecollection' ? 'Collection' : '';
@@ -51,7 +51,7 @@ export function operationId(
 }
 
 /** Returns the group and version part of an operationId, such as `CoreV1` or `AppsV1`. */
-export function apiWords({ group, version }: GroupVersion): string {
+export function operationGroupVersion({ group, version }: GroupVersion): string {
   return `${capitalized(groupTag(group))}${capitalized(version)}`;
 }
 

@@ -13,7 +13,7 @@ export function plainTypes(path: string): readonly string[] {
   return path === '/version/' ? ['application/json'] : bodyTypes;
 }
 
-export function answerTypes({ answer, action }: Operation): readonly string[] {
+export function responseTypes({ answer, action }: Operation): readonly string[] {
   if (answer !== undefined) return bodyTypes;
   // A log endpoint lists the object media types as well as plain text, because its errors are Status objects.
   return action === 'connect' ? ['*/*'] : ['text/plain', ...bodyTypes];

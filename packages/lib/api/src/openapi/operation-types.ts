@@ -16,7 +16,7 @@ export type Action =
  * The information that OpenAPI needs about a resource. Every Definition provides it, and so do the
  * review resources, which are never stored.
  */
-export type Documented = Pick<
+export type DocumentedResource = Pick<
   Definition,
   'group' | 'version' | 'kind' | 'plural' | 'namespaced' | 'verbs' | 'subresources' | 'model' | 'schema' | 'returnsDeleted'
 > & { readonly listKind?: string; readonly selectableFields?: Readonly<Record<string, unknown>> };

@@ -1,7 +1,7 @@
 import type { Subresource, Verb } from '../definition.js';
 import type { GroupVersion, GroupVersionKind } from '../objects.js';
 import { operationId, tagOf } from './operation-ids.js';
-import type { Action, Documented, Method } from './operation-types.js';
+import type { Action, DocumentedResource, Method } from './operation-types.js';
 import { type Parameter, parameters } from './parameters.js';
 
 /** One operation on one path, independent of the OpenAPI version. */
@@ -56,7 +56,7 @@ export function apiPath({ group, version }: GroupVersion): string {
   return group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
 }
 
-export function operationsOf(definition: Documented): Operation[] {
+export function operationsOf(definition: DocumentedResource): Operation[] {
   const { plural, namespaced } = definition;
   const within = `${namespaced ? '/namespaces/{namespace}' : ''}/${plural}`;
   const collection = `${apiPath(definition)}${within}`;
@@ -77,7 +77,7 @@ export function operationsOf(definition: Documented): Operation[] {
 }
 
 /** Returns the operations on the legacy `/watch` paths, which custom resources do not have. */
-function watchOperations(definition: Documented, within: string): Operation[] {
+function watchOperations(definition: DocumentedResource, within: string): Operation[] {
   if (definition.schema !== undefined || !definition.verbs.includes('watch')) return [];
   const root = `${apiPath(definition)}/watch`;
   const lists = [`${root}${within}`, ...(definition.namespaced ? [`${root}/${definition.plural}`] : [])];
@@ -96,7 +96,7 @@ interface Spot {
   readonly onward?: boolean;
 }
 
-function operation(definition: Documented, spot: Spot): Operation {
+function operation(definition: DocumentedResource, spot: Spot): Operation {
   const { path, method, action, subresource } = spot;
   const { group, version } = subresource ?? definition;
   const kind = subresource?.kind ?? definition.kind;
@@ -118,7 +118,7 @@ function operation(definition: Documented, spot: Spot): Operation {
 }
 
 /** Returns an operation's description, such as `replace status of the specified Pod` or `create an Event`. */
-function descriptionOf({ kind, verbs }: Documented, { action, method, subresource }: Spot): string {
+function descriptionOf({ kind, verbs }: DocumentedResource, { action, method, subresource }: Spot): string {
   const words = verbWords[action];
   const part = subresource === undefined ? '' : `${subresource.name} of `;
   switch (action) {
@@ -147,7 +147,7 @@ function withArticle(kind: string): string {
   return `${/^[AEIOU]/.test(kind) ? 'an' : 'a'} ${kind}`;
 }
 
-function subresourceOperations(definition: Documented, subresource: Subresource, collection: string): Operation[] {
+function subresourceOperations(definition: DocumentedResource, subresource: Subresource, collection: string): Operation[] {
   const path = `${collection}/{name}/${subresource.name}`;
   if (subresource.name === 'proxy') {
     return proxyMethods.flatMap((method) => [
@@ -169,7 +169,7 @@ function bodyOf(action: Action, model: string): string | undefined {
   return action === 'delete' || action === 'deletecollection' ? 'DeleteOptions' : undefined;
 }
 
-function answerOf({ action, subresource }: Spot, definition: Documented, model: string): string | undefined {
+function answerOf({ action, subresource }: Spot, definition: DocumentedResource, model: string): string | undefined {
   if (action === 'connect' || subresource?.name === 'log') return undefined;
   if (action === 'watch' || action === 'watchlist') return 'WatchEvent';
   if (action === 'list') return `${definition.model}List`;

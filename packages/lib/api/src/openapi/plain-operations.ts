@@ -1,6 +1,6 @@
 import type { GroupVersion } from '../objects.js';
-import { apiWords, capitalized, groupTag, tagOf } from './operation-ids.js';
-import type { Documented } from './operation-types.js';
+import { capitalized, groupTag, operationGroupVersion, tagOf } from './operation-ids.js';
+import type { DocumentedResource } from './operation-types.js';
 import { apiPath } from './operations.js';
 
 /** A GET of a non-resource path: discovery or `/version`. */
@@ -17,7 +17,7 @@ export interface PlainOperation {
 export function versionOperation(groupVersion: GroupVersion): PlainOperation {
   return {
     path: `${apiPath(groupVersion)}/`,
-    id: `get${apiWords(groupVersion)}APIResources`,
+    id: `get${operationGroupVersion(groupVersion)}APIResources`,
     tag: tagOf(groupVersion),
     description: 'get available resources',
     answer: 'APIResourceList',
@@ -55,7 +55,7 @@ export function rootOperations(groupVersions: readonly GroupVersion[]): readonly
  * Returns the group versions of built-in kinds. Versions that have only custom resources get no
  * discovery operations.
  */
-export function builtInVersions(definitions: readonly Documented[]): readonly GroupVersion[] {
+export function builtInVersions(definitions: readonly DocumentedResource[]): readonly GroupVersion[] {
   const versions = new Map<string, GroupVersion>();
   for (const { group, version, schema } of definitions) {
     if (schema === undefined) versions.set(`${group}/${version}`, { group, version });

@@ -1,5 +1,5 @@
 import type { ModelNames } from './model-names.js';
-import type { Documented } from './operation-types.js';
+import type { DocumentedResource } from './operation-types.js';
 
 /** A JSON schema as OpenAPI writes it. */
 export type SchemaObject = Record<string, unknown>;
@@ -14,7 +14,7 @@ export interface SchemaContext {
    * All served resources. Needed to list the GVKs of kinds that every group shares, such as
    * DeleteOptions and WatchEvent.
    */
-  readonly definitions: readonly Documented[];
+  readonly definitions: readonly DocumentedResource[];
 }
 
 export function reference(name: string, dialect: Dialect): SchemaObject {

@@ -6,7 +6,7 @@ import { modelSchema, type Schema } from '../schema/schema.js';
 import { customSchemas } from './custom-schemas.js';
 import { defaultOf, enumOf } from './enums-and-defaults.js';
 import { modelClosure, modelsOf, scalarNames } from './model-names.js';
-import type { Documented } from './operation-types.js';
+import type { DocumentedResource } from './operation-types.js';
 import type { PlainOperation } from './plain-operations.js';
 import { anyObject, scalarSchemas } from './scalar-schemas.js';
 import { reference, type SchemaContext, type SchemaObject } from './schema-object.js';
@@ -15,7 +15,7 @@ type Descriptions = Readonly<Record<string, readonly [string, Readonly<Record<st
 
 /** Returns the schemas of the given kinds and of all that they refer to, by published name. */
 export function schemasOf(
-  definitions: readonly Documented[],
+  definitions: readonly DocumentedResource[],
   plain: readonly PlainOperation[],
   context: SchemaContext,
 ): Record<string, SchemaObject> {
@@ -124,7 +124,7 @@ function schemaObject(schema: Schema, member: string, context: SchemaContext): S
   }
 }
 
-function kindsByModel(definitions: readonly Documented[]): ReadonlyMap<string, readonly GroupVersionKind[]> {
+function kindsByModel(definitions: readonly DocumentedResource[]): ReadonlyMap<string, readonly GroupVersionKind[]> {
   const kinds = new Map<string, GroupVersionKind[]>();
   const add = (model: string, group: string, kind: string, version: string) => {
     const known = kinds.get(model) ?? [];

@@ -1,6 +1,6 @@
 import { publishedNames } from './model-names.js';
-import { answerTypes, bodySchema, patchBodyTypes, pathsOf, plainTypes, responsesOf } from './operation-parts.js';
-import type { Documented } from './operation-types.js';
+import { bodySchema, patchBodyTypes, pathsOf, plainTypes, responsesOf, responseTypes } from './operation-parts.js';
+import type { DocumentedResource } from './operation-types.js';
 import { type Operation, operationsOf } from './operations.js';
 import type { Parameter } from './parameters.js';
 import { builtInVersions, type PlainOperation, rootOperations, versionOperation } from './plain-operations.js';
@@ -9,7 +9,7 @@ import { schemasOf } from './schemas.js';
 import type { ApiInfo } from './v3.js';
 
 /** Builds the OpenAPI 2.0 document for all served resources: `/openapi/v2`. */
-export function openApiV2(definitions: readonly Documented[], info: ApiInfo): SchemaObject {
+export function openApiV2(definitions: readonly DocumentedResource[], info: ApiInfo): SchemaObject {
   const context: SchemaContext = { dialect: 2, names: publishedNames(definitions), definitions };
   const versions = builtInVersions(definitions);
   const plain = [...rootOperations(versions), ...versions.map(versionOperation)];
@@ -53,7 +53,7 @@ function operationObject(operation: Operation, context: SchemaContext): SchemaOb
   return {
     description: operation.description,
     consumes: body === 'Patch' ? patchBodyTypes(operation) : ['*/*'],
-    produces: answerTypes(operation),
+    produces: responseTypes(operation),
     schemes: ['https'],
     tags: [operation.tag],
     operationId: operation.id,

@@ -1,7 +1,7 @@
 import type { GroupVersion } from '../objects.js';
 import { publishedNames } from './model-names.js';
-import { answerTypes, bodySchema, bodyTypes, patchBodyTypes, pathsOf, plainTypes, responsesOf } from './operation-parts.js';
-import type { Documented } from './operation-types.js';
+import { bodySchema, bodyTypes, patchBodyTypes, pathsOf, plainTypes, responsesOf, responseTypes } from './operation-parts.js';
+import type { DocumentedResource } from './operation-types.js';
 import { type Operation, operationsOf } from './operations.js';
 import type { Parameter } from './parameters.js';
 import { builtInVersions, type PlainOperation, rootOperations, versionOperation } from './plain-operations.js';
@@ -19,7 +19,7 @@ export interface ApiInfo {
  * Builds the OpenAPI 3.0 document of one group version, such as `/openapi/v3/apis/apps/v1`.
  * @param definitions all served resources; only those in `groupVersion` are documented
  */
-export function openApiV3(groupVersion: GroupVersion, definitions: readonly Documented[], info: ApiInfo): SchemaObject {
+export function openApiV3(groupVersion: GroupVersion, definitions: readonly DocumentedResource[], info: ApiInfo): SchemaObject {
   const context: SchemaContext = { dialect: 3, names: publishedNames(definitions), definitions };
   const own = definitions.filter(({ group, version }) => group === groupVersion.group && version === groupVersion.version);
   const plain = builtInVersions(own).map(versionOperation);
@@ -34,7 +34,7 @@ export function openApiV3(groupVersion: GroupVersion, definitions: readonly Docu
 }
 
 /** Builds the discovery and version documents, by path: `api`, `apis`, `apis/apps`, `version`. */
-export function openApiV3Roots(definitions: readonly Documented[], info: ApiInfo): ReadonlyMap<string, SchemaObject> {
+export function openApiV3Roots(definitions: readonly DocumentedResource[], info: ApiInfo): ReadonlyMap<string, SchemaObject> {
   const context: SchemaContext = { dialect: 3, names: publishedNames(definitions), definitions };
   const documents = rootOperations(builtInVersions(definitions)).map(
     (operation) =>
@@ -102,6 +102,6 @@ function responses(operation: Operation, context: SchemaContext): SchemaObject {
   const { answer, action } = operation;
   const schema = bodySchema(answer, context);
   const watched = action === 'list' || action === 'watch' || action === 'watchlist';
-  const types = watched ? [...bodyTypes, 'application/json;stream=watch'] : answerTypes(operation);
+  const types = watched ? [...bodyTypes, 'application/json;stream=watch'] : responseTypes(operation);
   return responsesOf(operation.codes, { content: Object.fromEntries(types.map((type) => [type, { schema }])) });
 }

@@ -1,9 +1,10 @@
-import { Places } from './list-index.js';
+import { ListIndex } from './list-index.js';
 
 /**
  * Sorts a merged list by $setElementOrder. Items that the order omits exist only on the server:
  * they keep their relative order, and each precedes the first listed item that followed it on the
- * server.
+ * server. New items precede them; in Kubernetes they may follow if the patch also deletes an item.
+ * The patch format leaves that order open.
  */
 export function inElementOrder(
   merged: readonly unknown[],
@@ -11,8 +12,8 @@ export function inElementOrder(
   order: readonly unknown[],
   keyOf: (item: unknown) => unknown,
 ): unknown[] {
-  const wanted = new Places(order);
-  const server = new Places(before.map(keyOf));
+  const wanted = new ListIndex(order);
+  const server = new ListIndex(before.map(keyOf));
   const named = merged.filter((item) => wanted.has(keyOf(item))).sort((a, b) => wanted.of(keyOf(a)) - wanted.of(keyOf(b)));
   const others = merged.filter((item) => !wanted.has(keyOf(item)));
   const result: unknown[] = [];

@@ -1,4 +1,4 @@
-import { isRecord, setMember, withoutNulls } from '../json.js';
+import { isRecord, setOwnProperty, withoutNulls } from '../json.js';
 
 /**
  * Applies a JSON merge patch (RFC 7386): values replace, null deletes, and objects are merged.
@@ -11,7 +11,7 @@ export function jsonMergePatch(target: unknown, patch: unknown): unknown {
   const result: Record<string, unknown> = isRecord(target) ? { ...target } : {};
   for (const [key, value] of Object.entries(patch)) {
     if (value === null) delete result[key];
-    else setMember(result, key, jsonMergePatch(Object.hasOwn(result, key) ? result[key] : undefined, value));
+    else setOwnProperty(result, key, jsonMergePatch(Object.hasOwn(result, key) ? result[key] : undefined, value));
   }
   return result;
 }

@@ -1,7 +1,7 @@
 import { StatusError, statusErrors } from '../errors/status-error.js';
 import { jsonText } from '../exact-json.js';
 import { cloneJson, equalJson, isRecord, jsonTypeName } from '../json.js';
-import { elementAt, insertAt, memberAt, parsePointer, removeAt, replaceAt } from './json-pointer.js';
+import { elementAt, elementOrNullAt, insertAt, parsePointer, removeAt, replaceAt } from './json-pointer.js';
 
 /** The number of operations is limited as in Kubernetes, because each may copy a large part of the object. */
 const jsonPatchOperationsMax = 10_000;
@@ -63,12 +63,12 @@ function apply(document: unknown[], operation: Operation, budget: { characters: 
     case 'remove':
       return removeAt(document, below(path));
     case 'test':
-      if (!equalJson(memberAt(document, below(path)), operation.value)) throw new RangeError('not equal');
+      if (!equalJson(elementOrNullAt(document, below(path)), operation.value)) throw new RangeError('not equal');
       return 0;
     case 'move':
       return move(document, operation.from, path);
     case 'copy': {
-      const value = elementAt(document, below(operation.from));
+      const value = elementOrNullAt(document, below(operation.from));
       budget.characters -= jsonText(value).length;
       if (budget.characters < 0) throw new RangeError('copies too much');
       return add(document, path, cloneJson(value));

@@ -1,4 +1,4 @@
-import { isRecord, setMember } from '../json.js';
+import { isRecord, setOwnProperty } from '../json.js';
 
 /** Splits a JSON pointer (RFC 6901) into unescaped tokens. Returns undefined if it is malformed. */
 export function parsePointer(text: string): readonly string[] | undefined {
@@ -32,7 +32,7 @@ export function elementAt(root: unknown, path: readonly string[]): unknown {
 export function insertAt(root: unknown, path: readonly string[], value: unknown): number {
   const { parent, last } = parentOf(root, path);
   if (!Array.isArray(parent)) {
-    setMember(parent, last, value);
+    setOwnProperty(parent, last, value);
     return 0;
   }
   const at = last === '-' ? parent.length : index(last, parent.length + 1);
@@ -43,7 +43,7 @@ export function insertAt(root: unknown, path: readonly string[], value: unknown)
 /**
  * Like `elementAt`, but a missing object key reads as null, as in Kubernetes' JSON patch library.
  */
-export function memberAt(root: unknown, path: readonly string[]): unknown {
+export function elementOrNullAt(root: unknown, path: readonly string[]): unknown {
   const { parent, last } = parentOf(root, path);
   return Array.isArray(parent) || Object.hasOwn(parent, last) ? elementAt(parent, [last]) : null;
 }
@@ -56,7 +56,7 @@ export function memberAt(root: unknown, path: readonly string[]): unknown {
 export function replaceAt(root: unknown, path: readonly string[], value: unknown): void {
   const { parent, last } = parentOf(root, path);
   if (Array.isArray(parent)) parent[index(last, parent.length)] = value;
-  else setMember(parent, last, value);
+  else setOwnProperty(parent, last, value);
 }
 
 /**
@@ -84,11 +84,11 @@ function parentOf(root: unknown, path: readonly string[]) {
 }
 
 /**
- * Parses a list index. Negative indexes count from the end: an extension of RFC 6901 in Kubernetes'
- * JSON patch library.
+ * Parses a list index. Kubernetes' JSON patch library extends RFC 6901 with leading zeros and signs;
+ * a negative index counts from the end.
  */
 function index(part: string, end: number): number {
-  const number = /^-?(0|[1-9]\d{0,8})$/.test(part) ? Number(part) : end;
+  const number = /^[+-]?\d+$/.test(part) ? Number(part) : end;
   const at = number < 0 ? end + number : number;
   if (at < 0 || at >= end) throw missingPathError();
   return at;

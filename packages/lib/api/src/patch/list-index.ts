@@ -1,6 +1,6 @@
 import { jsonText } from '../exact-json.js';
 /** An index from item key to list position, which keeps patching a long list linear in time. */
-export class Places {
+export class ListIndex {
   readonly #first = new Map<unknown, number>();
 
   /** @param keys the key of each list item, in order: any JSON value, or undefined for an item without a key */

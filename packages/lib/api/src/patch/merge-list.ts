@@ -2,7 +2,7 @@ import { jsonText } from '../exact-json.js';
 import { isRecord } from '../json.js';
 import type { Schema } from '../schema/schema.js';
 import { inElementOrder } from './element-order.js';
-import { Places } from './list-index.js';
+import { ListIndex } from './list-index.js';
 import { badPatch, type MergeMaps } from './patch-directives.js';
 
 export interface ListMerge {
@@ -16,6 +16,8 @@ export interface ListMerge {
   readonly deletions: unknown;
   /** The field that identifies a list item, such as `name`. Undefined for a list of scalars. */
   readonly mergeKey: string | undefined;
+  /** Set if the patch has already replaced the list, so that only its directives apply. */
+  readonly isAtomic?: boolean;
   readonly field: string;
   readonly items: Schema | undefined;
 }
@@ -39,10 +41,12 @@ export function mergeList(merge: ListMerge, mergeMaps: MergeMaps): unknown[] {
   const order = orderOf(merge) ?? patch;
   const { mergeKey } = merge;
   if (mergeKey === undefined) {
-    const deleted = new Places(deletionsOf(merge));
+    const deleted = new ListIndex(deletionsOf(merge));
     const all = [...before, ...patch];
-    const places = new Places(all);
-    const merged = all.filter((item, index) => (index < before.length || places.of(item) === index) && !deleted.has(item));
+    const places = new ListIndex(all);
+    // Only a merge removes the list's own duplicates; reordering or deleting keeps them.
+    const keptLength = merge.isAtomic === true || !Array.isArray(merge.value) ? before.length : 0;
+    const merged = all.filter((item, index) => (index < keptLength || places.of(item) === index) && !deleted.has(item));
     return inElementOrder(merged, before, order, (item) => item);
   }
   const keyOf = (item: unknown) => (isRecord(item) && Object.hasOwn(item, mergeKey) ? item[mergeKey] : undefined);
@@ -65,9 +69,9 @@ function mergeItems(before: readonly unknown[], patch: readonly Item[], merge: L
   if (isReplacement(merge, patch)) {
     return patch.filter((item) => item['$patch'] === undefined).map((item) => mergeMaps({}, item, items));
   }
-  const deleted = new Places(patch.filter((item) => item['$patch'] === 'delete').map((item) => item[mergeKey]));
+  const deleted = new ListIndex(patch.filter((item) => item['$patch'] === 'delete').map((item) => item[mergeKey]));
   const result = before.filter((item) => !(isRecord(item) && deleted.has(item[mergeKey])));
-  const places = new Places();
+  const places = new ListIndex();
   for (const [index, item] of result.entries()) if (isRecord(item)) places.add(item[mergeKey], index);
   const merges = new Map<number, number>();
   for (const item of patch.filter(({ $patch }) => $patch !== 'delete')) {

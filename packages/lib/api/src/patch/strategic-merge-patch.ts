@@ -1,5 +1,5 @@
 import { jsonText } from '../exact-json.js';
-import { cloneJson, isRecord, setMember, withoutNulls } from '../json.js';
+import { cloneJson, isRecord, setOwnProperty, withoutNulls } from '../json.js';
 import { listRule } from '../schema/list-rules.js';
 import { modelSchema, type Schema } from '../schema/schema.js';
 import { mergeList } from './merge-list.js';
@@ -32,7 +32,7 @@ const mergeMaps: MergeMaps = (target, patch, schema) => {
   for (const field of fields) {
     const value = mergeMember(result, rest, field, schema);
     if (value === undefined) delete result[field];
-    else setMember(result, field, value);
+    else setOwnProperty(result, field, value);
   }
   return result;
 };
@@ -62,7 +62,7 @@ function mergeMember(
     // An atomic list is replaced first, and the directives apply to the result. Defaulting `order` to an
     // empty list keeps duplicate items in their positions.
     const lists = { before: withoutDirectives(list), value: withoutDirectives(value), order: order ?? [], deletions };
-    return mergeList({ ...lists, mergeKey: undefined, field, items }, mergeMaps);
+    return mergeList({ ...lists, mergeKey: undefined, isAtomic: true, field, items }, mergeMaps);
   }
   // Drop the `$patch` items of a new list. An undefined schema means that the list is inside a replacement
   // value, where Kubernetes leaves lists unchanged.
@@ -100,7 +100,7 @@ function withoutDirectives(value: unknown): unknown {
   if (Array.isArray(value)) return value.filter(isData).map(withoutDirectives);
   if (!isRecord(value)) return value;
   const copy: Record<string, unknown> = {};
-  for (const [key, item] of Object.entries(value)) if (isData(item)) setMember(copy, key, withoutDirectives(item));
+  for (const [key, item] of Object.entries(value)) if (isData(item)) setOwnProperty(copy, key, withoutDirectives(item));
   return copy;
 }
 

@@ -1,4 +1,13 @@
-import { type Check, containerCheck, named, plural, quoted, setters, sorted, unlessUserNamespace } from './check.js';
+import {
+  type Check,
+  containerCheck,
+  containerNamesText,
+  fieldLocationsText,
+  plural,
+  quoted,
+  sorted,
+  unlessUserNamespace,
+} from './check.js';
 import { appArmorProfile, seccompAnnotations, seccompProfile, selinuxOptions } from './profile-checks.js';
 
 const defaultCapabilities: ReadonlySet<string> = new Set([
@@ -19,7 +28,7 @@ const capabilities: Check = {
         const added = quoted(sorted(bad.flatMap(foreign)));
         return {
           reason: 'non-default capabilities',
-          detail: `${named(bad)} must not include ${added} in securityContext.capabilities.add`,
+          detail: `${containerNamesText(bad)} must not include ${added} in securityContext.capabilities.add`,
         };
       },
     },
@@ -68,7 +77,7 @@ const hostPorts: Check = {
         const verb = plural('uses', bad.length, 'use');
         return {
           reason: 'hostPort',
-          detail: `${named(bad)} ${verb} ${plural('hostPort', ports.length)} ${ports.join(', ')}`,
+          detail: `${containerNamesText(bad)} ${verb} ${plural('hostPort', ports.length)} ${ports.join(', ')}`,
         };
       },
     },
@@ -105,7 +114,7 @@ const privileged: Check = {
       check: containerCheck(
         'privileged',
         ({ securityContext }) => securityContext?.privileged === true,
-        (bad) => `${named(bad)} must not set securityContext.privileged=true`,
+        (bad) => `${containerNamesText(bad)} must not set securityContext.privileged=true`,
       ),
     },
   ],
@@ -116,7 +125,7 @@ export const defaultProcMount = containerCheck(
   ({ securityContext }) => (securityContext?.procMount ?? 'Default') !== 'Default',
   (bad) => {
     const types = sorted(bad.map(({ securityContext }) => securityContext?.procMount ?? ''));
-    return `${named(bad)} must not set securityContext.procMount to ${quoted(types)}`;
+    return `${containerNamesText(bad)} must not set securityContext.procMount to ${quoted(types)}`;
   },
 );
 
@@ -171,7 +180,7 @@ const windowsHostProcess: Check = {
         const byPod = spec.securityContext?.windowsOptions?.hostProcess === true;
         const bad = containers.filter(({ securityContext }) => securityContext?.windowsOptions?.hostProcess === true);
         if (!byPod && bad.length === 0) return undefined;
-        const detail = `${setters(byPod, bad)} must not set securityContext.windowsOptions.hostProcess=true`;
+        const detail = `${fieldLocationsText(byPod, bad)} must not set securityContext.windowsOptions.hostProcess=true`;
         return { reason: 'hostProcess', detail };
       },
     },

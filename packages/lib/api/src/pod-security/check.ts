@@ -55,7 +55,7 @@ export function plural(singular: string, count: number, many = `${singular}s`): 
 }
 
 /** Formats container names for a violation message: `container "a"` or `containers "a", "b"`. */
-export function named(containers: readonly Draft<Container>[]): string {
+export function containerNamesText(containers: readonly Draft<Container>[]): string {
   return `${plural('container', containers.length)} ${quoted(containers.map(({ name = '' }) => name))}`;
 }
 
@@ -63,8 +63,8 @@ export function named(containers: readonly Draft<Container>[]): string {
  * Names where a field is set: `pod`, `container "a"` or `pod and containers "a", "b"`. Empty if it
  * is set nowhere.
  */
-export function setters(byPod: boolean, containers: readonly Draft<Container>[]): string {
-  return [...(byPod ? ['pod'] : []), ...(containers.length > 0 ? [named(containers)] : [])].join(' and ');
+export function fieldLocationsText(byPod: boolean, containers: readonly Draft<Container>[]): string {
+  return [...(byPod ? ['pod'] : []), ...(containers.length > 0 ? [containerNamesText(containers)] : [])].join(' and ');
 }
 
 /** Builds a check from a per-container predicate. */

@@ -1,6 +1,6 @@
 import type { Container, SELinuxOptions } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { type CheckPod, named, plural, quoted, setters, sorted } from './check.js';
+import { type CheckPod, containerNamesText, fieldLocationsText, plural, quoted, sorted } from './check.js';
 
 /** The AppArmor, SELinux and seccomp checks. */
 
@@ -26,7 +26,7 @@ export const appArmorProfile: CheckPod = ({ annotations, spec, containers }) => 
     .sort();
   const all = [...values, ...annotated];
   if (all.length === 0) return undefined;
-  const who = setters(ofPod !== undefined, bad);
+  const who = fieldLocationsText(ofPod !== undefined, bad);
   const by = [...(who === '' ? [] : [who]), ...(annotated.length === 0 ? [] : [plural('annotation', annotated.length)])];
   return {
     reason: plural('forbidden AppArmor profile', all.length),
@@ -58,7 +58,7 @@ export function selinuxOptions(allowedTypes: readonly string[]): CheckPod {
     ];
     return {
       reason: 'seLinuxOptions',
-      detail: `${setters(byPod, bad)} set forbidden securityContext.seLinuxOptions: ${what.join('; ')}`,
+      detail: `${fieldLocationsText(byPod, bad)} set forbidden securityContext.seLinuxOptions: ${what.join('; ')}`,
     };
   };
 }
@@ -95,12 +95,12 @@ export function seccompProfile(required: boolean): CheckPod {
         ...(badPod ? [ofPod.type ?? ''] : []),
         ...bad.map((container) => profileOf(container.securityContext)?.type ?? ''),
       ];
-      const detail = `${setters(badPod, bad)} must not set securityContext.seccompProfile.type to ${quoted(sorted(types))}`;
+      const detail = `${fieldLocationsText(badPod, bad)} must not set securityContext.seccompProfile.type to ${quoted(sorted(types))}`;
       return { reason: 'seccompProfile', detail };
     }
     const without = containers.filter(({ securityContext }) => profileOf(securityContext) === undefined);
     if (!required || ofPod !== undefined || without.length === 0) return undefined;
-    const detail = `pod or ${named(without)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`;
+    const detail = `pod or ${containerNamesText(without)} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`;
     return { reason: 'seccompProfile', detail };
   };
 }

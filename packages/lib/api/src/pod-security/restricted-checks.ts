@@ -3,10 +3,10 @@ import {
   type Check,
   type CheckPod,
   containerCheck,
-  named,
+  containerNamesText,
+  fieldLocationsText,
   plural,
   quoted,
-  setters,
   sorted,
   unlessUserNamespace,
   unlessWindows,
@@ -16,7 +16,7 @@ import { seccompProfile } from './profile-checks.js';
 const escalation = containerCheck(
   'allowPrivilegeEscalation != false',
   ({ securityContext }) => securityContext?.allowPrivilegeEscalation !== false,
-  (bad) => `${named(bad)} must set securityContext.allowPrivilegeEscalation=false`,
+  (bad) => `${containerNamesText(bad)} must set securityContext.allowPrivilegeEscalation=false`,
 );
 
 const capabilities: CheckPod = ({ containers }) => {
@@ -26,10 +26,12 @@ const capabilities: CheckPod = ({ containers }) => {
   const adding = containers.filter((container) => added(container).length > 0);
   if (keeping.length === 0 && adding.length === 0) return undefined;
   const details = [
-    ...(keeping.length === 0 ? [] : [`${named(keeping)} must set securityContext.capabilities.drop=["ALL"]`]),
+    ...(keeping.length === 0 ? [] : [`${containerNamesText(keeping)} must set securityContext.capabilities.drop=["ALL"]`]),
     ...(adding.length === 0
       ? []
-      : [`${named(adding)} must not include ${quoted(sorted(adding.flatMap(added)))} in securityContext.capabilities.add`]),
+      : [
+          `${containerNamesText(adding)} must not include ${quoted(sorted(adding.flatMap(added)))} in securityContext.capabilities.add`,
+        ]),
   ];
   return { reason: 'unrestricted capabilities', detail: details.join('; ') };
 };
@@ -54,18 +56,18 @@ const runAsNonRoot: CheckPod = ({ spec, containers }) => {
   const explicit = containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === false);
   const reason = 'runAsNonRoot != true';
   if (ofPod === false || explicit.length > 0) {
-    return { reason, detail: `${setters(ofPod === false, explicit)} must not set securityContext.runAsNonRoot=false` };
+    return { reason, detail: `${fieldLocationsText(ofPod === false, explicit)} must not set securityContext.runAsNonRoot=false` };
   }
   const without = containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === undefined);
   if (ofPod === true || without.length === 0) return undefined;
-  return { reason, detail: `pod or ${named(without)} must set securityContext.runAsNonRoot=true` };
+  return { reason, detail: `pod or ${containerNamesText(without)} must set securityContext.runAsNonRoot=true` };
 };
 
 const runAsUser: CheckPod = ({ spec, containers }) => {
   const byPod = spec.securityContext?.runAsUser === 0;
   const bad = containers.filter(({ securityContext }) => securityContext?.runAsUser === 0);
   if (!byPod && bad.length === 0) return undefined;
-  return { reason: 'runAsUser=0', detail: `${setters(byPod, bad)} must not set runAsUser=0` };
+  return { reason: 'runAsUser=0', detail: `${fieldLocationsText(byPod, bad)} must not set runAsUser=0` };
 };
 
 /** The Restricted level: hardening best practices on top of Baseline. */

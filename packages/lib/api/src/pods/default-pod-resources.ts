@@ -1,6 +1,6 @@
 import type { PodSpec } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { isHugePages, overcommits } from '../validation/resource-names.js';
+import { allowsOvercommit, isHugePages } from '../validation/resource-names.js';
 import { type Amounts, containerAmounts, isPodLevelResource } from './pod-amounts.js';
 
 /**
@@ -20,7 +20,7 @@ export function defaultPodResources(spec: Draft<PodSpec>): void {
   resources.limits = allLimits;
   const allRequests = {
     ...only(allLimits, isPodLevelResource),
-    ...only(containerAmounts(spec, 'requests'), (name) => isPodLevelResource(name) && overcommits(name)),
+    ...only(containerAmounts(spec, 'requests'), (name) => isPodLevelResource(name) && allowsOvercommit(name)),
     ...requests,
   };
   if (Object.keys(allRequests).length > 0) resources.requests = allRequests;

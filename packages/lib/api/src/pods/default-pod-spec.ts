@@ -4,7 +4,7 @@ import type { Draft } from '../objects.js';
 import { defaultPodResources } from './default-pod-resources.js';
 import { defaultReferences, defaultVolume } from './default-volume.js';
 import { dropDisabledFields, dropOldAnnotations } from './drop-disabled.js';
-import { isLatest } from './image-tag.js';
+import { hasLatestTag } from './image-tag.js';
 import { roundPodAmounts } from './round-amounts.js';
 import { containersOf } from './visit-containers.js';
 
@@ -72,7 +72,7 @@ function mirrorServiceAccount(spec: Draft<PodSpec>): void {
 }
 
 function defaultContainer(container: Draft<Container>): void {
-  container.imagePullPolicy ||= isLatest(container.image ?? '') ? 'Always' : 'IfNotPresent';
+  container.imagePullPolicy ||= hasLatestTag(container.image ?? '') ? 'Always' : 'IfNotPresent';
   container.terminationMessagePath ||= '/dev/termination-log';
   container.terminationMessagePolicy ||= 'File';
   container.resources ??= {};

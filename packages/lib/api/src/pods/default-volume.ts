@@ -1,7 +1,7 @@
 import type { DownwardAPIVolumeFile, Volume, VolumeProjection } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { defaultVolumeSource } from './default-volume-source.js';
-import { isLatest } from './image-tag.js';
+import { hasLatestTag } from './image-tag.js';
 
 /** Kubernetes' default for `defaultMode`. */
 const fileMode = 0o644;
@@ -14,7 +14,8 @@ export function defaultVolume(volume: Draft<Volume>): void {
     if (source !== undefined) source.defaultMode ??= fileMode;
   }
   defaultVolumeSource(volume);
-  if (volume.image !== undefined) volume.image.pullPolicy ||= isLatest(volume.image.reference ?? '') ? 'Always' : 'IfNotPresent';
+  if (volume.image !== undefined)
+    volume.image.pullPolicy ||= hasLatestTag(volume.image.reference ?? '') ? 'Always' : 'IfNotPresent';
   for (const item of volume.downwardAPI?.items ?? []) defaultReferences(item);
   for (const source of volume.projected?.sources ?? []) defaultProjection(source);
   if (volume.ephemeral?.volumeClaimTemplate?.spec !== undefined)

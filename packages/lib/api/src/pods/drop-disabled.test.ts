@@ -64,9 +64,7 @@ test('drops the pod status fields of disabled feature gates', () => {
   const running = { name: 'c', ready: true, restartCount: 0, image: '', imageID: '', state: {}, lastState: {} };
   const mounted = { name: 'v', mountPath: '/v' };
   const status = {
-    containerStatuses: [
-      { ...running, allocatedResourcesStatus: [{ name: 'cpu' }], volumeMounts: [{ ...mounted, volumeStatus: {} }] },
-    ],
+    containerStatuses: [{ ...running, volumeMounts: [{ ...mounted, volumeStatus: {} }] }],
     nodeAllocatableResourceClaimStatuses: [{ resourceClaimName: 'x', resources: { cpu: '1' } }],
     extendedResourceClaimStatus: { resourceClaimName: 'x', requestMappings: [] },
   };

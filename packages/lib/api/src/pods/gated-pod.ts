@@ -1,7 +1,7 @@
 import { type FieldError, invalid } from '../errors/field-error.js';
 import { goForm } from '../errors/go-form.js';
 import type { NodeAffinity, NodeSelectorTerm, PodSpec } from '../generated/types.js';
-import { cloneJson, equalButEmptyLists } from '../json.js';
+import { cloneJson, equalIgnoringEmptyLists } from '../json.js';
 import type { Draft } from '../objects.js';
 
 const goRequirement = { Key: '', Operator: '', Values: null } as const;
@@ -53,7 +53,7 @@ function onlyAdds(now: Draft<NodeSelectorTerm>, before: NodeSelectorTerm): boole
   }
   return members.every((name) => {
     const old = before[name] ?? [];
-    return equalButEmptyLists((now[name] ?? []).slice(0, old.length), old);
+    return equalIgnoringEmptyLists((now[name] ?? []).slice(0, old.length), old);
   });
 }
 

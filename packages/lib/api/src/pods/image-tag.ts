@@ -9,9 +9,10 @@ const reference = new RegExp(`^(?:${domain}/)?${component}(?:/${component})*(?::
  * Whether an image's tag is `latest`, or it has neither tag nor digest. False for an invalid
  * reference.
  */
-export function isLatest(image: string): boolean {
+export function hasLatestTag(image: string): boolean {
   const match = reference.exec(image);
-  if (match === null) return false;
+  // 64 hexadecimal digits are the ID of a local image, which cannot be pulled.
+  if (match === null || /^[a-f0-9]{64}$/.test(image)) return false;
   const [, named, pinned] = match;
   return named === 'latest' || (named === undefined && pinned === undefined);
 }

@@ -1,13 +1,16 @@
 import { type FieldError, invalid } from '../errors/field-error.js';
 
 /** Rejects `..` segments, which could escape a volume. */
-export function noBacksteps(path: string, field: string): FieldError[] {
+export function validateNoBacksteps(path: string, field: string): FieldError[] {
   return path.split('/').includes('..') ? [invalid(field, path, "must not contain '..'")] : [];
 }
 
 /** Requires a relative path without `..` segments. */
 export function descendingPath(path: string, field: string): FieldError[] {
-  return [...(path.startsWith('/') ? [invalid(field, path, 'must be a relative path')] : []), ...noBacksteps(path, field)];
+  return [
+    ...(path.startsWith('/') ? [invalid(field, path, 'must be a relative path')] : []),
+    ...validateNoBacksteps(path, field),
+  ];
 }
 
 /**

@@ -2,7 +2,7 @@ import type { PartUpdate } from '../definition.js';
 import { type FieldError, forbidden, invalid } from '../errors/field-error.js';
 import { unifiedDiff } from '../errors/unified-diff.js';
 import type { Container, Pod, PodSpec, ResourceRequirements } from '../generated/types.js';
-import { cloneJson, equalButEmptyLists } from '../json.js';
+import { cloneJson, equalIgnoringEmptyLists } from '../json.js';
 import type { Draft } from '../objects.js';
 import { withPodDefaults } from './default-pod-spec.js';
 import { dropDisabledFields } from './drop-disabled.js';
@@ -29,7 +29,7 @@ export const ephemeralContainers: PartUpdate<Pod> = {
       const now = wanted.get(before.name);
       const who = `existing ephemeral containers ${JSON.stringify(before.name)}`;
       if (now === undefined) return [forbidden('spec.ephemeralContainers', `${who} may not be removed\n`)];
-      if (equalButEmptyLists(now, before)) return [];
+      if (equalIgnoringEmptyLists(now, before)) return [];
       return [forbidden('spec.ephemeralContainers', `${who} may not be changed\n${unifiedDiff(before, now)}`)];
     });
     return [...validatePod(pod), ...errors];
@@ -119,7 +119,7 @@ function validatePodLevel(now: Draft<ResourceRequirements> | undefined, before: 
     unresizable(limits),
     unresizable(requests),
   ];
-  const isResize = equalButEmptyLists(fixed(now), fixed(before));
+  const isResize = equalIgnoringEmptyLists(fixed(now), fixed(before));
   return [
     ...validateRemoval(now, before, 'spec.resources', 'pod-level resource'),
     ...(isResize ? [] : [forbidden('spec', 'only cpu and memory resources are mutable at pod-level')]),
@@ -136,7 +136,7 @@ function validateContainers(now: Draft<PodSpec>, before: PodSpec): FieldError[] 
     if (!resizesOnly(wanted, container))
       return [forbidden(at, 'only cpu and memory resources for init or sidecar containers are mutable')];
     const needsRestart = container.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer') === true;
-    if (container.restartPolicy === 'Always' || !needsRestart || equalButEmptyLists(wanted, container)) return [];
+    if (container.restartPolicy === 'Always' || !needsRestart || equalIgnoringEmptyLists(wanted, container)) return [];
     return [forbidden(at, 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized')];
   });
   return [...regular, ...init];
@@ -165,7 +165,7 @@ function resizesOnly(now: Draft<Container> = {}, before: Container): boolean {
     return old === undefined ? undefined : { ...unresizable(now.resources?.[kind]), ...only(old, resizable) };
   };
   const resources = { limits: amounts('limits'), requests: amounts('requests') };
-  return equalButEmptyLists({ ...now, resources }, { ...before, resources: { ...before.resources } });
+  return equalIgnoringEmptyLists({ ...now, resources }, { ...before, resources: { ...before.resources } });
 }
 
 type Amounts = Readonly<Record<string, string | undefined>>;

@@ -72,7 +72,6 @@ export function preparePodStatus({ metadata, status }: Draft<Pod>, old: Pod): vo
   }
   for (const name of statusLists) {
     for (const container of status[name] ?? []) {
-      delete container.allocatedResourcesStatus;
       for (const mount of container.volumeMounts ?? []) delete mount.volumeStatus;
     }
   }

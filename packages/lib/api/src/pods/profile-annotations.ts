@@ -101,6 +101,9 @@ function validateMatch(
   return [forbidden(`${at}.localhostProfile`, `${what} profile in annotation and field must match`)];
 }
 
+/** The profiles of drafts that came from annotations, so that the deprecation warning still applies. */
+export const adoptedProfiles = new WeakSet<object>();
+
 /**
  * On pod create, copies each AppArmor annotation to its container's `appArmorProfile`, unless that
  * is set or the pod-level profile is the same.
@@ -112,6 +115,7 @@ export function adoptAppArmorAnnotations({ metadata, spec = {} }: Draft<Pod>): v
     if (profile === undefined || container.securityContext?.appArmorProfile !== undefined) continue;
     if (validateAppArmor(profile, '').length > 0 || equalJson(profile, spec.securityContext?.appArmorProfile)) continue;
     container.securityContext = { ...container.securityContext, appArmorProfile: profile };
+    adoptedProfiles.add(profile);
   }
 }
 

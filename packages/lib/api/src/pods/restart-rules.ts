@@ -26,6 +26,6 @@ export function hasRestartAllRule({ containers, initContainers = [] }: PodSpec):
 }
 
 /** Whether the API lets the status of an init or app container leave the state `terminated`. */
-export function mayRunAgain(spec: PodSpec, container: Container, exitCode: number): boolean {
+export function mayRestart(spec: PodSpec, container: Container, exitCode: number): boolean {
   return restartAction(container, spec.restartPolicy, exitCode) !== undefined || hasRestartAllRule(spec);
 }

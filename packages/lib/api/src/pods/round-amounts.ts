@@ -1,7 +1,7 @@
 import type { PodSpec } from '../generated/types.js';
-import { setMember } from '../json.js';
+import { setOwnProperty } from '../json.js';
 import type { Draft } from '../objects.js';
-import { isPlainlyWhole, parseQuantity, quantityText } from '../values/quantity.js';
+import { isObviousMultiple, parseQuantity, quantityText } from '../values/quantity.js';
 import { containersOf } from './visit-containers.js';
 
 const milli = 1_000_000n;
@@ -13,18 +13,22 @@ export function roundPodAmounts(spec: Draft<PodSpec>): void {
   const claims = (spec.volumes ?? []).map(({ ephemeral }) => ephemeral?.volumeClaimTemplate?.spec?.resources);
   const containers = containersOf(spec).map(({ resources }) => resources);
   for (const resources of [spec.resources, { limits: spec.overhead }, ...claims, ...containers]) {
-    if (resources?.limits !== undefined) roundAmounts(resources.limits);
-    if (resources?.requests !== undefined) roundAmounts(resources.requests);
+    roundAmounts(resources?.limits, resources?.requests);
   }
 }
 
-function roundAmounts(amounts: Amounts): void {
+/** Rounds the quantities of resource lists up to milli precision. */
+export function roundAmounts(...lists: readonly (Amounts | undefined)[]): void {
+  for (const amounts of lists) if (amounts !== undefined) roundList(amounts);
+}
+
+function roundList(amounts: Amounts): void {
   for (const [name, amount = '0'] of Object.entries(amounts)) {
-    if (isPlainlyWhole(amount, 'milli')) continue;
+    if (isObviousMultiple(amount, 'milli')) continue;
     const { nano, format } = parseQuantity(amount);
     const rest = nano % milli;
     if (rest === 0n) continue;
     const rounded = nano - rest + (rest > 0n ? milli : -milli);
-    setMember(amounts, name, quantityText({ nano: rounded, format }));
+    setOwnProperty(amounts, name, quantityText({ nano: rounded, format }));
   }
 }

@@ -2,7 +2,7 @@ import { type FieldError, forbidden } from '../errors/field-error.js';
 import type { Container, ContainerStatus, PodSpec, PodStatus } from '../generated/types.js';
 import type { Draft } from '../objects.js';
 import { between } from '../validation/check.js';
-import { mayRunAgain } from './restart-rules.js';
+import { mayRestart } from './restart-rules.js';
 import { statusLists } from './visit-containers.js';
 
 const idMax = 2_147_483_647;
@@ -33,8 +33,9 @@ export function validateAllUsers(status: Draft<PodStatus>, spec: PodSpec): Field
 
 /** Rejects a transition out of `terminated` for a container that will not be restarted. */
 export function validateTerminatedStates(now: Draft<PodStatus>, before: PodStatus, spec: PodSpec): FieldError[] {
+  // For a container that is not in the spec, the pod's `restartPolicy` decides. Kubernetes rejects the transition.
   const restarts = (containers: readonly Container[], { name, state }: ContainerStatus) =>
-    mayRunAgain(spec, containers.find((container) => container.name === name) ?? { name }, state?.terminated?.exitCode ?? 0);
+    mayRestart(spec, containers.find((container) => container.name === name) ?? { name }, state?.terminated?.exitCode ?? 0);
   const mayRun: Readonly<Record<StatusList, (old: ContainerStatus) => boolean>> = {
     containerStatuses: (old) => restarts(spec.containers, old),
     initContainerStatuses: (old) => restarts(spec.initContainers ?? [], old),

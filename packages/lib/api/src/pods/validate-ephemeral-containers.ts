@@ -20,6 +20,7 @@ const foreign = [
 ] as const;
 const why = 'cannot be set for an Ephemeral Container';
 
+/** An empty list counts as absent, even in a forbidden field such as `ports`, where Kubernetes rejects it. */
 export function validateEphemeralContainers(spec: Draft<PodSpec>, field: string, context: ContainerContext): FieldError[] {
   const others = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ name = '' }) => name);
   const targets = new Set(others);

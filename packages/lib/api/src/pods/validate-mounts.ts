@@ -1,7 +1,7 @@
 import { type FieldError, forbidden, invalid, notFound, notSupported, required } from '../errors/field-error.js';
 import type { Container, Volume, VolumeMount } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { descendingPath, noBacksteps } from './paths.js';
+import { descendingPath, validateNoBacksteps } from './paths.js';
 
 export type Volumes = ReadonlyMap<string, Draft<Volume>>;
 
@@ -82,7 +82,7 @@ export function validateDevices(container: Draft<Container>, volumes: Volumes, f
     }
     if (path === '') errors.push(required(`${at}.devicePath`));
     if (paths.has(path)) errors.push(invalid(`${at}.devicePath`, path, 'must be unique'));
-    if (noBacksteps(path, at).length > 0) {
+    if (validateNoBacksteps(path, at).length > 0) {
       errors.push(invalid(`${at}.devicePath`, path, "can not contain backsteps ('..')"));
     } else paths.add(path);
     if (mountNames.has(name)) {

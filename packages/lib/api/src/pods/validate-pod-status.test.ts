@@ -23,6 +23,15 @@ const cases: readonly [string, object, string][] = [
     { resourceClaimStatuses: [{ name: 'cpu' }, { name: 'cpu', resourceClaimName: 'x' }] },
     '[status.resourceClaimStatuses[0].name: Invalid value: "cpu": must match the name of an entry in `spec.resourceClaims`, status.resourceClaimStatuses[1].name: Invalid value: "cpu": must match the name of an entry in `spec.resourceClaims`, status.resourceClaimStatuses[1].name: Duplicate value: "cpu"]',
   ],
+  [
+    'the health of a resource that the container does not request',
+    {
+      containerStatuses: [
+        { ...running, allocatedResourcesStatus: [{ name: 'a.io/b', resources: [{ resourceID: '0', health: 'Hot' }] }] },
+      ],
+    },
+    '[status.containerStatuses[0].allocatedResourcesStatus[0].name: Invalid value: "a.io/b": must match one of the container\'s resource requests, status.containerStatuses[0].allocatedResourcesStatus[0].resources[0].health: Unsupported value: "Hot": supported values: "Healthy", "Unhealthy", "Unknown"]',
+  ],
   ['a valid resource claim', { resourceClaimStatuses: [{ name: 'gpu', resourceClaimName: 'x' }] }, ''],
   [
     'negative user and group IDs',

@@ -11,6 +11,7 @@ import { repeated } from '../validation/repeated.js';
 import { validateAllUsers, validateTerminatedStates } from './validate-container-status.js';
 import { validatePodAnnotations } from './validate-pod.js';
 import { validateAnnotationUpdates } from './validate-pod-update.js';
+import { validateResourceHealth } from './validate-resource-health.js';
 
 const ownConditions = ['PodScheduled', 'Ready', 'Initialized'];
 
@@ -33,6 +34,7 @@ export function validatePodStatusUpdate(pod: Draft<Pod>, old: Pod): FieldError[]
     ...validateAddresses(status.podIPs ?? [], 'status.podIPs'),
     ...validateHostAddresses(status),
     ...validateAllUsers(status, old.spec),
+    ...validateResourceHealth(status, old.spec),
   ];
 }
 

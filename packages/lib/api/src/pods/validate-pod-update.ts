@@ -18,6 +18,7 @@ const mutable =
 /**
  * Validates a pod update. Most of the spec is immutable, because the containers were started from
  * it. An unchanged spec is not validated again.
+ * Unlike in Kubernetes, an empty `affinity` of a gated pod, or empty pod-level `resources` in a resize, is no change.
  */
 export function validatePodUpdate(pod: Draft<Pod>, old: Pod): FieldError[] {
   const { metadata = {}, spec = {} } = pod;

@@ -4,9 +4,9 @@ import type { Draft } from '../objects.js';
 import { problemsOf } from '../validation/check.js';
 import { dns1123LabelProblems } from '../validation/names.js';
 import {
+  allowsOvercommit,
   containerResourceProblems,
   isHugePages,
-  overcommits,
   resourceNameProblems,
   validateResourceAmount,
 } from '../validation/resource-names.js';
@@ -61,6 +61,7 @@ function validateAmount(
 function validatePages(name: string, amount: string, at: string): FieldError[] {
   if (!isHugePages(name)) return [];
   const size = name.slice('hugepages-'.length);
+  // Kubernetes also accepts an exponent, and rejects a fraction of a byte. No node reports such page sizes.
   const page = /^\d+(\.\d+)?([KMGTPE]i|[mkMGTPE])?$/.test(size) ? parseQuantity(size).nano : 0n;
   const { nano } = parseQuantity(amount);
   const whole = page > 0n && nano % page === 0n;
@@ -70,10 +71,10 @@ function validatePages(name: string, amount: string, at: string): FieldError[] {
 function validateRequest(name: string, request: string, limits: Amounts, field: string): FieldError[] {
   const limit = amountOf(limits, name);
   if (limit === undefined) {
-    return overcommits(name) ? [] : [required(`${field}.limits`, 'Limit must be set for non overcommitable resources')];
+    return allowsOvercommit(name) ? [] : [required(`${field}.limits`, 'Limit must be set for non overcommitable resources')];
   }
   const order = compareQuantities(request, limit);
-  if (order !== 0 && !overcommits(name)) {
+  if (order !== 0 && !allowsOvercommit(name)) {
     return [invalid(`${field}.requests`, request, `must be equal to ${name} limit of ${limit}`)];
   }
   return order > 0 ? [invalid(`${field}.requests`, request, `must be less than or equal to ${name} limit of ${limit}`)] : [];

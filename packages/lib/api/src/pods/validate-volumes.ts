@@ -9,7 +9,7 @@ import { descendingPath } from './paths.js';
 import { validateClaimTemplate } from './validate-claim.js';
 import { validateDownwardFile, validateKeyToPath, validateMode, validateProjected } from './validate-projected.js';
 import {
-  needs,
+  requireFields,
   validateAzureDisk,
   validateFc,
   validateFlex,
@@ -37,25 +37,28 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
       ? [forbidden(`${at}.sizeLimit`, 'SizeLimit field must be a valid resource quantity')]
       : [],
   hostPath: validateHostPath,
-  gitRepo: (source, at) => [...needs(source, at, 'repository'), ...descendingPath(source.directory ?? '', `${at}.directory`)],
+  gitRepo: (source, at) => [
+    ...requireFields(source, at, 'repository'),
+    ...descendingPath(source.directory ?? '', `${at}.directory`),
+  ],
   gcePersistentDisk: (source, at) => validatePartition(source, at.replace(/gcePersistentDisk$/, 'persistentDisk'), 'pdName'),
   awsElasticBlockStore: (source, at) => validatePartition(source, at, 'volumeID'),
   secret: (source, at) => [
-    ...needs(source, at, 'secretName'),
+    ...requireFields(source, at, 'secretName'),
     ...validateMode(source.defaultMode, `${at}.defaultMode`),
     ...(source.items ?? []).flatMap((item, index) => validateKeyToPath(item, `${at}.items[${index}]`)),
   ],
   nfs: validateNfs,
   iscsi: validateIscsi,
-  glusterfs: (source, at) => needs(source, at, 'endpoints', 'path'),
+  glusterfs: (source, at) => requireFields(source, at, 'endpoints', 'path'),
   flocker: validateFlocker,
-  persistentVolumeClaim: (source, at) => needs(source, at, 'claimName'),
-  rbd: (source, at) => needs(source, at, 'monitors', 'image'),
+  persistentVolumeClaim: (source, at) => requireFields(source, at, 'claimName'),
+  rbd: (source, at) => requireFields(source, at, 'monitors', 'image'),
   cinder: (source, at) => [
-    ...needs(source, at, 'volumeID'),
-    ...(source.secretRef === undefined ? [] : needs(source.secretRef, `${at}.secretRef`, 'name')),
+    ...requireFields(source, at, 'volumeID'),
+    ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name')),
   ],
-  cephfs: (source, at) => needs(source, at, 'monitors'),
+  cephfs: (source, at) => requireFields(source, at, 'monitors'),
   quobyte: validateQuobyte,
   downwardAPI: (source, at) => [
     ...validateMode(source.defaultMode, `${at}.defaultMode`),
@@ -64,21 +67,21 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
   fc: validateFc,
   flexVolume: validateFlex,
   configMap: (source, at) => [
-    ...needs(source, at, 'name'),
+    ...requireFields(source, at, 'name'),
     ...validateMode(source.defaultMode, `${at}.defaultMode`),
     ...(source.items ?? []).flatMap((item, index) => validateKeyToPath(item, `${at}.items[${index}]`)),
   ],
-  azureFile: (source, at) => needs(source, at, 'secretName', 'shareName'),
-  vsphereVolume: (source, at) => needs(source, at, 'volumePath'),
-  photonPersistentDisk: (source, at) => needs(source, at, 'pdID'),
-  portworxVolume: (source, at) => needs(source, at, 'volumeID'),
+  azureFile: (source, at) => requireFields(source, at, 'secretName', 'shareName'),
+  vsphereVolume: (source, at) => requireFields(source, at, 'volumePath'),
+  photonPersistentDisk: (source, at) => requireFields(source, at, 'pdID'),
+  portworxVolume: (source, at) => requireFields(source, at, 'volumeID'),
   azureDisk: validateAzureDisk,
   storageos: (source, at) => [
     ...validateStorageOs(source, at),
-    ...(source.secretRef === undefined ? [] : needs(source.secretRef, `${at}.secretRef`, 'name')),
+    ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name')),
   ],
   projected: validateProjected,
-  scaleIO: (source, at) => needs(source, at, 'gateway', 'system', 'volumeName'),
+  scaleIO: (source, at) => requireFields(source, at, 'gateway', 'system', 'volumeName'),
   csi: ({ driver, nodePublishSecretRef: secret }, at) => [
     ...validateDriverName(driver, `${at}.driver`),
     ...(secret === undefined
@@ -139,7 +142,7 @@ function validateSource(volume: Draft<Volume>, at: string, pod: string | undefin
   }
   return [
     // A template may omit the image reference, for an admission webhook to set.
-    ...(first === 'image' && pod !== undefined ? needs(volume.image ?? {}, `${at}.image`, 'reference') : []),
+    ...(first === 'image' && pod !== undefined ? requireFields(volume.image ?? {}, `${at}.image`, 'reference') : []),
     ...errors,
     ...(first === 'ephemeral' && pod && name !== '' ? validateClaimName(name, pod, `${at}.name`) : []),
     ...others.map((other) => forbidden(`${at}.${misspelt[other] ?? other}`, 'may not specify more than 1 volume type')),

@@ -14,7 +14,7 @@ import type {
 import type { Draft } from '../objects.js';
 import { between, problemsOf } from '../validation/check.js';
 import { dns1123LabelProblems } from '../validation/names.js';
-import { noBacksteps } from './paths.js';
+import { validateNoBacksteps } from './paths.js';
 
 /**
  * Validation of the sources that pod volumes and PersistentVolumes share. `at` is the source's
@@ -22,7 +22,7 @@ import { noBacksteps } from './paths.js';
  */
 
 /** Returns a Required error for each named field that is missing or empty. */
-export function needs<T extends object>(source: T, at: string, ...names: readonly (keyof T & string)[]): FieldError[] {
+export function requireFields<T extends object>(source: T, at: string, ...names: readonly (keyof T & string)[]): FieldError[] {
   return names.flatMap((name) => {
     const value: unknown = source[name];
     const missing = value === undefined || value === '' || (Array.isArray(value) && value.length === 0);
@@ -35,7 +35,7 @@ const hostPathTypes = ['', 'BlockDevice', 'CharDevice', 'Directory', 'DirectoryO
 export function validateHostPath({ path = '', type }: Draft<HostPathVolumeSource>, at: string): FieldError[] {
   if (path === '') return [required(`${at}.path`)];
   return [
-    ...noBacksteps(path, `${at}.path`),
+    ...validateNoBacksteps(path, `${at}.path`),
     ...(type === undefined || hostPathTypes.includes(type) ? [] : [notSupported(`${at}.type`, type, hostPathTypes)]),
   ];
 }
@@ -52,7 +52,7 @@ export function validatePartition<T extends Draft<Pick<AWSElasticBlockStoreVolum
   const { partition = 0 } = source;
   const outside = partition < 0 || partition > 255;
   return [
-    ...needs(source, at, name),
+    ...requireFields(source, at, name),
     ...(outside ? [invalid(`${at}.partition`, partition, 'must be between 1 and 255, inclusive')] : []),
   ];
 }
@@ -60,7 +60,10 @@ export function validatePartition<T extends Draft<Pick<AWSElasticBlockStoreVolum
 export function validateNfs(source: Draft<NFSVolumeSource>, at: string): FieldError[] {
   const { path = '' } = source;
   const absolute = path.startsWith('/');
-  return [...needs(source, at, 'server', 'path'), ...(absolute ? [] : [invalid(`${at}.path`, path, 'must be an absolute path')])];
+  return [
+    ...requireFields(source, at, 'server', 'path'),
+    ...(absolute ? [] : [invalid(`${at}.path`, path, 'must be an absolute path')]),
+  ];
 }
 
 const qualifiedNames: readonly (readonly [string, RegExp])[] = [
@@ -73,7 +76,7 @@ export function validateIscsi(source: Draft<ISCSIVolumeSource>, at: string): Fie
   const { iqn = '', lun = 0, chapAuthDiscovery, chapAuthSession, initiatorName } = source;
   const secret = chapAuthDiscovery === true || chapAuthSession === true;
   return [
-    ...needs(source, at, 'targetPortal'),
+    ...requireFields(source, at, 'targetPortal'),
     ...(iqn === '' ? [required(`${at}.iqn`)] : validateQualifiedName(iqn, `${at}.iqn`)),
     ...between(`${at}.lun`, lun, 0, 255),
     ...(secret && source.secretRef === undefined ? [required(`${at}.secretRef`)] : []),
@@ -122,7 +125,7 @@ export function validateQuobyte(source: Draft<QuobyteVolumeSource>, at: string):
     const bad = registry.split(',').filter((pair) => !/^(\[[^[\]]*\]|[^:[\]]*):[^:]*$/.test(pair));
     errors.push(...bad.map(() => invalid(`${at}.registry`, registry, form)));
   }
-  return [...errors, ...needs(source, at, 'volume')];
+  return [...errors, ...requireFields(source, at, 'volume')];
 }
 
 /**
@@ -147,7 +150,7 @@ const blobUri = 'https://{account-name}.blob.core.windows.net/{container-name}/{
 
 export function validateAzureDisk(source: Draft<AzureDiskVolumeSource>, at: string): FieldError[] {
   const { cachingMode, kind, diskURI = '' } = source;
-  const errors = needs(source, at, 'diskName', 'diskURI');
+  const errors = requireFields(source, at, 'diskName', 'diskURI');
   if (cachingMode !== undefined && !cachingModes.includes(cachingMode)) {
     errors.push(notSupported(`${at}.cachingMode`, cachingMode, cachingModes));
   }

@@ -1,6 +1,7 @@
 import { errorMessage } from '@flotilla/base';
 import { isInt64 } from '../exact-json.js';
-import { isNumber, isRecord, setMember } from '../json.js';
+import { isNumber, isRecord, setOwnProperty } from '../json.js';
+import { base64 } from '../values/base64.js';
 import { canonicalQuantity } from '../values/quantity.js';
 import { parseTime, timeText } from '../values/time.js';
 import { modelSchema, type Scalar, type Schema } from './schema.js';
@@ -77,13 +78,18 @@ function decodeStruct(model: string, input: unknown, struct: string, walk: Walk)
       walk.path.push(name);
       walk.names.push(name);
       const value = decodeValue(schema, member, model, walk);
-      if (!(isZero(value) && omittable.has(name))) result[name] = value;
+      if (!(isZero(value) && omittable.has(name)) && !isZeroTime(schema, value)) result[name] = value;
       walk.names.pop();
       walk.path.pop();
     }
   }
   for (const [name, schema] of written) result[name] ??= zeroOf(schema);
   return result;
+}
+
+/** Go writes its zero time as null. */
+function isZeroTime({ type }: Schema, value: unknown): boolean {
+  return type === 'time' ? value === '0001-01-01T00:00:00Z' : type === 'micro-time' && value === '0001-01-01T00:00:00.000000Z';
 }
 
 function isZero(value: unknown): boolean {
@@ -95,7 +101,7 @@ function isZero(value: unknown): boolean {
 /** Decodes a map and sorts its keys, as Go does when it serializes one. */
 function decodeMap(of: Schema, input: Record<string, unknown>, struct: string, walk: Walk): Record<string, unknown> {
   const result: Record<string, unknown> = {};
-  for (const key of Object.keys(input).sort()) setMember(result, key, decodeMember(of, input[key], key, struct, walk));
+  for (const key of Object.keys(input).sort()) setOwnProperty(result, key, decodeMember(of, input[key], key, struct, walk));
   return result;
 }
 
@@ -127,6 +133,7 @@ function decodeScalar(type: Scalar, input: unknown, struct: string, walk: Walk):
     case 'micro-time':
       return decodeTime(type, input);
     default:
+      if (type === 'bytes' && Array.isArray(input) && input.every(isByte)) return base64(Uint8Array.from(input));
       if (!isPlain(type, input)) throw wrongType(input, { type }, struct, walk);
       if (type === 'double') return Number(input);
       return type === 'bytes' ? decodeBytes(input as string) : input; // safe cast: isPlain checked for a string
@@ -156,6 +163,10 @@ function isPlain(type: 'string' | 'bytes' | 'boolean' | 'double' | 'int32' | 'in
     case 'int64':
       return isInt64(input);
   }
+}
+
+function isByte(value: unknown): boolean {
+  return typeof value === 'number' && (value & 0xff) === value;
 }
 
 function isInt32(value: unknown): boolean {

@@ -31,11 +31,11 @@ export interface DecodeOptions {
    */
   readonly duplicateFields?: readonly string[];
   /** Builds the error for a body that cannot be decoded. Defaults to BadRequest. */
-  readonly refuse?: Refuse;
+  readonly refuse?: DecodeErrorMapper;
 }
 
 /** Converts a decoding failure to the error returned to the client. */
-export type Refuse = (why: string) => StatusError;
+export type DecodeErrorMapper = (why: string) => StatusError;
 
 type Decodable = Pick<Definition, 'group' | 'version' | 'kind' | 'model' | 'schema'>;
 
@@ -45,7 +45,7 @@ type Decodable = Pick<Definition, 'group' | 'version' | 'kind' | 'model' | 'sche
  * @throws StatusError BadRequest
  */
 export function decodeObject(definition: Decodable, input: unknown, options: DecodeOptions = {}): DecodedObject {
-  const { fieldValidation = 'Warn', duplicateFields = [], refuse = (why) => cannotBeHandled(definition, why) } = options;
+  const { fieldValidation = 'Warn', duplicateFields = [], refuse = (why) => undecodableObjectError(definition, why) } = options;
   if (!isRecord(input)) {
     throw statusErrors.badRequest(`couldn't get version/kind; json parse error: the body is not an object`);
   }
@@ -70,7 +70,7 @@ export function decodeObject(definition: Decodable, input: unknown, options: Dec
   }
 }
 
-export function cannotBeHandled({ kind, version }: Pick<Definition, 'kind' | 'version'>, why: string): StatusError {
+export function undecodableObjectError({ kind, version }: Pick<Definition, 'kind' | 'version'>, why: string): StatusError {
   return statusErrors.badRequest(`${kind} in version ${JSON.stringify(version)} cannot be handled as a ${kind}: ${why}`);
 }
 
@@ -83,7 +83,7 @@ function decodeAs({ schema, model }: Decodable, input: Record<string, unknown>) 
  * @param refuse set for a patched object, so that a mismatch is reported as an invalid patch rather than as a
  * request for the wrong version
  */
-function checkKind(definition: Decodable, input: Record<string, unknown>, refuse: Refuse | undefined): void {
+function checkKind(definition: Decodable, input: Record<string, unknown>, refuse: DecodeErrorMapper | undefined): void {
   const wanted = apiVersionOf(definition);
   const apiVersion = typeOfBody(input, 'apiVersion', refuse) || wanted;
   const kind = typeOfBody(input, 'kind', refuse) || definition.kind;
@@ -105,7 +105,7 @@ function checkKind(definition: Decodable, input: Record<string, unknown>, refuse
 function typeOfBody(
   input: Record<string, unknown>,
   name: 'apiVersion' | 'kind',
-  refuse: Refuse = statusErrors.badRequest,
+  refuse: DecodeErrorMapper = statusErrors.badRequest,
 ): string | undefined {
   const value = Object.hasOwn(input, name) ? (input[name] ?? undefined) : undefined;
   if (value === undefined || typeof value === 'string') return value;

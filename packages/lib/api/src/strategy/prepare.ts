@@ -1,9 +1,10 @@
 import type { Definition, PartUpdate } from '../definition.js';
 import { increment } from '../exact-json.js';
-import { cloneJson, equalButEmptyLists, equalJson, setMember } from '../json.js';
+import { cloneJson, equalIgnoringEmptyLists, equalJson, setOwnProperty } from '../json.js';
 import type { Draft, KubernetesObject } from '../objects.js';
 import { zeroStruct } from '../schema/decode.js';
 import { modelSchema } from '../schema/schema.js';
+import { alignQuantities } from './align-quantities.js';
 
 type AnyObject = Draft<KubernetesObject> & { spec?: unknown; status?: unknown };
 
@@ -69,8 +70,14 @@ export function prepareForPartUpdate(
 function countGeneration(definition: Definition, object: AnyObject, old: KubernetesObject): void {
   const counted = (of: object) => (hasStatus(definition) ? withoutStatus(withoutMeta(of)) : withoutMeta(of));
   // Built-in kinds treat an empty list as absent. Custom resources do not, so compare them exactly.
-  const isSame = definition.schema === undefined ? equalButEmptyLists : equalJson;
+  const isSame = definition.schema === undefined ? equalIgnoringEmptyLists : equalJson;
   if (!definition.generation || isSame(counted(object), counted(old))) return;
+  if (definition.schema === undefined) {
+    // Another notation of a quantity is not a change.
+    const aligned = cloneJson(counted(object));
+    alignQuantities(definition.model, aligned, old);
+    if (isSame(aligned, counted(old))) return;
+  }
   const meta = object.metadata ?? {};
   object.metadata = meta;
   meta.generation = increment(old.metadata.generation ?? 0);
@@ -121,7 +128,7 @@ function keepSystemMeta(object: AnyObject, old: KubernetesObject): void {
 function keep(target: object, old: object, name: string): void {
   const value: unknown = Object.hasOwn(old, name) ? Reflect.get(old, name) : undefined;
   if (value === undefined) Reflect.deleteProperty(target, name);
-  else setMember(target as Record<string, unknown>, name, cloneJson(value)); // every API object is a record
+  else setOwnProperty(target as Record<string, unknown>, name, cloneJson(value)); // every API object is a record
 }
 
 function withoutMeta(object: object): object {

@@ -42,12 +42,24 @@ export function ratchetedErrors(
   return without(errors, keepsSpec ? known : known.filter(({ field }) => !blockingFields.test(field)));
 }
 
+/** Returns the errors of `Definition.validateStrictly` that a write introduces. */
+export function strictErrors(
+  definition: Definition,
+  draft: Draft<KubernetesObject>,
+  old?: KubernetesObject,
+): readonly FieldError[] {
+  const errorsOf = (object: Draft<KubernetesObject>) => firstErrors(() => definition.validateStrictly?.(object) ?? []);
+  const errors = errorsOf(draft);
+  return errors.length === 0 || old === undefined ? errors : without(errors, errorsOf(cloneJson(old)));
+}
+
 /**
  * Removes the stored object's `known` errors from `errors`. Each removes only one match, because errors
  * without a list index or value can look identical.
  */
 function without(errors: readonly FieldError[], known: readonly FieldError[]): readonly FieldError[] {
-  const keyOf = ({ field, message }: FieldError) => `${field}: ${message}`;
+  // A webhook or an Ingress rule keeps its errors when it moves in its list.
+  const keyOf = ({ field, message }: FieldError) => `${field.replace(/^(webhooks|spec\.rules)\[\d+\]/, '$1')}: ${message}`;
   const counts = new Map<string, number>();
   for (const key of known.map(keyOf)) counts.set(key, (counts.get(key) ?? 0) + 1);
   return errors.filter((error) => {

@@ -7,6 +7,7 @@ import { ratchetedErrors } from './ratchet.js';
 
 /**
  * Validates a new object.
+ * If one mistake breaks several rules, Kubernetes may report more or fewer of them.
  * @throws StatusError Invalid, with a cause for each field error
  */
 export function checkCreate(definition: Definition, draft: Draft<KubernetesObject>): void {

@@ -1,5 +1,6 @@
-import { cloneJson, isRecord, setMember } from '../json.js';
-import { additionalSchema, memberSchema, type StructuralSchema } from './structural-schema.js';
+import { cloneJson, isRecord, setOwnProperty } from '../json.js';
+import { decodeEmbedded } from './decode-embedded.js';
+import { additionalSchema, fieldSchema, type StructuralSchema } from './structural-schema.js';
 
 /**
  * Applies the schema's defaults recursively, also inside defaulted values. A null in a non-nullable
@@ -22,15 +23,18 @@ function defaultMembers(value: Record<string, unknown>, schema: StructuralSchema
   for (const [name, property] of Object.entries(schema.properties ?? {})) {
     if (property.default === undefined || property.default === null) continue;
     if (!Object.hasOwn(value, name) || isForbiddenNull(value[name], property)) {
-      setMember(value, name, cloneJson(property.default));
+      const defaulted = { [name]: cloneJson(property.default) };
+      // A default may have unknown fields in the metadata of an embedded resource.
+      if (typeof property.default === 'object') decodeEmbedded(defaulted, schema, '', []);
+      setOwnProperty(value, name, defaulted[name]);
     }
   }
   for (const name of Object.keys(value)) {
     const additional = additionalSchema(schema);
     if (additional !== undefined && isForbiddenNull(value[name], additional)) {
-      setMember(value, name, cloneJson(additional.default ?? null));
+      setOwnProperty(value, name, cloneJson(additional.default ?? null));
     }
-    applySchemaDefaults(value[name], memberSchema(schema, name));
+    applySchemaDefaults(value[name], fieldSchema(schema, name));
   }
 }
 
@@ -39,7 +43,7 @@ export function dropForbiddenNulls(value: unknown, schema: StructuralSchema | un
   if (Array.isArray(value)) for (const item of value) dropForbiddenNulls(item, schema?.items);
   if (!isRecord(value)) return;
   for (const name of Object.keys(value)) {
-    const member = memberSchema(schema, name);
+    const member = fieldSchema(schema, name);
     if (isForbiddenNull(value[name], member) && (member?.default ?? null) === null) delete value[name];
     else dropForbiddenNulls(value[name], member);
   }

@@ -1,6 +1,6 @@
 import { duplicate, type FieldError, invalid } from '../errors/field-error.js';
 import { jsonText } from '../exact-json.js';
-import { isRecord, sortedMembers } from '../json.js';
+import { isRecord, withSortedKeys } from '../json.js';
 import { additionalSchema, childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
 
 /**
@@ -45,7 +45,7 @@ function keyOf(item: unknown, names: readonly string[]): Record<string, unknown>
 function repeated(items: readonly unknown[]): number[] {
   const times = new Map<string, number>();
   return items.flatMap((item, index) => {
-    const text = jsonText(sortedMembers(item));
+    const text = jsonText(withSortedKeys(item));
     const before = times.get(text) ?? 0;
     times.set(text, before + 1);
     return before === 1 ? [index] : [];

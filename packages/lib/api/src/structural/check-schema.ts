@@ -2,7 +2,7 @@ import { type FieldError, forbidden, invalid, notSupported, required } from '../
 import { isRecord } from '../json.js';
 import { checkListSchema } from './check-list-schema.js';
 import { checkRules } from './check-rules.js';
-import { metaMembers, type StructuralSchema } from './structural-schema.js';
+import { metaFields, type StructuralSchema } from './structural-schema.js';
 
 const types = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
 
@@ -70,7 +70,7 @@ function checkBelow(path: string, schema: StructuralSchema, scope: Scope): Field
     errors.push(...check(`${path}.additionalProperties`, additional, { ...below, noDefault }));
   }
   for (const [name, property] of Object.entries(properties)) {
-    const isMeta = (scope.root || schema['x-kubernetes-embedded-resource'] === true) && metaMembers.has(name);
+    const isMeta = (scope.root || schema['x-kubernetes-embedded-resource'] === true) && metaFields.has(name);
     const inside = {
       root: false,
       insideMeta: scope.insideMeta || isMeta,

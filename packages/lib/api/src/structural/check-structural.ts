@@ -169,7 +169,10 @@ function isSet(value: unknown): boolean {
 }
 
 /** Returns the subschemas of allOf, anyOf, oneOf and not, each with its path. */
-function nestedOf(path: string, { allOf = [], anyOf = [], oneOf = [], not }: StructuralSchema): [string, StructuralSchema][] {
+export function nestedOf(
+  path: string,
+  { allOf = [], anyOf = [], oneOf = [], not }: StructuralSchema,
+): [string, StructuralSchema][] {
   const list = (name: string, schemas: readonly StructuralSchema[]) =>
     schemas.map((schema, index): [string, StructuralSchema] => [`${path}.${name}[${index}]`, schema]);
   return [

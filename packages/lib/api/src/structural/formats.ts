@@ -85,7 +85,7 @@ function isCidr(text: string): boolean {
   return (isIpv4(address) && Number(bits) <= 32) || (isIpv6(address) && Number(bits) <= 128);
 }
 
-/** An address of 6, 8 or 20 bytes. With colons or hyphens, the lengths in between are valid too. */
+/** An address of 6, 8 or 20 bytes. With colons or hyphens, the lengths in between pass too; `strictValueErrors` reports them. */
 function isMac(text: string): boolean {
   if (/^[0-9a-f]{2}([:-])[0-9a-f]{2}(?:\1[0-9a-f]{2}){4,18}$/i.test(text)) return true;
   return [12, 16, 40].includes(text.replaceAll('.', '').length) && /^(?:[0-9a-f]+|[0-9a-f]{4}(?:\.[0-9a-f]{4})+)$/i.test(text);

@@ -1,13 +1,13 @@
 import { jsonText } from '../exact-json.js';
 import { equalJson, isRecord } from '../json.js';
-import { memberSchema, type StructuralSchema } from './structural-schema.js';
+import { fieldSchema, type StructuralSchema } from './structural-schema.js';
 
 /** Compares a value with its old one for validation ratcheting. The order of map lists is ignored. */
 export function isUnchanged(schema: StructuralSchema | undefined, value: unknown, old: unknown): boolean {
   if (schema !== undefined && isRecord(value) && isRecord(old)) {
     const names = Object.keys(value);
     if (names.length !== Object.keys(old).length) return false;
-    return names.every((name) => Object.hasOwn(old, name) && isUnchanged(memberSchema(schema, name), value[name], old[name]));
+    return names.every((name) => Object.hasOwn(old, name) && isUnchanged(fieldSchema(schema, name), value[name], old[name]));
   }
   if (equalJson(value, old)) return true;
   if (schema?.['x-kubernetes-list-type'] !== 'map' || !Array.isArray(value) || !Array.isArray(old)) return false;

@@ -1,5 +1,5 @@
 import { isRecord } from '../json.js';
-import { additionalSchema, childPath, metaMembers, propertySchema, type StructuralSchema } from './structural-schema.js';
+import { additionalSchema, childPath, metaFields, propertySchema, type StructuralSchema } from './structural-schema.js';
 
 /**
  * Prunes unknown fields, except under x-kubernetes-preserve-unknown-fields.
@@ -54,11 +54,12 @@ function prune(value: unknown, schema: StructuralSchema | undefined, path: strin
   }
   if (!isRecord(value)) return;
   for (const name of Object.keys(value)) {
-    if (schema?.['x-kubernetes-embedded-resource'] === true && metaMembers.has(name)) continue;
+    if (schema?.['x-kubernetes-embedded-resource'] === true && metaFields.has(name)) continue;
     const property = propertySchema(schema, name);
     const at = childPath(path, name);
     if (property !== undefined) prune(value[name], property, at, unknown);
-    else if (schema?.additionalProperties === true) continue;
+    // With `false`, validation rejects the field.
+    else if (typeof schema?.additionalProperties === 'boolean') continue;
     else if (additionalSchema(schema) !== undefined) prune(value[name], additionalSchema(schema), at, unknown);
     else if (!keeps) {
       unknown.push(at);

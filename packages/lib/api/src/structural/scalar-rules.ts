@@ -7,7 +7,7 @@ import { compilePattern } from './patterns.js';
 import type { StructuralSchema } from './structural-schema.js';
 
 /** A value's location: `field` is the FieldError's field, and `path` starts the error message. */
-export interface Place {
+export interface ValueLocation {
   readonly field: string;
   readonly path: string;
   /**
@@ -21,7 +21,7 @@ export interface Place {
  * Checks a value against the schema's `type` and `nullable`. The error messages match those of Kubernetes'
  * schema validator, kube-openapi.
  */
-export function checkType(schema: StructuralSchema, value: unknown, place: Place): FieldError[] {
+export function checkType(schema: StructuralSchema, value: unknown, place: ValueLocation): FieldError[] {
   const wanted = wantedTypes(schema);
   const actual = jsonType(value);
   if (value === null) {
@@ -36,7 +36,7 @@ function wantedTypes(schema: StructuralSchema): readonly string[] {
   return schema.type === undefined || schema.type === '' ? [] : [schema.type];
 }
 
-function wrongType({ field, path }: Place, wanted: string, actual: string): FieldError {
+function wrongType({ field, path }: ValueLocation, wanted: string, actual: string): FieldError {
   return typeInvalid(field, actual, `${path} in body must be of type ${wanted}: ${JSON.stringify(actual)}`);
 }
 
@@ -50,7 +50,7 @@ function jsonType(value: unknown): string {
 /**
  * Validates a string. Reports at most one length or pattern error, and a format error separately.
  */
-export function checkString(schema: StructuralSchema, value: string, { field, path }: Place): FieldError[] {
+export function checkString(schema: StructuralSchema, value: string, { field, path }: ValueLocation): FieldError[] {
   const { format } = schema;
   const problem = lengthError(schema, value, { field, path }) ?? patternError(schema, value, { field, path });
   const errors = problem === undefined ? [] : [problem];
@@ -61,7 +61,7 @@ export function checkString(schema: StructuralSchema, value: string, { field, pa
   return errors;
 }
 
-type Spot = Pick<Place, 'field' | 'path'>;
+type Spot = Pick<ValueLocation, 'field' | 'path'>;
 
 function lengthError({ maxLength, minLength }: StructuralSchema, value: string, { field, path }: Spot): FieldError | undefined {
   if (maxLength === undefined && minLength === undefined) return undefined;
@@ -76,7 +76,7 @@ function patternError({ pattern = '' }: StructuralSchema, value: string, { field
   return invalid(field, value, `${path} in body should match '${pattern}'`);
 }
 
-export function checkNumber(schema: StructuralSchema, value: number | bigint, place: Place): FieldError[] {
+export function checkNumber(schema: StructuralSchema, value: number | bigint, place: ValueLocation): FieldError[] {
   const { field, path } = place;
   const bound = isInt64(value) ? wholeBound : (limit: number | undefined) => limit;
   // Keep a fractional factor below 1, which would truncate to 0 and reject every whole number, even 2.0.
@@ -106,7 +106,11 @@ function wholeBound(limit: number | undefined): number | bigint | undefined {
   return Number.isSafeInteger(whole) ? whole : BigInt(whole);
 }
 
-function checkNumberFormat({ type, format }: StructuralSchema, value: number | bigint, { path, whole }: Place): FieldError[] {
+function checkNumberFormat(
+  { type, format }: StructuralSchema,
+  value: number | bigint,
+  { path, whole }: ValueLocation,
+): FieldError[] {
   if (type === 'integer' && format === 'int32' && (value > 2 ** 31 - 1 || value < -(2 ** 31))) {
     return [invalid(whole, '', `Checked value must be of type integer with format int32 in ${path}`)];
   }
@@ -137,7 +141,7 @@ function isAmong(allowed: readonly unknown[], value: unknown): boolean {
   return known.has(value);
 }
 
-export function checkEnum(schema: StructuralSchema, value: unknown, { field }: Place): FieldError[] {
+export function checkEnum(schema: StructuralSchema, value: unknown, { field }: ValueLocation): FieldError[] {
   const allowed = schema.enum;
   if (allowed === undefined || allowed.length === 0 || isAmong(allowed, value)) return [];
   if (value === null && schema.nullable === true && allowed.includes(null)) return [];

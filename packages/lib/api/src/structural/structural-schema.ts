@@ -32,7 +32,7 @@ export interface StructuralSchema extends Omit<JSONSchemaProps, Nested> {
 }
 
 /** The fields of every resource that Kubernetes manages, regardless of the schema. */
-export const metaMembers: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
+export const metaFields: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
 /**
  * Returns a declared property's schema. Reads own properties only, because a field may be named
@@ -49,7 +49,7 @@ export function additionalSchema(schema: StructuralSchema | undefined): Structur
   return typeof additional === 'object' ? additional : undefined;
 }
 
-export function memberSchema(schema: StructuralSchema | undefined, name: string): StructuralSchema | undefined {
+export function fieldSchema(schema: StructuralSchema | undefined, name: string): StructuralSchema | undefined {
   return propertySchema(schema, name) ?? additionalSchema(schema);
 }
 

@@ -1,9 +1,9 @@
 import { type FieldError, fieldErrorsMax, invalid, required, tooMany } from '../errors/field-error.js';
 import { isNumber, isRecord } from '../json.js';
 import { isUnchanged, listMapKey } from './is-unchanged.js';
-import { checkEnum, checkNumber, checkString, checkType, type Place } from './scalar-rules.js';
+import { checkEnum, checkNumber, checkString, checkType, type ValueLocation } from './scalar-rules.js';
 import { additionalSchema, childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
-import { merged, resultOf, type ValueResult } from './value-result.js';
+import { mergeResults, resultOf, type ValueResult } from './value-result.js';
 
 export interface ValidateOptions {
   /** The value's field path if it is not the whole object, such as `status`. */
@@ -24,7 +24,7 @@ export function validateValue(schema: StructuralSchema, value: unknown, options:
   return validateNode(schema, value, options.old, { field, path: '', whole: field === '' ? '<nil>' : field }).errors;
 }
 
-function validateNode(schema: StructuralSchema, value: unknown, old: unknown, place: Place): ValueResult {
+function validateNode(schema: StructuralSchema, value: unknown, old: unknown, place: ValueLocation): ValueResult {
   if (old !== undefined && isUnchanged(schema, value, old)) return resultOf([]);
   const results = [resultOf(checkType(schema, value, place))];
   if (value !== null) {
@@ -35,10 +35,10 @@ function validateNode(schema: StructuralSchema, value: unknown, old: unknown, pl
   }
   if (schema.enum !== undefined) results.push(resultOf(checkEnum(schema, value, place)));
   if (isRecord(value)) results.push(validateObject(schema, value, old, place));
-  return merged(results);
+  return mergeResults(results);
 }
 
-function validateList(schema: StructuralSchema, items: readonly unknown[], old: unknown, place: Place): ValueResult {
+function validateList(schema: StructuralSchema, items: readonly unknown[], old: unknown, place: ValueLocation): ValueResult {
   const { field, path } = place;
   const { items: itemSchema, minItems, maxItems } = schema;
   const results: ValueResult[] = [];
@@ -59,7 +59,7 @@ function validateList(schema: StructuralSchema, items: readonly unknown[], old: 
   if (maxItems !== undefined && items.length > maxItems) {
     results.push(resultOf([tooMany(field, items.length, maxItems)]));
   }
-  return merged(results);
+  return mergeResults(results);
 }
 
 /**
@@ -77,7 +77,12 @@ function counterparts(schema: StructuralSchema, old: unknown): ReadonlyMap<strin
   );
 }
 
-function validateObject(schema: StructuralSchema, value: Record<string, unknown>, old: unknown, place: Place): ValueResult {
+function validateObject(
+  schema: StructuralSchema,
+  value: Record<string, unknown>,
+  old: unknown,
+  place: ValueLocation,
+): ValueResult {
   const { field, path } = place;
   const { minProperties, maxProperties } = schema;
   const results: ValueResult[] = [];
@@ -104,14 +109,14 @@ function validateObject(schema: StructuralSchema, value: Record<string, unknown>
   }
   const missing = (schema.required ?? []).filter((name) => !Object.hasOwn(value, name));
   results.push(resultOf(missing.map((name) => required(childPath(field, name)))));
-  return merged(results);
+  return mergeResults(results);
 }
 
 /**
  * Validates allOf, anyOf, oneOf and not. Their summary errors are reported on the root value. Only
  * allOf is ratcheted: in the others, an unchanged field would match every alternative.
  */
-function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown, place: Place): ValueResult {
+function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown, place: ValueLocation): ValueResult {
   const { allOf = [], anyOf = [], oneOf = [], not } = schema;
   const results: ValueResult[] = [];
   const whole = (detail: string) => results.push(resultOf([invalid(place.whole, '', `${JSON.stringify(place.path)} ${detail}`)]));
@@ -139,7 +144,7 @@ function validateJunctors(schema: StructuralSchema, value: unknown, old: unknown
     }
   }
   if (not !== undefined && isValid(validateNode(not, value, undefined, place))) whole('must not validate the schema (not)');
-  return merged(results);
+  return mergeResults(results);
 }
 
 function isValid(result: ValueResult): boolean {

@@ -12,7 +12,7 @@ export interface ValueResult {
 
 const none: readonly FieldError[] = [];
 
-export function merged(results: readonly ValueResult[]): ValueResult {
+export function mergeResults(results: readonly ValueResult[]): ValueResult {
   let matches = 1;
   let failed = 0;
   for (const result of results) {

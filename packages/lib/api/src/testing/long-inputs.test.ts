@@ -5,7 +5,7 @@ import { capUpdateManagers } from '../apply/cap-managers.js';
 import { equalSets, type FieldSet, leaf, unionOf } from '../apply/field-set.js';
 import { type Manager, managerKey } from '../apply/managers.js';
 import { modelApplySchema } from '../apply/model-apply-schema.js';
-import { settle } from '../apply/ownership.js';
+import { computeOwnershipChange } from '../apply/ownership.js';
 import { JsonPath } from '../columns/json-path.js';
 import { fieldErrorsMax } from '../errors/field-error.js';
 import { kinds } from '../kinds/kinds.js';
@@ -141,7 +141,7 @@ test('computes the conflicts of 20,000 field managers whose fields change or are
   const ownership = { apiVersion: 'v1', schema, nothing: {}, subresource: '', reset: {}, now: '', version: () => undefined };
   const owners = list(count, (i) => owner('Apply', i));
   const half = count / 2;
-  const { conflicts, others } = settle(ownership, owners, data(0, 'a'), data(half, 'b'), '');
+  const { conflicts, others } = computeOwnershipChange(ownership, owners, data(0, 'a'), data(half, 'b'), '');
   assert.deepEqual([conflicts.length, others.length], [half, 0]);
 });
 

@@ -7,6 +7,10 @@ import { repeated } from './repeated.js';
 
 const statuses = ['False', 'True', 'Unknown'];
 const reasonMax = 1_024;
+/**
+ * In UTF-16 code units, like the limits of CSI node IDs, devices' network data, AppArmor profiles and Windows options.
+ * Kubernetes counts bytes, which differs only for non-ASCII text near a limit.
+ */
 const messageMax = 32_768;
 
 /** Validates a list of meta/v1 Conditions, whose types must be unique. */

@@ -1,4 +1,4 @@
-import { equalButEmptyLists, isRecord } from '../json.js';
+import { equalIgnoringEmptyLists, isRecord } from '../json.js';
 import { parseQuantity } from '../values/quantity.js';
 
 const resourceLists = new Set(['requests', 'limits', 'overhead']);
@@ -9,7 +9,7 @@ const quantityFields = new Set(['emptyDir.sizeLimit', 'resourceFieldRef.divisor'
  * a client that rewrites `1Gi` as `1073741824` does not change an immutable field.
  */
 export function equalSpecs(a: unknown, b: unknown): boolean {
-  return equalButEmptyLists(a, b) || equalButEmptyLists(withNumericAmounts(a, ''), withNumericAmounts(b, ''));
+  return equalIgnoringEmptyLists(a, b) || equalIgnoringEmptyLists(withNumericAmounts(a, ''), withNumericAmounts(b, ''));
 }
 
 function withNumericAmounts(value: unknown, parent: string): unknown {

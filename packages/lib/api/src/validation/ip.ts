@@ -22,25 +22,31 @@ type SpecialRange = readonly [ranges: readonly Cidr[], why: string];
 
 const ranges = (...texts: readonly string[]) => texts.flatMap((text) => parseCidr(text) ?? []);
 const loopback: SpecialRange = [ranges('127.0.0.0/8', '::1/128'), 'may not be in the loopback range (127.0.0.0/8, ::1/128)'];
+const inLocalMulticast = 'may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)';
 const linkLocal: readonly SpecialRange[] = [
   [ranges('169.254.0.0/16', 'fe80::/10'), 'may not be in the link-local range (169.254.0.0/16, fe80::/10)'],
-  [ranges('224.0.0.0/24', 'ff02::/16'), 'may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)'],
+  [ranges('224.0.0.0/24', 'ff02::/16'), inLocalMulticast],
 ];
 
 /**
  * Rejects unspecified, loopback and link-local addresses, which do not identify the same host for
  * every client.
  */
-export function validateOrdinaryIp(field: string, text: string): FieldError[] {
+export function validateNonSpecialIp(field: string, text: string): FieldError[] {
   return validateOutside(field, text, [loopback, ...linkLocal]);
 }
 
 /**
- * Like `validateOrdinaryIp`, but allows loopback addresses, which are all that a single-machine
+ * Like `validateNonSpecialIp`, but allows loopback addresses, which are all that a single-machine
  * cluster has. In other clusters, admission rejects them.
  */
 export function validateEndpointIp(field: string, text: string): FieldError[] {
   return validateOutside(field, text, linkLocal);
+}
+
+/** An IPv6 multicast address with flags, such as `ff12::1`, has link-local scope too. */
+export function validateMulticastScope(field: string, text: string): FieldError[] {
+  return /^ff[1-9a-f]2:/i.test(text) ? [invalid(field, text, inLocalMulticast)] : [];
 }
 
 function validateOutside(field: string, text: string, special: readonly SpecialRange[]): FieldError[] {

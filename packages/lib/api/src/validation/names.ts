@@ -132,7 +132,10 @@ export function envVarNameProblems(value: string): string[] {
     : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
 }
 
-/** Validates a name that only has to be a URL path segment, as for RBAC objects. */
+/**
+ * Validates a name that only has to be a URL path segment, as for RBAC objects.
+ * Unlike in Kubernetes, `.` and `..` are not valid as a `generateName` either.
+ */
 export function pathSegmentProblems(value: string): string[] {
   if (value === '.' || value === '..') return [`may not be '${value}'`];
   return ['/', '%'].filter((character) => value.includes(character)).map((character) => `may not contain '${character}'`);

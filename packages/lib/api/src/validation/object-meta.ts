@@ -1,7 +1,7 @@
 import { type FieldError, forbidden, invalid, required, tooLong } from '../errors/field-error.js';
 import { type GoShape, goForm } from '../errors/go-form.js';
 import type { ObjectMeta, OwnerReference } from '../generated/types.js';
-import { equalButEmptyLists } from '../json.js';
+import { equalIgnoringEmptyLists } from '../json.js';
 import type { Draft } from '../objects.js';
 import { utf8Length } from '../values/utf8.js';
 import { isEmpty, nonNegative, problemsOf } from './check.js';
@@ -165,6 +165,6 @@ export function validateFinalizer(finalizer: string, field: string): FieldError[
  * @param shape the Go field names to print the value with, if Kubernetes' message uses them
  */
 export function immutable(field: string, now: unknown, before: unknown, shape?: GoShape): FieldError[] {
-  if (equalButEmptyLists(now, before)) return [];
+  if (equalIgnoringEmptyLists(now, before)) return [];
   return [invalid(field, shape === undefined ? now : goForm(now, shape), immutableMessage)];
 }

@@ -80,7 +80,7 @@ export function isExtended(name: string): boolean {
 }
 
 /** Whether a resource can be overcommitted. Extended resources and hugepages cannot. */
-export function overcommits(name: string): boolean {
+export function allowsOvercommit(name: string): boolean {
   return isNative(name) && !isHugePages(name);
 }
 

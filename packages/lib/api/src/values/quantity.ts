@@ -95,7 +95,7 @@ const plainlyMilli = /^\d+(?:[mkMGTPE]|[KMGTPE]i)?$/;
  * Returns true if the syntax alone shows that a quantity is a whole multiple of `unit`. After false, the
  * caller must parse the quantity to find out.
  */
-export function isPlainlyWhole(text: string, unit: 'one' | 'milli'): boolean {
+export function isObviousMultiple(text: string, unit: 'one' | 'milli'): boolean {
   return (unit === 'one' ? plainlyWhole : plainlyMilli).test(text);
 }
 

@@ -12,6 +12,11 @@ export function warnOfAddress(text: string, at: string): string[] {
   return [`${at}: IPv6 address ${shown} should be in RFC 5952 canonical format (${wanted})`];
 }
 
+/** Warns of the non-canonical `ip` fields of a list in a status. */
+export function warnOfIps(list: readonly { readonly ip?: string | undefined }[] | undefined, at: string): string[] {
+  return (list ?? []).flatMap(({ ip = '' }, index) => warnOfAddress(ip, `${at}[${index}].ip`));
+}
+
 /** Warns of a CIDR that is not canonical, or is ambiguous because it has host bits set. */
 export function warnOfCidr(text: string, at: string): string[] {
   const range = parseCidr(text);

@@ -1,6 +1,6 @@
 import type { Container, EnvVar } from '../generated/types.js';
 import type { Draft } from '../objects.js';
-import { canonicalQuantity, isPlainlyWhole, parseQuantity } from '../values/quantity.js';
+import { canonicalQuantity, isObviousMultiple, parseQuantity } from '../values/quantity.js';
 
 const wholeNano = 1_000_000_000n;
 const counted = ['memory', 'ephemeral-storage'];
@@ -14,7 +14,7 @@ type Amounts = Readonly<Record<string, string | undefined>>;
 export function warnOfFractions(amounts: Amounts | undefined, names: readonly string[], at: string): string[] {
   return names.flatMap((name) => {
     const amount = amounts?.[name];
-    if (amount === undefined || isPlainlyWhole(amount, 'one') || parseQuantity(amount).nano % wholeNano === 0n) return [];
+    if (amount === undefined || isObviousMultiple(amount, 'one') || parseQuantity(amount).nano % wholeNano === 0n) return [];
     const shown = JSON.stringify(canonicalQuantity(amount));
     return [`${at}[${name}]: fractional byte value ${shown} is invalid, must be an integer`];
   });

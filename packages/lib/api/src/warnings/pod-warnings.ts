@@ -1,7 +1,7 @@
 import type { ObjectMeta, Pod, PodSpec, PodTemplateSpec } from '../generated/types.js';
-import { equalButEmptyLists } from '../json.js';
+import { equalIgnoringEmptyLists } from '../json.js';
 import type { Draft } from '../objects.js';
-import { appArmorContainer, appArmorOf, seccompContainer, seccompPod } from '../pods/profile-annotations.js';
+import { adoptedProfiles, appArmorContainer, appArmorOf, seccompContainer, seccompPod } from '../pods/profile-annotations.js';
 import { containersWithPaths } from '../pods/visit-containers.js';
 import { dns1123LabelProblems } from '../validation/names.js';
 import { repeated } from '../validation/repeated.js';
@@ -28,6 +28,7 @@ export function warningsOfPod({ metadata = {}, spec = {} }: Draft<Pod>): string[
   return [
     ...(problems.length === 0 ? [] : [`${surprising}; a DNS label is recommended: [${problems.join(' ')}]`]),
     ...warningsOfSpec(metadata, spec, 'metadata.annotations', 'spec'),
+    ...warnOfAppArmor(metadata, spec, 'metadata.annotations'),
   ];
 }
 
@@ -99,8 +100,9 @@ function warnOfAppArmor({ annotations = {} }: Draft<ObjectMeta>, spec: Draft<Pod
   return containersWithPaths(spec, '').flatMap(([{ name = '', securityContext }]) => {
     const key = `${appArmorContainer}${name}`;
     const annotation = annotations[key];
-    if (annotation === undefined || securityContext?.appArmorProfile !== undefined) return [];
-    if (ofPod !== undefined && equalButEmptyLists(ofPod, appArmorOf(annotation))) return [];
+    const own = securityContext?.appArmorProfile;
+    if (annotation === undefined || (own !== undefined && !adoptedProfiles.has(own))) return [];
+    if (ofPod !== undefined && equalIgnoringEmptyLists(ofPod, appArmorOf(annotation))) return [];
     return [`${at}[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`];
   });
 }

@@ -4,6 +4,7 @@ import type { Draft } from '../objects.js';
 /**
  * The maximum number of ports that are checked for duplicates and overlaps. The check is quadratic, a request
  * can hold tens of thousands, and more warnings would not be read.
+ * Kubernetes has no limit.
  */
 const portsMax = 64;
 

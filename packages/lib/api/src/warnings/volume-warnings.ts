@@ -26,6 +26,7 @@ function warnOfVolume(volume: Draft<Volume>, at: string): string[] {
 /**
  * The maximum number of files per volume that are checked for overlapping paths. The check is quadratic, a
  * request can hold tens of thousands, and more warnings would not be read.
+ * Kubernetes has no limit.
  */
 const filesMax = 64;
 

@@ -5,7 +5,7 @@ import { CelError, CelOpaque, sizeOf } from '../values.js';
 import { libraryTypes } from './opaque-types.js';
 
 /** An authorization check requested by an expression, for a resource or a non-resource path. */
-export type AccessQuestion =
+export type AuthorizationQuery =
   | ResourceAttributes
   | { readonly path: string; readonly verb: string; readonly serviceAccount: ServiceAccountName | undefined };
 
@@ -34,7 +34,7 @@ interface AccessDecision {
 }
 
 /** Runs an authorization check during an evaluation. */
-export type AccessCheck = (question: AccessQuestion) => AccessDecision;
+export type AccessCheck = (question: AuthorizationQuery) => AccessDecision;
 
 /** The base class for values that are equal only to themselves. */
 abstract class IdentityValue extends CelOpaque {

@@ -50,6 +50,7 @@ export const conversions: readonly Overload[] = [
   overload('timestamp(timestamp): timestamp', (a: CelTimestamp) => a),
   overload('timestamp(string): timestamp', parseTimestamp),
   overload('timestamp(int): timestamp', (seconds: bigint) => checkedTimestamp(seconds * 1_000_000_000n)),
+  // cel-go also declares `duration(int)`, which always fails at run time.
   overload('duration(duration): duration', (a: CelDuration) => a),
   overload('duration(string): duration', parseDuration),
   overload('dyn(A): dyn', (a: Value) => a),
@@ -90,12 +91,12 @@ function truncate(value: number): bigint {
   return BigInt(Math.trunc(value));
 }
 
-/** Formats a double in its shortest form, using exponent notation for non-zero magnitudes below 1e-4 or at least 1e21. */
+/** Formats a double in its shortest form, using exponent notation for non-zero magnitudes below 1e-4 or at least 1e6. */
 export function doubleText(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';
   const magnitude = Math.abs(value);
-  if (magnitude === 0 || (magnitude >= 1e-4 && magnitude < 1e21)) return Object.is(value, -0) ? '-0' : String(value);
+  if (magnitude === 0 || (magnitude >= 1e-4 && magnitude < 1e6)) return Object.is(value, -0) ? '-0' : String(value);
   return value.toExponential().replace(/e([+-])(\d)$/, 'e$10$2');
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { compile } from '../program.js';
 import { CelError, type Value } from '../values.js';
-import { type AccessQuestion, CelAuthorizer, CelResourceCheck } from './authorizer.js';
+import { type AuthorizationQuery, CelAuthorizer, CelResourceCheck } from './authorizer.js';
 import { libraryTypes } from './opaque-types.js';
 import { regexOf } from './regex.js';
 
@@ -15,6 +15,7 @@ const trueExpressions: Readonly<Record<string, readonly string[]>> = {
     '"a12b".findAll("[0-9]*") == ["", "12", ""]',
     '"%.0f %.0f %.2f %.0f".format([2.5, 3.5, 0.125, 1e21]) == "2 4 0.12 1,000,000,000,000,000,000,000"',
     'double("-Infinity") < -1e308',
+    'string(999999.0) == "999999" && string(1000000.0) == "1e+06" && string(-2500000.5) == "-2.5000005e+06"',
     '"eu-west-2".indexOf("-") == 2 && "eu-west-2".indexOf("-", 3) == 7 && "eu-west-2".indexOf("_") == -1',
     '"eu-west-2".lastIndexOf("-") == 7 && "eu-west-2".lastIndexOf("-", 2) == 2',
     '"eu-west-2".substring(3, 7) == "west" && "eu-west-2".substring(8) == "2"',
@@ -154,7 +155,7 @@ test('regex matching does not backtrack exponentially', () => {
 });
 
 test('the authorizer receives the attributes that the expression specifies', () => {
-  const checks: AccessQuestion[] = [];
+  const checks: AuthorizationQuery[] = [];
   const authorizer = new CelAuthorizer((question) => {
     checks.push(question);
     return { allowed: question.verb === 'get', reason: 'because' };

@@ -1,6 +1,6 @@
 import { ValueList } from '../collections.js';
 import { type Overload, overload, qualifiedOverload } from '../overload.js';
-import { earliest } from '../time.js';
+import { earliestTimestamp } from '../time.js';
 import {
   CelDuration,
   CelError,
@@ -52,7 +52,7 @@ function isZero(value: Value): boolean {
   if (value === null || value === false || value === 0 || value === 0n || value === '') return true;
   if (typeof value !== 'object') return false;
   if (value instanceof CelUint) return value.value === 0n;
-  if (value instanceof CelTimestamp) return value.nanos === earliest;
+  if (value instanceof CelTimestamp) return value.nanos === earliestTimestamp;
   if (value instanceof CelDuration) return value.nanos === 0n;
   if (value instanceof CelOptional) return value.value === undefined;
   if (isObject(value)) return value.fields?.size === 0;

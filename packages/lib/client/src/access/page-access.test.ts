@@ -6,7 +6,7 @@ import { ManualClock } from '@flotilla/base';
 import type { ApiClient } from '../api-client.js';
 import { ConnectionError } from '../connection-error.js';
 import type { RawRequest } from '../raw-request.js';
-import { pageAccess } from './page-access.js';
+import { nonResourceAccess } from './page-access.js';
 
 /** A fake API server that accepts the token `good` and authorizes only the user `allowed`. */
 function reviews(allowed: string) {
@@ -31,7 +31,7 @@ const withCertificate = (CN: string, O: string) =>
 
 test('serves /metrics only to users whom the API server authorizes, and caches the reviews', async () => {
   const { asked, client } = reviews('prometheus');
-  const access = pageAccess(client, new ManualClock());
+  const access = nonResourceAccess(client, new ManualClock());
   assert.equal(await access(withToken('good'), '/metrics'), undefined);
   assert.equal(await access(withToken('good'), '/metrics'), undefined);
   assert.deepEqual(asked, ['tokenreviews', 'subjectaccessreviews'], 'answers are remembered');
@@ -48,7 +48,7 @@ test('serves /metrics only to users whom the API server authorizes, and caches t
 
 test('responds with 500 when the API server is unreachable', async () => {
   const client = { request: () => Promise.reject(new Error('connection refused')) };
-  const refusal = await pageAccess(client, new ManualClock())(withToken('good'), '/metrics');
+  const refusal = await nonResourceAccess(client, new ManualClock())(withToken('good'), '/metrics');
   assert.deepEqual(refusal, { code: 500, text: 'Authorization error (TokenReview): connection refused\n' });
 });
 
@@ -68,7 +68,7 @@ for (const [what, error, attempts] of [
       count++;
       return Promise.reject(error);
     };
-    assert.equal((await pageAccess({ request }, clock)(withToken('good'), '/metrics'))?.code, 500);
+    assert.equal((await nonResourceAccess({ request }, clock)(withToken('good'), '/metrics'))?.code, 500);
     assert.equal(count, attempts);
   });
 }

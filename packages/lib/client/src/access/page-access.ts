@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { type Clock, errorMessage } from '@flotilla/base';
 import { ApiClient } from '../api-client.js';
 import { loadKubeconfig } from '../kubeconfig.js';
-import { pageAccessTtls } from '../limits.js';
+import { nonResourceAccessTtls } from '../limits.js';
 import { type AccessTtls, DelegatedAccess } from './delegated-access.js';
 
 /** The response to a rejected request. */
@@ -17,7 +17,11 @@ type PageAccess = (request: IncomingMessage, path: string) => Promise<Refusal | 
  * Guards a component's non-resource paths, such as `/metrics`. The API server must authorize the
  * user to `get` the path.
  */
-export function pageAccess(client: Pick<ApiClient, 'request'>, clock: Clock, ttls: AccessTtls = pageAccessTtls): PageAccess {
+export function nonResourceAccess(
+  client: Pick<ApiClient, 'request'>,
+  clock: Clock,
+  ttls: AccessTtls = nonResourceAccessTtls,
+): PageAccess {
   const access = new DelegatedAccess(client, clock, ttls);
   const check = async (request: IncomingMessage, path: string): Promise<Refusal | undefined> => {
     const user = await access.userOf(request);
@@ -47,7 +51,7 @@ interface DelegationFlags {
  * is not set
  * @throws KubeconfigError
  */
-export async function openPageAccess(flags: DelegationFlags, own: ApiClient): Promise<PageAccess> {
+export async function openNonResourceAccess(flags: DelegationFlags, own: ApiClient): Promise<PageAccess> {
   const { clock, random, log } = own;
   const open = async (path: string | undefined) =>
     path ? new ApiClient({ connection: await loadKubeconfig(path), clock, random, log }) : own;
@@ -55,9 +59,9 @@ export async function openPageAccess(flags: DelegationFlags, own: ApiClient): Pr
   const authorization = await open(flags.authorizationKubeconfig);
   const request: ApiClient['request'] = (review) =>
     (review.path.endsWith('/tokenreviews') ? authentication : authorization).request(review);
-  return pageAccess({ request }, clock, {
-    tokenMs: flags.authenticationTokenWebhookCacheTtl ?? pageAccessTtls.tokenMs,
-    allowedMs: flags.authorizationWebhookCacheAuthorizedTtl ?? pageAccessTtls.allowedMs,
-    deniedMs: flags.authorizationWebhookCacheUnauthorizedTtl ?? pageAccessTtls.deniedMs,
+  return nonResourceAccess({ request }, clock, {
+    tokenMs: flags.authenticationTokenWebhookCacheTtl ?? nonResourceAccessTtls.tokenMs,
+    allowedMs: flags.authorizationWebhookCacheAuthorizedTtl ?? nonResourceAccessTtls.allowedMs,
+    deniedMs: flags.authorizationWebhookCacheUnauthorizedTtl ?? nonResourceAccessTtls.deniedMs,
   });
 }

@@ -41,7 +41,10 @@ export class FakeWire implements Wire {
       const isWatch = new URL(url, 'http://fake').searchParams.get('watch') === 'true';
       const fault = this.#api.receive(`${isWatch ? 'WATCH' : method} ${url}`);
       if (fault === 'drop') return reset();
-      const answer = this.#api.answer({ method, url, contentType: headers['content-type'] ?? '', body: body ?? '' }, fault);
+      const answer = this.#api.answer(
+        { method, url, contentType: String(headers['content-type'] ?? ''), body: body ?? '' },
+        fault,
+      );
       if (!('watch' in answer) && answer.code === 200 && fault === 'lose') return reset();
       toClient(() => listener.head('watch' in answer ? 200 : answer.code, {}));
       if ('watch' in answer) stopWatch = answer.watch((line) => write(`${line}\n`), end);

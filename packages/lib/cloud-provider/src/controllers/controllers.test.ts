@@ -215,3 +215,10 @@ test("a Service that adds a younger Service's port moves to another address itse
   const changes = await pool.sync([service('a', 80, 443), service('b', 443)]);
   assert.deepEqual([...changes.keys()], ['default/a']);
 });
+
+test('a beta topology label of an initialized node is copied to the missing stable one', async (t) => {
+  const { addNode, node, nodes } = await start(t, { instances: new Inventory(() => ({ instances: new Map() })) });
+  await addNode('a', {});
+  await nodes.patch('a', { metadata: { labels: { 'failure-domain.beta.kubernetes.io/zone': 'z1' } } }, { type: 'merge' });
+  await eventually('it is copied', () => node('a')?.metadata.labels?.['topology.kubernetes.io/zone'] === 'z1');
+});

@@ -1,4 +1,4 @@
-import { hasReason, type Node, resourceTypes } from '@flotilla/api';
+import { hasReason, isReady, resourceTypes } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { changed, done, type ManagerContext, type Runnable } from '@flotilla/controller-kit';
 import type { Instances } from '../provider.js';
@@ -44,8 +44,4 @@ export function startNodeLifecycleController(
       changed((node) => [isReady(node), node.spec?.taints ?? []]),
     )
     .complete(reconcile);
-}
-
-function isReady({ status }: Node): boolean {
-  return status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true;
 }

@@ -5,6 +5,11 @@ import type { InstanceMetadata, Instances } from '../provider.js';
 const name = 'cloud-node-controller';
 const uninitialized = 'node.cloudprovider.kubernetes.io/uninitialized';
 const providedIp = 'alpha.kubernetes.io/provided-node-ip';
+const stableLabels = Object.entries({
+  'failure-domain.beta.kubernetes.io/zone': 'topology.kubernetes.io/zone',
+  'failure-domain.beta.kubernetes.io/region': 'topology.kubernetes.io/region',
+  'beta.kubernetes.io/instance-type': 'node.kubernetes.io/instance-type',
+});
 
 /** Initializes the nodes of kubelets with `--cloud-provider=external`, and keeps their addresses current. */
 export function startNodeController(
@@ -16,6 +21,10 @@ export function startNodeController(
   const events = recorder(name);
   const reconcile = async (key: string, signal: AbortSignal) => {
     let node = nodes.get(key);
+    if (node !== undefined && !isUninitialized(node) && missingLabels(node).length > 0) {
+      const patch = { metadata: { uid: node.metadata.uid, labels: Object.fromEntries(missingLabels(node)) } };
+      node = await nodes.resource.patch(key, patch, { type: 'merge', signal });
+    }
     if (node === undefined || (!isUninitialized(node) && node.spec?.providerID === undefined)) return done;
     const metadata = await instances.metadata(node);
     if (metadata === undefined) {
@@ -34,8 +43,15 @@ export function startNodeController(
     return { requeueAfterMs: periodMs };
   };
   return newController(name, { retry: { baseMs: 5, maxMs: periodMs } })
-    .for(nodes, { update: (_before, node) => isUninitialized(node) })
+    .for(nodes, { update: (_before, node) => isUninitialized(node) || missingLabels(node).length > 0 })
     .complete(reconcile);
+}
+
+/** The stable labels for which a node has only the beta ones, with their values. */
+function missingLabels({ metadata: { labels = {} } }: Node): readonly (readonly [string, string | undefined])[] {
+  return stableLabels
+    .filter(([beta, stable]) => beta in labels && !(stable in labels))
+    .map(([beta, stable]) => [stable, labels[beta]]);
 }
 
 function isUninitialized({ spec }: Node): boolean {

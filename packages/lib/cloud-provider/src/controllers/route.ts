@@ -1,5 +1,5 @@
 import { type Node, type Persisted, resourceTypes } from '@flotilla/api';
-import { errorMessage, inRange, ipv4Range, isIpv4 } from '@flotilla/base';
+import { errorMessage, familyOf, isInCidr, ofFamily, parseIp, splitCidrs } from '@flotilla/base';
 import { changed, type ManagerContext, type Runnable, timestamp, tryEach, withCondition } from '@flotilla/controller-kit';
 import type { Route, Routes } from '../provider.js';
 
@@ -18,11 +18,11 @@ export function startRouteController(context: ManagerContext, routes: Routes, cl
   const { informers, clock, newController } = context;
   const nodes = informers.informer(resourceTypes.nodes);
   const events = context.recorder('route_controller');
-  const cluster = ipv4Range(clusterCidr);
+  const clusterCidrs = splitCidrs(clusterCidr);
   const controller = newController(name, { retry: { baseMs: 5, maxMs: periodMs } }).watches(
     nodes,
     () => [everything],
-    changed(routeOf),
+    changed(routesOf),
   );
   controller.queue.add(everything); // Queue an initial sync, so that leftover routes are deleted even if there are no nodes.
 
@@ -41,20 +41,17 @@ export function startRouteController(context: ManagerContext, routes: Routes, cl
   };
   const reconcile = async (_key: string, signal: AbortSignal) => {
     const present = await routes.list();
-    const wanted = new Set(
-      nodes
-        .list()
-        .flatMap((node) => routeOf(node) ?? [])
-        .map(routeText),
-    );
+    const wanted = new Set(nodes.list().flatMap(routesOf).map(routeText));
     const existing = new Set(present.map(routeText));
     const stale = present.filter(
-      (route) => inRange(cluster, route.destination.replace(/\/.*/, '')) && !wanted.has(routeText(route)),
+      (route) =>
+        clusterCidrs.some((cidr) => isInCidr(route.destination.replace(/\/.*/, ''), cidr)) && !wanted.has(routeText(route)),
     );
     const sync = async (node: Persisted<Node>) => {
-      const route = routeOf(node);
-      if (route === undefined) return;
-      const exists = existing.has(routeText(route)) || (await ensure(node, route));
+      const own = routesOf(node);
+      if (own.length === 0) return;
+      let exists = true;
+      for (const route of own) if (!existing.has(routeText(route)) && !(await ensure(node, route))) exists = false;
       const before = node.status?.conditions ?? [];
       const conditions = withCondition(before, exists ? created : failed, timestamp(clock.wallMs()));
       if (conditions !== before)
@@ -71,7 +68,11 @@ function routeText({ destination, via }: Route): string {
   return `${destination} via ${via}`;
 }
 
-function routeOf({ spec, status }: Node): Route | undefined {
-  const via = status?.addresses?.find(({ type, address }) => type === 'InternalIP' && isIpv4(address))?.address;
-  return spec?.podCIDR === undefined || via === undefined ? undefined : { destination: spec.podCIDR, via };
+/** Kubernetes also requests a route without an InternalIP of its family, but no provider here could create it. */
+function routesOf({ spec, status }: Node): readonly Route[] {
+  const ips = (status?.addresses ?? []).flatMap(({ type, address }) => (type === 'InternalIP' ? (parseIp(address) ?? []) : []));
+  return [spec?.podCIDRs ?? spec?.podCIDR ?? []].flat().flatMap((destination) => {
+    const via = ofFamily(ips, familyOf(destination));
+    return via === undefined ? [] : [{ destination, via }];
+  });
 }

@@ -1,7 +1,7 @@
 import { equalJson, hasReason, type Persisted, resourceTypes, type Service } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
-import { done, type ManagerContext, type Runnable, together, tryEach } from '@flotilla/controller-kit';
+import { combineRunnables, done, type ManagerContext, type Runnable, tryEach } from '@flotilla/controller-kit';
 import type { Assignment, LoadBalancers } from '../provider.js';
 import { startFinalizerCleanup } from './cleanup-finalizer.js';
 
@@ -42,7 +42,7 @@ export function startServiceController(context: ManagerContext, loadBalancers: L
     });
     return done;
   };
-  return together(
+  return combineRunnables(
     newController(name).watches(services, ifLoadBalancer).complete(reconcile),
     startFinalizerCleanup(context),
     (signal) => loadBalancers.run(signal),

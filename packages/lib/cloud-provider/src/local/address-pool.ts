@@ -34,7 +34,10 @@ export class AddressPool implements LoadBalancers {
       changes.set(
         key,
         change === 'none'
-          ? { error: 'no address of the pool has all of its ports free; extend --load-balancer-addresses' }
+          ? {
+              error:
+                'no address of the pool has all of its ports free in one of its IP families; extend --load-balancer-addresses',
+            }
           : change,
       );
     const settled = services.filter((service) => isServed(service) && !changes.has(keyOf(service)));

@@ -1,4 +1,4 @@
-import { type Clock, errorMessage, type Logger, sleepUnlessAborted } from '@flotilla/base';
+import { type Clock, errorMessage, familyOf, hostCidr, isIpv4, type Logger, sleepUnlessAborted } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import {
   addAddress,
@@ -19,7 +19,7 @@ export interface AnnouncerOptions {
   readonly log: Logger;
 }
 
-/** Attracts traffic for addresses to this host, by adding them to an interface and sending gratuitous ARP. */
+/** Attracts traffic for addresses to this host, by adding them to an interface and announcing them to its link. */
 export class Announcer {
   readonly #options: AnnouncerOptions;
   readonly #interfaces = new Map<string, NetworkInterface>();
@@ -39,7 +39,7 @@ export class Announcer {
         throw new ConfigError(
           interfaceName === undefined
             ? `cannot announce ${address}: it is this host's own address or outside its subnets; use free addresses of the subnet, or set --announce-interface`
-            : `--announce-interface: this host has no interface "${interfaceName}" with an IPv4 address other than ${address}`,
+            : `--announce-interface: this host has no interface "${interfaceName}" with an ${familyOf(address)} address other than ${address}`,
         );
       this.#interfaces.set(address, found);
     }
@@ -78,7 +78,7 @@ export class Announcer {
   }
 
   async #release(address: string, device: NetworkInterface): Promise<void> {
-    await removeAddress(device, `${address}/32`).catch((error: unknown) =>
+    await removeAddress(device, hostCidr(address)).catch((error: unknown) =>
       this.#options.log.warn({ address, reason: errorMessage(error) }, 'failed to release a load balancer address; it expires'),
     );
   }
@@ -89,7 +89,9 @@ export class Announcer {
     try {
       if (isAddressMissing(device, address) && this.#announced.delete(address))
         log.warn({ address, interface: device.name }, 'a load balancer address was removed; restoring it');
-      await addAddress(device, `${address}/32`, ['valid_lft', seconds, 'preferred_lft', seconds]);
+      // A deprecated IPv6 address is never chosen as a source, and one without duplicate detection works immediately.
+      const preferred = isIpv4(address) ? [seconds] : ['0', 'nodad'];
+      await addAddress(device, hostCidr(address), ['valid_lft', seconds, 'preferred_lft', ...preferred]);
       this.#held.add(address);
       if (this.#announced.has(address)) return;
       await announceAddress(device, address);

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
-import { ipOf, type Subnet, subnetOf, type TrustedList } from '@flotilla/base';
+import { familyOf, hostCidr, type IpFamily, ipOf, type Subnet, subnetOf, type TrustedList } from '@flotilla/base';
 import type { Route, Routes } from '../provider.js';
 
 /**
@@ -11,30 +11,32 @@ import type { Route, Routes } from '../provider.js';
 const protocol = ['proto', '71'] as const;
 const metric = ['metric', '1000'] as const;
 
-async function ipRoute<const Args extends readonly string[]>(...args: TrustedList<Args>): Promise<string> {
-  return (await promisify(execFile)('ip', ['-4', '-j', 'route', ...args])).stdout;
+async function ipRoute<const Args extends readonly string[]>(family: IpFamily, ...args: TrustedList<Args>): Promise<string> {
+  return (await promisify(execFile)('ip', [family === 'IPv4' ? '-4' : '-6', '-j', 'route', ...args])).stdout;
 }
 
 /**
- * Parses a route destination. `ip route` prints a single host without `/32`.
+ * Parses a route destination. `ip route` prints a single host without its prefix length.
  * @throws RangeError if it is malformed
  */
 function destinationOf(text: string): Subnet {
-  return subnetOf(text.includes('/') ? text : `${text}/32`);
+  return text.includes('/') ? subnetOf(text) : hostCidr(text);
 }
 
 /** Manages routes to the nodes' pod CIDRs in this host's routing table. */
 export const hostRoutes: Routes = {
   async list() {
+    // The kernel may lack IPv6.
+    const texts = [await ipRoute('IPv4', 'show', ...protocol), await ipRoute('IPv6', 'show', ...protocol).catch(() => '')];
     // The cast is safe, because this is the JSON output format of `ip route`.
-    const rows = JSON.parse((await ipRoute('show', ...protocol)) || '[]') as readonly { dst: string; gateway: string }[];
+    const rows = texts.flatMap((text) => JSON.parse(text || '[]') as readonly { dst: string; gateway: string }[]);
     return rows.map(({ dst, gateway }): Route => ({ destination: dst, via: gateway }));
   },
   async create({ destination, via }) {
     const isOwn = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === via));
-    if (!isOwn) await ipRoute('replace', destinationOf(destination), 'via', ipOf(via), ...protocol, ...metric);
+    if (!isOwn) await ipRoute(familyOf(via), 'replace', destinationOf(destination), 'via', ipOf(via), ...protocol, ...metric);
   },
   async delete({ destination, via }) {
-    await ipRoute('del', destinationOf(destination), 'via', ipOf(via), ...protocol, ...metric);
+    await ipRoute(familyOf(via), 'del', destinationOf(destination), 'via', ipOf(via), ...protocol, ...metric);
   },
 };

@@ -54,3 +54,18 @@ test('clears the address of a terminating Service, because another Service may g
   assert.deepEqual(plan(terminating, service('new', [80])), { old: 'removed', new: '192.0.2.1' });
   assert.deepEqual(plan({ ...terminating, spec: { ...old.spec, loadBalancerClass: 'x/y' } }), {});
 });
+
+test('a Service gets a pool address of each of its families that the pool has', () => {
+  const assigned = (spec: Partial<Service['spec']>, addresses: readonly string[], ip?: string) => {
+    const change = planAddresses([service('a', [80], spec, ip)], addresses).get('n/a');
+    return change === 'none' ? change : change?.ingress.map((one) => one.ip).join();
+  };
+  const dual = [...pool, 'fd00::1', 'fd00::2'];
+  assert.equal(assigned({ ipFamilies: ['IPv4'] }, dual), '192.0.2.1');
+  assert.equal(assigned({ ipFamilies: ['IPv4', 'IPv6'] }, dual, '192.0.2.2'), '192.0.2.2,fd00::1');
+  assert.equal(assigned({ ipFamilies: ['IPv6', 'IPv4'], loadBalancerIP: 'fd00::02' }, dual), 'fd00::2,192.0.2.1');
+  assert.equal(assigned({ ipFamilies: ['IPv4', 'IPv6'], loadBalancerIP: 'fd00::9' }, dual), 'none');
+  assert.equal(assigned({ ipFamilies: ['IPv4', 'IPv6'] }, pool), '192.0.2.1');
+  assert.equal(assigned({ ipFamilies: ['IPv6'] }, pool), 'none');
+  assert.equal(assigned({ ipFamilies: ['IPv6'] }, ['127.0.0.9']), '127.0.0.9');
+});

@@ -1,4 +1,4 @@
-import { type Clock, errorMessage, expandIpv4Pool, type Logger } from '@flotilla/base';
+import { type Clock, errorMessage, expandPool, type Logger } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import type { CloudProvider } from '../provider.js';
 import { AddressPool } from './address-pool.js';
@@ -27,7 +27,7 @@ export function openLocalProvider({ cloudConfig, addresses, announce, clock, log
   readCloudConfig(cloudConfig); // fail at startup if the file is invalid
   let pool: readonly string[];
   try {
-    pool = expandIpv4Pool(addresses);
+    pool = expandPool(addresses);
   } catch (error) {
     throw new ConfigError(`--load-balancer-addresses: ${errorMessage(error)}`);
   }

@@ -7,6 +7,7 @@ import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { type Clock, networkErrorText, urlHost } from '@flotilla/base';
 import { connectTimeoutError, connectToHost, trustedCas } from '@flotilla/system';
 import type { buildConnector } from 'undici';
+import type { SlowHandshakes } from './slow-handshakes.js';
 import { hostAndPort, openTunnel, ProxyError, portOf, sendConnect } from './tunnel.js';
 
 /** The defaults of Go's HTTP client. */
@@ -38,6 +39,8 @@ export interface DialOptions {
   readonly tls?: ConnectionOptions;
   /** The limit for one route, from the name lookup to the end of the TLS handshake. */
   readonly timeoutMs?: number;
+  /** Extends `timeoutMs` for the TLS handshake. An unreachable server still fails on time. */
+  readonly slowHandshakes?: SlowHandshakes | undefined;
   /** The clock for `timeoutMs`, if it is not the system's. */
   readonly clock?: Clock;
   /** The idle time before a TCP keepalive probe. */
@@ -49,14 +52,29 @@ export interface DialOptions {
  * @throws the first route's error if no route leads to the server: ProxyError, or an error of `node:net`; or a TLS error
  */
 export async function dial(url: URL, options: DialOptions): Promise<Socket> {
+  const { clock = timers, slowHandshakes } = options;
   const failures: unknown[] = [];
   for (const route of options.router === undefined ? [{}] : await options.router(url)) {
     const deadline = new AbortController();
     const expire = () => deadline.abort(connectTimeoutError({ host: urlHost(url), port: portOf(url) }));
-    const cancel = (options.clock ?? timers).after(route.timeoutMs ?? options.timeoutMs ?? defaults.timeoutMs, expire);
+    const timeoutMs = route.timeoutMs ?? options.timeoutMs ?? defaults.timeoutMs;
+    const extensionMs = slowHandshakes?.extensionMs(url) ?? 0;
+    let socket: Socket | undefined;
+    let isExtended = false;
+    let cancel = clock.after(timeoutMs, () => {
+      isExtended = socket !== undefined && extensionMs > 0;
+      if (isExtended) cancel = clock.after(extensionMs, expire);
+      else expire();
+    });
     try {
-      const socket = await follow(route, url, options, deadline.signal).catch((error: unknown) => void failures.push(error));
-      if (socket !== undefined) return await secure(socket, url, options.tls, deadline.signal);
+      socket = await follow(route, url, options, deadline.signal).catch((error: unknown) => void failures.push(error));
+      if (socket === undefined) continue;
+      const secured = await secure(socket, url, options.tls, deadline.signal);
+      if (!isExtended) slowHandshakes?.wasQuick(url);
+      return secured;
+    } catch (error) {
+      if (deadline.signal.aborted) slowHandshakes?.timedOut(url, timeoutMs, extensionMs);
+      throw error;
     } finally {
       cancel();
     }

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
+import { unlessAborted } from '@flotilla/base';
 import type { Agent, Dispatcher } from 'undici';
-import { LazyAgent, unlessAborted } from '../lazy-agent.js';
+import { LazyAgent } from '../lazy-agent.js';
 import { connectorOf, type DialOptions, dial, dialProxy, type Route } from './dial.js';
 import { basicAuthorization, isSocks } from './tunnel.js';
 

@@ -3,4 +3,5 @@ export { type ExecConfig, type ExecCredential, ExecPlugin, parseExecConfig } fro
 export { followRedirects, type RedirectedRequest } from './follow-redirects.js';
 export { HttpClient } from './http-client.js';
 export { parseProxyUrl, proxyFromEnvironment, proxyVariables } from './proxy-environment.js';
+export { SlowHandshakes } from './slow-handshakes.js';
 export { ProxyError } from './tunnel.js';

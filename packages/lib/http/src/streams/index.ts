@@ -1,1 +1,10 @@
-export { flushed, StreamCopy, tunnel, written } from './stream-copy.js';
+export {
+  endAndFlush,
+  /** @deprecated Use `endAndFlush`. */
+  endAndFlush as flushed,
+  StreamCopy,
+  tunnel,
+  writeAndFlush,
+  /** @deprecated Use `writeAndFlush`. */
+  writeAndFlush as written,
+} from './stream-copy.js';

@@ -65,14 +65,14 @@ export class StreamCopy {
       // Treat a failed or destroyed source as ended. The caller can read the error from the stream's `errored`.
     }
     this.#writing = true;
-    if (to !== undefined) await flushed(to);
+    if (to !== undefined) await endAndFlush(to);
   }
 
   async #deliver(to: Writable | undefined, piece: Buffer): Promise<void> {
     this.#writing = true;
     for (let start = 0; start < piece.length; start += writeBytesMax) {
       const part = piece.subarray(start, start + writeBytesMax);
-      if (to !== undefined && (await written(to, part))) this.#deliveredBytes += part.length;
+      if (to !== undefined && (await writeAndFlush(to, part))) this.#deliveredBytes += part.length;
       else this.#discardBudget -= part.length;
     }
     this.#writing = false;
@@ -84,12 +84,12 @@ export class StreamCopy {
  * Writes a chunk and waits until it is flushed.
  * @returns false if the stream has ended or failed
  */
-export async function written(to: Writable, chunk: Uint8Array | string): Promise<boolean> {
+export async function writeAndFlush(to: Writable, chunk: Uint8Array | string): Promise<boolean> {
   return to.writable && completion(to, (done) => to.write(chunk, done));
 }
 
 /** Ends a stream, unless it has ended or failed, and waits until it is flushed or closed. */
-export async function flushed(to: Writable): Promise<void> {
+export async function endAndFlush(to: Writable): Promise<void> {
   if (to.writable) await completion(to, (done) => to.end(done));
 }
 

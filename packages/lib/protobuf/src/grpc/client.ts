@@ -1,6 +1,6 @@
 import type { ClientHttp2Session } from 'node:http2';
 import { setTimeout as delay } from 'node:timers/promises';
-import { timerMsMax } from '@flotilla/base';
+import { timerMsMax, unlessAborted } from '@flotilla/base';
 import type { Decoded, Encodable, Fields, Message } from '../index.js';
 import { openConnection, type Target } from './connection.js';
 import { exchange } from './exchange.js';
@@ -11,6 +11,14 @@ export interface Method<Q extends Fields, A extends Fields> {
   readonly path: string;
   readonly request: Message<Q>;
   readonly response: Message<A>;
+}
+
+export function method<Q extends Fields, A extends Fields>(
+  path: string,
+  request: Message<Q>,
+  response: Message<A>,
+): Method<Q, A> {
+  return { path, request, response };
 }
 
 export interface CallOptions {
@@ -119,13 +127,4 @@ export class GrpcClient {
 
 function raise(error: Error): never {
   throw error;
-}
-
-function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(signal.reason);
-    signal.addEventListener('abort', abort, { once: true });
-    if (signal.aborted) abort();
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-  });
 }

@@ -7,7 +7,7 @@ import { GrpcError } from './status.js';
 export type Target = { readonly socketPath: string } | { readonly host: string; readonly port: number };
 
 /** The size of `sun_path`, without its terminator. */
-const socketPathBytesMax = 107;
+export const socketPathBytesMax = 107;
 
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory',

@@ -20,6 +20,7 @@ export {
   WireReader,
   wireTypes,
 } from '../index.js';
-export { type CallOptions, GrpcClient, type Method } from './client.js';
+export { type CallOptions, GrpcClient, type Method, method } from './client.js';
 export type { Target } from './connection.js';
+export { GrpcServer } from './server.js';
 export { GrpcError, type StatusCode } from './status.js';

@@ -16,7 +16,7 @@ import type { KeyValueStore, StoreStatus, WatchStream } from '../key-value-store
 import { reconnectBackoff, retryWindowMs } from '../limits.js';
 import { openNative } from '../native/native-store.js';
 import { detectProtocol } from './detect-protocol.js';
-import { LateWatch } from './late-watch.js';
+import { DeferredWatch } from './late-watch.js';
 
 /**
  * Opens a client for either the native protocol or etcd. The protocol is detected once, on first
@@ -59,7 +59,7 @@ class DetectedStore implements KeyValueStore {
   }
 
   watch(request: WatchRequest): WatchStream {
-    return this.#store?.watch(request) ?? new LateWatch(this.#open(undefined, Number.POSITIVE_INFINITY), request);
+    return this.#store?.watch(request) ?? new DeferredWatch(this.#open(undefined, Number.POSITIVE_INFINITY), request);
   }
 
   async leaseGrant(ttlSeconds: number, id?: bigint): Promise<{ readonly id: bigint; readonly ttlSeconds: number }> {

@@ -2,7 +2,7 @@ import { isStoreError, type WatchRequest, type WatchResponse } from '@flotilla/m
 import type { KeyValueStore, WatchStream } from '../key-value-store.js';
 
 /** A watch on a store that is still being opened. */
-export class LateWatch implements WatchStream {
+export class DeferredWatch implements WatchStream {
   readonly created: Promise<number>;
   readonly #stream: Promise<WatchStream>;
   readonly #cancel: Promise<void>;

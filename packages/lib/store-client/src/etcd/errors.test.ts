@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { storeErrorOf } from './errors.js';
-import { answersProgressInOrder } from './progress-versions.js';
+import { sendsProgressInOrder } from './progress-versions.js';
 
 test('maps etcd errors to store error codes; an error with an unknown outcome is retryable for reads but not for writes', () => {
   const cases = [
@@ -32,7 +32,7 @@ test('maps etcd errors to store error codes; an error with an unknown outcome is
 
 test('identifies the etcd versions that order progress notifications after events', () => {
   for (const version of ['3.4.31', '3.5.13', '3.5.20', '3.6.0', '3.10.1', '4.0.0'])
-    assert(answersProgressInOrder(version), version);
+    assert(sendsProgressInOrder(version), version);
   for (const version of ['3.3.27', '3.4.23', '3.4.30', '3.5.0', '3.5.12', '', 'unknown'])
-    assert(!answersProgressInOrder(version), version);
+    assert(!sendsProgressInOrder(version), version);
 });

@@ -8,7 +8,7 @@ import type { CallDefinition } from './calls.js';
 import type { WatchCallStream } from './watch-call.js';
 
 /** An in-flight call. */
-export interface Ongoing {
+export interface InFlightCall {
   cancel(): void;
 }
 
@@ -61,7 +61,7 @@ export class EtcdClient {
   }
 
   /** @param leaderless if false, a member without a leader rejects the call immediately */
-  call(definition: CallDefinition, payload: Buffer, leaderless: boolean, done: Done, traceparent?: string): Ongoing {
+  call(definition: CallDefinition, payload: Buffer, leaderless: boolean, done: Done, traceparent?: string): InFlightCall {
     const shared = leaderless ? this.#leaderOptional : this.#withLeader;
     const metadata = traceparent === undefined ? shared : shared.clone();
     if (traceparent !== undefined) metadata.set('traceparent', traceparent);
@@ -79,7 +79,7 @@ export class EtcdClient {
   }
 
   /** Sends one request on a bidirectional stream and returns the first response. */
-  #exchange({ path, responseDeserialize }: CallDefinition, payload: Buffer, metadata: Metadata, done: Done): Ongoing {
+  #exchange({ path, responseDeserialize }: CallDefinition, payload: Buffer, metadata: Metadata, done: Done): InFlightCall {
     const stream = this.#client.makeBidiStreamRequest(path, asIs, responseDeserialize, metadata);
     let answer: object | undefined;
     stream.on('data', (message: object) => {

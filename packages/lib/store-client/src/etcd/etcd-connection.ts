@@ -1,13 +1,13 @@
 import type { Cancel, Clock } from '@flotilla/base';
 import { StoreError, type WatchRequest } from '@flotilla/mvcc';
 import { type ServiceError, status } from '@grpc/grpc-js';
-import type { MemberConnection, MemberEvents, Outgoing, TlsMaterial } from '../failover/member-connection.js';
+import type { MemberConnection, MemberEvents, OutgoingRequest, TlsMaterial } from '../failover/member-connection.js';
 import { dialTimeoutMs } from '../limits.js';
 import type { CallDefinition } from './calls.js';
 import { storeErrorOf } from './errors.js';
-import { EtcdClient, type Ongoing } from './etcd-client.js';
+import { EtcdClient, type InFlightCall } from './etcd-client.js';
 import type { Message, WireAuthenticateResponse, WireRangeResponse, WireStatusResponse } from './messages.js';
-import { answersProgressInOrder } from './progress-versions.js';
+import { sendsProgressInOrder } from './progress-versions.js';
 import { ProvenProgress } from './proven-progress.js';
 import { rangeRequest } from './requests.js';
 import { revisionOf } from './responses.js';
@@ -45,7 +45,7 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
   readonly #client: EtcdClient;
   readonly #options: EtcdConnectionOptions;
   readonly #events: MemberEvents<object>;
-  readonly #ongoing = new Map<number, Ongoing>();
+  readonly #ongoing = new Map<number, InFlightCall>();
   readonly #watches = new Map<number, WatchCall>();
   #progress: ProvenProgress | undefined;
   #state: 'opening' | 'open' | 'leaving' | 'closed' = 'opening';
@@ -59,7 +59,7 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
     this.#signIn();
   }
 
-  send({ id, request: { call, payload, leaderless, traceparent }, write }: Outgoing<EtcdRequest>): void {
+  send({ id, request: { call, payload, leaderless, traceparent }, write }: OutgoingRequest<EtcdRequest>): void {
     if (!this.#ready) {
       this.#events.failed(id, new StoreError('unavailable', 'etcdserver: connection lost'));
       return;
@@ -162,7 +162,7 @@ export class EtcdConnection implements MemberConnection<EtcdRequest> {
   #open({ version = '' }: WireStatusResponse): void {
     this.#cancelDial();
     this.#state = 'open';
-    if (!answersProgressInOrder(version)) this.#progress = this.#proveProgress();
+    if (!sendsProgressInOrder(version)) this.#progress = this.#proveProgress();
     this.#client.onLost(() => this.#leave('connection lost'));
     this.#events.opened();
   }

@@ -5,7 +5,7 @@
 const fixedIn: Readonly<Record<string, number>> = { '3.4': 31, '3.5': 13 };
 
 /** @param version the server version, such as `3.4.23`; an unparsable version yields false */
-export function answersProgressInOrder(version: string): boolean {
+export function sendsProgressInOrder(version: string): boolean {
   const [, major, minor, patch] = /^(\d+)\.(\d+)\.(\d+)/.exec(version) ?? [];
   const line = `${major}.${minor}`;
   if (line in fixedIn) return Number(patch) >= Number(fixedIn[line]);

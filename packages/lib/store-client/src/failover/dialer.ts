@@ -18,7 +18,7 @@ export interface DialerOptions {
 }
 
 /** The part of a connection that the dialer uses. */
-export interface Dialled {
+export interface DialledConnection {
   close(): void;
 }
 
@@ -30,7 +30,7 @@ export interface DialEvents {
   closed(reason: string): void;
 }
 
-export interface DialerHooks<Connection extends Dialled> {
+export interface DialerHooks<Connection extends DialledConnection> {
   connect(endpoint: string, tls: TlsMaterial | undefined, events: DialEvents): Connection;
   opened(connection: Connection): void;
   /** The current connection accepts no more requests, and the dialer is switching members. */
@@ -54,7 +54,7 @@ export function checkEndpoints(endpoints: readonly string[]): void {
 /**
  * Maintains one connection while it is needed, and fails over through the endpoints round-robin.
  */
-export class Dialer<Connection extends Dialled> {
+export class Dialer<Connection extends DialledConnection> {
   readonly #options: DialerOptions;
   readonly #hooks: DialerHooks<Connection>;
   #endpoint: number;

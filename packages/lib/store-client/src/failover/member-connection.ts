@@ -8,7 +8,7 @@ export interface TlsMaterial {
 }
 
 /** A pending request. Request and watch IDs are unique within a store client. */
-export interface Outgoing<Request> {
+export interface OutgoingRequest<Request> {
   readonly id: number;
   readonly request: Request;
   /** The size counted against `pendingBytesMax`. */
@@ -22,7 +22,7 @@ export interface Outgoing<Request> {
 
 /** A driver's connection to one member. Results are reported through `MemberEvents`. */
 export interface MemberConnection<Request> {
-  send(outgoing: Outgoing<Request>): void;
+  send(outgoing: OutgoingRequest<Request>): void;
   /** Tells the connection that the caller no longer waits for the response to request `id`. */
   abandon(id: number): void;
   createWatch(id: number, request: WatchRequest): void;

@@ -1,7 +1,7 @@
 import { type AbortSignalLike, backoffMs, type Cancel, type Clock, type Random } from '@flotilla/base';
 import { StoreError, storeErrors } from '@flotilla/mvcc';
 import { pendingBytesMax, pendingRequestsMax, requestTimeoutMs, retryBackoff, retryWindowMs } from '../limits.js';
-import type { Outgoing } from './member-connection.js';
+import type { OutgoingRequest } from './member-connection.js';
 
 /** The connection that a request was sent on. */
 interface Link {
@@ -10,7 +10,7 @@ interface Link {
 
 type Timed = Pick<Pending<never, never>, 'createdMs' | 'sentOn' | 'sentMs' | 'write' | 'lastError'>;
 
-interface Pending<Request, Answer> extends Outgoing<Request> {
+interface Pending<Request, Answer> extends OutgoingRequest<Request> {
   readonly createdMs: number;
   readonly resolve: (answer: Answer) => void;
   readonly reject: (error: unknown) => void;
@@ -33,7 +33,7 @@ export class Requests<Request, Answer> {
   // The pending requests by ID, oldest first, which the deadline checks rely on.
   readonly #pending = new Map<number, Pending<Request, Answer>>();
   readonly #retries = new Set<number>();
-  readonly #send: (request: Outgoing<Request>) => Link | undefined;
+  readonly #send: (request: OutgoingRequest<Request>) => Link | undefined;
   #bytes = 0;
   #cancelTimeout: Cancel | undefined;
   #cancelRetry: Cancel | undefined;
@@ -42,7 +42,7 @@ export class Requests<Request, Answer> {
    * @param send sends a request and returns the connection that it used, or undefined if there is
    *   none; the owner then calls `sendAll` once it has connected
    */
-  constructor(clock: Clock, random: Random, send: (request: Outgoing<Request>) => Link | undefined) {
+  constructor(clock: Clock, random: Random, send: (request: OutgoingRequest<Request>) => Link | undefined) {
     this.#clock = clock;
     this.#random = random;
     this.#send = send;
@@ -52,7 +52,7 @@ export class Requests<Request, Answer> {
     return this.#pending.size;
   }
 
-  add({ id, request, bytes, write }: Outgoing<Request>, signal: AbortSignalLike | undefined): Promise<Answer> {
+  add({ id, request, bytes, write }: OutgoingRequest<Request>, signal: AbortSignalLike | undefined): Promise<Answer> {
     if (signal?.aborted) return Promise.reject(signal.reason);
     if (this.#pending.size >= pendingRequestsMax || this.#bytes + bytes > pendingBytesMax) {
       return Promise.reject(storeErrors.tooManyRequests());

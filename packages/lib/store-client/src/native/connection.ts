@@ -1,8 +1,8 @@
 import { type Cancel, type Clock, errorMessage } from '@flotilla/base';
 import { ByteReader, type ByteWriter, readWatchResponse, storeErrors, type WatchRequest, writeWatch } from '@flotilla/mvcc';
 import { WebSocket } from 'ws';
-import type { MemberConnection, MemberEvents, Outgoing, TlsMaterial } from '../failover/member-connection.js';
-import { answerBytesMax, dialTimeoutMs, silence } from '../limits.js';
+import type { MemberConnection, MemberEvents, OutgoingRequest, TlsMaterial } from '../failover/member-connection.js';
+import { dialTimeoutMs, idleConnectionLimits, responseBytesMax } from '../limits.js';
 import { type Frame, FrameBatch, frameTypes, nativePath, nativeProtocol, readError, readFrames, readHello } from './frames.js';
 
 export interface NativeRequest {
@@ -31,7 +31,7 @@ export class Connection implements MemberConnection<NativeRequest> {
     this.#socket = new WebSocket(new URL(nativePath, endpoint.replace(/^http/, 'ws')), nativeProtocol, {
       ...tls,
       perMessageDeflate: false,
-      maxPayload: answerBytesMax,
+      maxPayload: responseBytesMax,
       skipUTF8Validation: true,
       // Use an all-zero WebSocket mask, which saves the client and the server a pass over the data. Masking
       // only protects proxies from browser scripts.
@@ -45,7 +45,7 @@ export class Connection implements MemberConnection<NativeRequest> {
     this.#timer = clock.after(dialTimeoutMs, () => this.#close('connection timed out'));
   }
 
-  send({ id, request: { type, payload, traceparent } }: Outgoing<NativeRequest>): void {
+  send({ id, request: { type, payload, traceparent } }: OutgoingRequest<NativeRequest>): void {
     if (payload.length > this.#requestBytesMax) {
       // Fail locally, because an oversized request would make the member close the connection.
       this.#events.failed(id, storeErrors.tooLarge());
@@ -138,13 +138,13 @@ export class Connection implements MemberConnection<NativeRequest> {
 
   /** Detects a dead peer. A host that disappears sends neither data nor a connection close. */
   #watchSilence(): void {
-    this.#timer = this.#clock.after(silence.checkMs, () => {
+    this.#timer = this.#clock.after(idleConnectionLimits.checkMs, () => {
       this.#silentChecks++;
-      if (this.#silentChecks >= silence.checksUntilClose) {
+      if (this.#silentChecks >= idleConnectionLimits.checksUntilClose) {
         this.#close('the member stopped responding');
         return;
       }
-      if (this.#silentChecks === silence.checksUntilPing) this.#send(frameTypes.ping, 0);
+      if (this.#silentChecks === idleConnectionLimits.checksUntilPing) this.#send(frameTypes.ping, 0);
       this.#watchSilence();
     });
   }

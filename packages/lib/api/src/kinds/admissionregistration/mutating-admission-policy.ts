@@ -7,6 +7,7 @@ import { resourceTypes } from '../resource-types.js';
 import { defaultMatchResources } from './match-rules.js';
 import { bindingColumns, validateBindingSpec } from './policy-binding.js';
 import { defaultPolicy, paramKindColumn, validatePolicySpec } from './policy-spec.js';
+import { warnOfReservedName } from './reserved-name.js';
 
 /** The operations that a mutating policy may match. DELETE is excluded, because it has no object to mutate. */
 const mutableOperations = ['*', 'CONNECT', 'CREATE', 'UPDATE'];
@@ -23,6 +24,7 @@ export const mutatingAdmissionPolicies = define<MutatingAdmissionPolicy>({
   generation: true,
   allowUnconditionalUpdate: false,
   plainFinalizers: true,
+  warnings: warnOfReservedName,
   columns: [
     nameColumn,
     countColumn('Mutations', 'The number of mutations.', ({ spec }) => (spec.mutations ?? []).length),
@@ -54,6 +56,7 @@ export const mutatingAdmissionPolicyBindings = define<MutatingAdmissionPolicyBin
   generation: true,
   allowUnconditionalUpdate: false,
   plainFinalizers: true,
+  warnings: warnOfReservedName,
   columns: bindingColumns,
 
   defaults: ({ spec }) => defaultMatchResources(spec?.matchResources),

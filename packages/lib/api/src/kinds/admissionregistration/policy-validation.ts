@@ -79,6 +79,7 @@ function validateAuditAnnotation(
   return errors;
 }
 
+/** Kubernetes also parses each `fieldRef`. Here the API server itself writes them. */
 export function validatePolicyStatus({ status = {} }: Draft<ValidatingAdmissionPolicy>): FieldError[] {
   return (status.typeChecking?.expressionWarnings ?? []).flatMap(({ warning, fieldRef }, index) => {
     const at = `status.typeChecking.expressionWarnings[${index}]`;

@@ -5,6 +5,7 @@ import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultMatchResources } from './match-rules.js';
 import { bindingColumns, validateBindingSpec } from './policy-binding.js';
+import { warnOfReservedName } from './reserved-name.js';
 
 const actions = ['Audit', 'Deny', 'Warn'];
 
@@ -14,6 +15,7 @@ export const validatingAdmissionPolicyBindings = define<ValidatingAdmissionPolic
   generation: true,
   allowUnconditionalUpdate: false,
   plainFinalizers: true,
+  warnings: warnOfReservedName,
   columns: bindingColumns,
 
   defaults: ({ spec }) => defaultMatchResources(spec?.matchResources),

@@ -1,10 +1,12 @@
 import { ageColumn, countColumn, nameColumn } from '../../columns/column.js';
 import { metadataParts } from '../../definition.js';
 import type { ValidatingAdmissionPolicy } from '../../generated/types.js';
+import { validateConditions } from '../../validation/conditions.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultPolicy, paramKindColumn } from './policy-spec.js';
 import { validatePolicy, validatePolicyStatus } from './policy-validation.js';
+import { warnOfReservedName } from './reserved-name.js';
 
 export const validatingAdmissionPolicies = define<ValidatingAdmissionPolicy>({
   ...resourceTypes.validatingAdmissionPolicies,
@@ -12,6 +14,7 @@ export const validatingAdmissionPolicies = define<ValidatingAdmissionPolicy>({
   generation: true,
   allowUnconditionalUpdate: false,
   plainFinalizers: true,
+  warnings: warnOfReservedName,
   subresources: [statusOf(resourceTypes.validatingAdmissionPolicies)],
   statusKeeps: metadataParts,
   columns: [
@@ -24,5 +27,6 @@ export const validatingAdmissionPolicies = define<ValidatingAdmissionPolicy>({
   defaults: defaultPolicy,
 
   validate: validatePolicy,
+  validateStrictly: ({ status }) => validateConditions(status?.conditions, 'status.conditions'),
   validateStatusUpdate: validatePolicyStatus,
 });

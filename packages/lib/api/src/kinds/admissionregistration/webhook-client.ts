@@ -32,6 +32,13 @@ function validateWebhookUrl(url: string, field: string): FieldError[] {
   return errors;
 }
 
+/** Validates the host and port of a URL that `validateWebhookClient` has accepted. */
+export function validateWebhookHost(url: string | undefined, field: string): FieldError[] {
+  if (url === undefined || /^https:\/\/(\[[\da-f:.]+\]|[^\s/:%[\]\\^`{|}]*)(:\d*)?([/?#]|$)/i.test(url)) return [];
+  return [invalid(field, url, `url must have a valid host and port${form}`)];
+}
+
+/** Kubernetes swaps `name` and `namespace` in the errors for missing fields. */
 function validateWebhookService(service: Draft<AdmissionregistrationV1ServiceReference>, field: string): FieldError[] {
   const { name, namespace, port = 0, path } = service;
   const problem = portNumberProblem(port);
@@ -39,11 +46,11 @@ function validateWebhookService(service: Draft<AdmissionregistrationV1ServiceRef
     ...(isEmpty(name) ? [required(`${field}.name`)] : []),
     ...(isEmpty(namespace) ? [required(`${field}.namespace`)] : []),
     ...(problem === undefined ? [] : [invalid(`${field}.port`, port, `port is not valid: ${problem}`)]),
-    ...(path === undefined ? [] : validatePath(path, `${field}.path`)),
+    ...(path === undefined ? [] : validateWebhookPath(path, `${field}.path`)),
   ];
 }
 
-function validatePath(path: string, field: string): FieldError[] {
+export function validateWebhookPath(path: string, field: string): FieldError[] {
   if (path === '' || path === '/') return [];
   if (path === '//') return [invalid(field, path, 'segment[0] may not be empty')];
   const segments = path.slice(1).replace(/\/$/, '').split('/');

@@ -4,6 +4,8 @@ import type { Draft } from '../../objects.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { defaultRules, defaultSelection } from './match-rules.js';
+import { warnOfReservedName } from './reserved-name.js';
+import { validateWebhookHost } from './webhook-client.js';
 import { validateWebhooks } from './webhook-validation.js';
 
 type Configuration = ValidatingWebhookConfiguration | MutatingWebhookConfiguration;
@@ -16,12 +18,15 @@ const shared = {
   generation: true,
   allowUnconditionalUpdate: false,
   plainFinalizers: true,
+  warnings: warnOfReservedName,
   columns: [
     nameColumn,
     countColumn('Webhooks', 'How many webhooks it has.', ({ webhooks }: Configuration) => (webhooks ?? []).length),
     ageColumn,
   ] satisfies readonly Column<Configuration>[],
   validate: validateWebhooks,
+  validateStrictly: ({ webhooks = [] }: Draft<Configuration>) =>
+    webhooks.flatMap(({ clientConfig }, index) => validateWebhookHost(clientConfig?.url, `webhooks[${index}].clientConfig.url`)),
 } as const;
 
 export const validatingWebhookConfigurations = define<ValidatingWebhookConfiguration>({

@@ -6,6 +6,7 @@ import { goQuoted } from '../../values/go-quoted.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateCrd, validateCrdStatus, validateCrdUpdate } from './crd-validation.js';
+import { strictCrdErrors } from './strict-crd.js';
 import { unknownFormats } from './unknown-formats.js';
 
 /** Blocks the deletion of a CRD until its custom resources are deleted. */
@@ -56,6 +57,7 @@ export const customResourceDefinitions = define<CustomResourceDefinition>({
     return formats.map((format) => `unrecognized format ${goQuoted(format)}`);
   },
   validate: (draft, old) => validateCrd(draft, old),
+  validateStrictly: (draft) => strictCrdErrors(draft as CustomResourceDefinition), // safe cast: it runs after `validate`
   validateUpdate: validateCrdUpdate,
   validateStatusUpdate: validateCrdStatus,
 });

@@ -11,6 +11,14 @@ import { resourceTypes } from '../resource-types.js';
 const groupPriorityMax = 20_000;
 const versionPriorityMax = 1_000;
 
+/** The condition of an APIService without a Service. */
+export const localAvailability = {
+  type: 'Available',
+  status: 'True',
+  reason: 'Local',
+  message: 'Local APIServices are always available',
+} as const;
+
 export const apiServices = define<APIService>({
   ...resourceTypes.apiServices,
   categories: ['api-extensions'],
@@ -30,6 +38,11 @@ export const apiServices = define<APIService>({
   ],
   defaults(draft) {
     if (draft.spec?.service !== undefined) draft.spec.service.port ??= 443;
+  },
+  prepareForCreate(draft) {
+    if (draft.spec?.service !== undefined) return;
+    const lastTransitionTime = draft.metadata?.creationTimestamp;
+    draft.status = { conditions: [{ ...(lastTransitionTime && { lastTransitionTime }), ...localAvailability }] };
   },
   validate: validateApiService,
   validateStatusUpdate: (draft) => validateStatus(draft),

@@ -3,7 +3,7 @@ import { mapText, selectorColumn, templateColumns } from '../../columns/pod-temp
 import { type FieldError, invalid, notSupported, required } from '../../errors/field-error.js';
 import { goForm } from '../../errors/go-form.js';
 import type { DaemonSet, DaemonSetUpdateStrategy } from '../../generated/types.js';
-import { equalButEmptyLists } from '../../json.js';
+import { equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { defaultPodTemplate } from '../../pods/default-pod-spec.js';
 import { validateLongRunning, validateMatch, validatePodTemplate } from '../../pods/validate-template.js';
@@ -68,7 +68,7 @@ export const daemonSets = define<DaemonSet>({
 
   prepareForCreate: (draft) => setTemplateGeneration(draft, templateGeneration(draft) < 1n ? 1n : templateGeneration(draft)),
   prepareForUpdate(draft, old) {
-    const changed = !equalButEmptyLists(draft.spec?.template, old.spec.template);
+    const changed = !equalIgnoringEmptyLists(draft.spec?.template, old.spec.template);
     setTemplateGeneration(draft, templateGeneration(old) + (changed ? 1n : 0n));
   },
   prepareForStatusUpdate: (draft, old) => setTemplateGeneration(draft, templateGeneration(old)),
@@ -99,6 +99,7 @@ export const daemonSets = define<DaemonSet>({
 /** This annotation counts a DaemonSet's pod template changes, for older clients that used `spec.templateGeneration`. */
 const templateGenerationAnnotation = 'deprecated.daemonset.template.generation';
 
+/** The server owns the annotation, so a malformed one is replaced. Kubernetes rejects it. */
 function templateGeneration({ metadata }: Draft<DaemonSet> | DaemonSet): bigint {
   const text = metadata?.annotations?.[templateGenerationAnnotation] ?? '';
   return /^[+-]?\d{1,19}$/.test(text) ? BigInt.asIntN(64, BigInt(text.replace('+', ''))) : 0n;

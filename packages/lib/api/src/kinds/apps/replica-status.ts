@@ -30,7 +30,10 @@ export function validateParts(status: object | undefined, parts: readonly string
   ];
 }
 
-/** Rejects a decrease of `collisionCount`, which would reuse names that already collided. */
+/**
+ * Rejects a decrease of `collisionCount`, which would reuse names that already collided.
+ * An absent count equals 0. Kubernetes rejects the removal of a 0.
+ */
 export function validateCollisions(status: object | undefined, old: object | undefined): FieldError[] {
   const [now, before]: Counts[] = [{ ...status }, { ...old }];
   const value = countOf(now ?? {}, 'collisionCount');

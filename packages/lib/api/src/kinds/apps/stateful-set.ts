@@ -5,6 +5,7 @@ import type { StatefulSet, StatefulSetSpec, StatefulSetUpdateStrategy } from '..
 import { cloneJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { defaultPodTemplate } from '../../pods/default-pod-spec.js';
+import { roundAmounts } from '../../pods/round-amounts.js';
 import { labelSelectorText } from '../../selectors/label-selector.js';
 import { equalSpecs } from '../../validation/equal-specs.js';
 import { dns1123LabelProblems, maskTrailingDash } from '../../validation/names.js';
@@ -66,6 +67,7 @@ export const statefulSets = define<StatefulSet>({
       claim.kind = 'PersistentVolumeClaim';
       claim.spec ??= {};
       claim.spec.volumeMode ??= 'Filesystem';
+      roundAmounts(claim.spec.resources?.requests, claim.spec.resources?.limits);
       claim.status = { phase: 'Pending', ...claim.status };
     }
     spec.template ??= {};

@@ -29,6 +29,8 @@ export const horizontalPodAutoscalersV1 = define<HorizontalPodAutoscaler>({
 
   prepareForCreate: (draft) => restoreAnnotations('status', draft),
   prepareForUpdate: (draft, old) => restoreAnnotations('status', draft, old),
+  // Like any v1 write, this moves the CPU target to the end of `spec.metrics` and drops repeated ones. Kubernetes keeps
+  // them in a status update. The autoscaler, which alone writes the status, uses v2.
   prepareForStatusUpdate: (draft, old) => restoreAnnotations('spec', draft, old),
 
   validate: (draft, old) => newer.validate?.(fromV1(draft), old === undefined ? undefined : newerOf(old)) ?? [],

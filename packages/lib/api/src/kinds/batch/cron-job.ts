@@ -18,6 +18,7 @@ export const cronJobs = define<CronJob>({
   shortNames: ['cj'],
   categories: ['all'],
   generation: true,
+  // A status update cannot add a finalizer without a domain. Kubernetes accepts one.
   subresources: [statusOf(resourceTypes.cronJobs)],
   columns: [
     nameColumn,
@@ -66,6 +67,14 @@ export const cronJobs = define<CronJob>({
     ...warnOfAbbreviation(draft.spec?.timeZone ?? ''),
     ...(old === undefined ? [] : warnOfZone(draft.spec?.schedule ?? '')),
   ],
+  validateStrictly({ spec: { timeZone, schedule = '' } = {} }) {
+    const prefix = /^(?:CRON_)?TZ=(\S+)/.exec(schedule)?.[1] ?? 'Local';
+    const isKnown = prefix === 'Local' || (isTimeZone(prefix) && !isNonIanaZone(prefix));
+    return [
+      ...(isNonIanaZone(timeZone ?? '') ? [invalid('spec.timeZone', timeZone, `unknown time zone ${timeZone}`)] : []),
+      ...(isKnown ? [] : [invalid('spec.schedule', prefix, `unknown time zone ${prefix}`)]),
+    ];
+  },
   validateCreate: ({ metadata: { name = '' } = {} }) =>
     name.length > nameMax ? [invalid('metadata.name', name, `must be no more than ${nameMax} characters`)] : [],
 });
@@ -81,9 +90,15 @@ function warnOfZone(schedule: string): string[] {
 
 const threeLetterIanaZones = new Set('CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET'.split(' '));
 
+/** Recognizes the abbreviations and withdrawn names that `Intl` knows, but the IANA database does not. */
+function isNonIanaZone(zone: string): boolean {
+  if (zone.length === 3) return !threeLetterIanaZones.has(zone.toUpperCase());
+  return /^(SystemV\/|US\/Pacific-New$|Canada\/East-Saskatchewan$)/i.test(zone);
+}
+
 /** `Intl` also accepts ambiguous abbreviations: its `BST` is in Bangladesh, not in Britain. */
 function warnOfAbbreviation(zone: string): string[] {
-  if (zone.length !== 3 || threeLetterIanaZones.has(zone.toUpperCase()) || !isTimeZone(zone)) return [];
+  if (zone.length !== 3 || !isNonIanaZone(zone) || !isTimeZone(zone)) return [];
   const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: zone }).resolvedOptions();
   return [`spec.timeZone: "${zone}" is ambiguous and is treated as "${timeZone}"; use an IANA time zone name`];
 }
@@ -141,7 +156,10 @@ function validateTimeZone(zone: string | undefined): FieldError[] {
   return isTimeZone(zone) ? [] : refuse(`unknown time zone ${zone}`);
 }
 
-/** Rejects offsets such as +01:00, which `Intl` accepts but which are not IANA zone names. */
+/**
+ * Rejects offsets such as +01:00, which `Intl` accepts but which are not IANA zone names.
+ * Kubernetes also accepts `Factory`, the placeholder for an unset zone.
+ */
 function isTimeZone(zone: string): boolean {
   if (!/^[A-Za-z]/.test(zone)) return false;
   try {

@@ -23,6 +23,7 @@ function parseInterval(interval: string, completions: number): readonly [number,
     const rule = "the requirement that an index interval can have at most two parts separated by '-'";
     return `the fragment ${JSON.stringify(interval)} violates ${rule}`;
   }
+  // Kubernetes also accepts a `+` sign, which no controller writes.
   for (const limit of limits) {
     if (!/^\d+$/.test(limit)) return `cannot convert string to integer for index: ${JSON.stringify(limit)}`;
     if (Number(limit) >= completions) return `too large index: ${JSON.stringify(limit)}`;

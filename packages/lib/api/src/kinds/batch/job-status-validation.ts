@@ -94,6 +94,7 @@ function validateEnd({ job, status, holds, finished, changed }: Change): FieldEr
       invalid(at('completionTime'), completionTime, 'must be equal to or after `startTime`'),
     ],
     [
+      // Kubernetes also applies this rule when only `failedIndexes` changes. No valid write leads to such a Job.
       holds('Failed') && !holds('FailureTarget') && changed('Failed', 'FailureTarget'),
       inConditions('cannot set Failed=True condition without the FailureTarget=true condition'),
     ],
@@ -180,6 +181,7 @@ function validateNoRegression({ job, status, before, holds, held }: Change): Fie
   if (completionTime !== undefined && before.completionTime !== undefined && completionTime !== before.completionTime) {
     errors.push(invalid(at('completionTime'), completionTime, 'field is immutable'));
   }
+  // Kubernetes requires `Suspended=False`; a removed condition means the same.
   const resumes = held('Suspended') && !holds('Suspended'); // Resuming a suspended Job may change its `startTime`.
   if (before.startTime !== undefined && startTime !== before.startTime && !suspend && !resumes) {
     errors.push(invalid(at('startTime'), startTime ?? null, 'field is immutable for unsuspended job once set'));

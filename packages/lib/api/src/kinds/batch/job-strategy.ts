@@ -16,11 +16,16 @@ export function defaultJob(draft: Draft<Job>): void {
   defaultJobTemplate(spec);
 }
 
+/** The label maps that drafts took from their pod templates. A new Job's also gets the template's generated labels. */
+const inheritedLabels = new WeakSet<object>();
+
 /** Defaults a Job's labels to those of its pod template. */
 export function defaultJobLabels(draft: Draft<Job>): void {
   const labels = draft.spec?.template?.metadata?.labels;
   draft.metadata ??= {};
-  if (labels !== undefined && Object.keys(draft.metadata.labels ?? {}).length === 0) draft.metadata.labels = { ...labels };
+  if (labels === undefined || Object.keys(draft.metadata.labels ?? {}).length > 0) return;
+  draft.metadata.labels = { ...labels };
+  inheritedLabels.add(draft.metadata.labels);
 }
 
 /** Applies the defaults that a Job's spec shares with a CronJob's `jobTemplate`. */
@@ -53,5 +58,7 @@ export function prepareJob(draft: Draft<Job>): void {
   spec.template.metadata.labels = { ...jobLabels(uid, name), ...spec.template.metadata.labels };
   const matchLabels = { 'batch.kubernetes.io/controller-uid': uid, ...spec.selector?.matchLabels };
   spec.selector = { ...spec.selector, matchLabels };
+  const labels = draft.metadata?.labels;
+  if (labels !== undefined && inheritedLabels.has(labels)) Object.assign(labels, spec.template.metadata.labels);
   defaultJobLabels(draft);
 }

@@ -2,7 +2,7 @@
 // pod that needs one never depends on an older kubelet that would ignore it.
 import { duplicate, type FieldError, invalid } from '../../errors/field-error.js';
 import type { Node, NodeStatus, PodSpec } from '../../generated/types.js';
-import { equalButEmptyLists } from '../../json.js';
+import { equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 
 const podLevelResize = 'InPlacePodLevelResourcesVerticalScaling';
@@ -22,10 +22,10 @@ export function featuresToRun({ containers = [], initContainers = [] }: PodSpec)
 export function featuresToUpdate(spec: PodSpec, old: PodSpec): readonly string[] {
   const resizesInit = (old.initContainers ?? []).some(
     ({ restartPolicy, resources = {} }, index) =>
-      restartPolicy !== 'Always' && !equalButEmptyLists(resources, spec.initContainers?.[index]?.resources ?? {}),
+      restartPolicy !== 'Always' && !equalIgnoringEmptyLists(resources, spec.initContainers?.[index]?.resources ?? {}),
   );
   return [
-    ...(equalButEmptyLists(spec.resources ?? {}, old.resources ?? {}) ? [] : [podLevelResize]),
+    ...(equalIgnoringEmptyLists(spec.resources ?? {}, old.resources ?? {}) ? [] : [podLevelResize]),
     ...(resizesInit ? [initContainerResize] : []),
   ];
 }

@@ -1,12 +1,13 @@
+import { joinHostPort } from '@flotilla/base';
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import { truncatedList } from '../../columns/truncated-list.js';
 import { type FieldError, required } from '../../errors/field-error.js';
 import type { EndpointAddress, EndpointPort, Endpoints } from '../../generated/types.js';
-import { equalButEmptyLists } from '../../json.js';
+import { equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { protocols } from '../../pods/validate-ports.js';
 import { oneOf, portNumber, problemsOf } from '../../validation/check.js';
-import { validateEndpointIp, validateIp } from '../../validation/ip.js';
+import { validateEndpointIp, validateIp, validateMulticastScope } from '../../validation/ip.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems, qualifiedNameProblems } from '../../validation/names.js';
 import { warnOfAddress } from '../../warnings/address-warnings.js';
 import { define } from '../define.js';
@@ -31,7 +32,7 @@ export const endpoints = define<Endpoints>({
 
   /** Skips unchanged subsets, which may have been accepted under older rules. */
   validate({ subsets = [] }, old) {
-    if (old !== undefined && equalButEmptyLists(subsets, old.subsets ?? [])) return [];
+    if (old !== undefined && equalIgnoringEmptyLists(subsets, old.subsets ?? [])) return [];
     return subsets.flatMap(({ addresses = [], notReadyAddresses = [], ports = [] }, index) => {
       const at = `subsets[${index}]`;
       return [
@@ -44,6 +45,13 @@ export const endpoints = define<Endpoints>({
       ];
     });
   },
+
+  validateStrictly: ({ subsets = [] }) =>
+    subsets.flatMap((subset, index) =>
+      (['addresses', 'notReadyAddresses'] as const).flatMap((name) =>
+        (subset[name] ?? []).flatMap(({ ip = '' }, each) => validateMulticastScope(`subsets[${index}].${name}[${each}].ip`, ip)),
+      ),
+    ),
 
   /** No warnings for controller-managed Endpoints, whose addresses users cannot fix. */
   warnings: ({ metadata, subsets = [] }) =>
@@ -81,11 +89,7 @@ function endpointsText({ subsets = [] }: Endpoints): string {
   const all = subsets.flatMap(({ addresses = [], ports = [] }) =>
     ports.length === 0
       ? addresses.map((address) => address.ip)
-      : ports.flatMap((port) => addresses.map((address) => hostPort(address.ip, port.port))),
+      : ports.flatMap((port) => addresses.map((address) => joinHostPort(address.ip, port.port))),
   );
   return truncatedList(all);
-}
-
-function hostPort(host: string, port: number): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -4,7 +4,7 @@ import type { Draft } from '../../objects.js';
 import { problemsOf } from '../../validation/check.js';
 import { qualifiedNameProblems } from '../../validation/names.js';
 import { repeated } from '../../validation/repeated.js';
-import { containerResourceProblems, overcommits, resourceNameProblems } from '../../validation/resource-names.js';
+import { allowsOvercommit, containerResourceProblems, resourceNameProblems } from '../../validation/resource-names.js';
 import { compareQuantities, quantityMilliValue } from '../../values/quantity.js';
 
 const types = ['Container', 'PersistentVolumeClaim', 'Pod'];
@@ -87,7 +87,7 @@ function validateOrder(item: Item, name: string, at: string, ofPod: boolean): Fi
       refuse('maxLimitRequestRatio', ratio, `ratio ${ratio} is greater than max/min = ${most.toFixed(6)}`);
     }
   }
-  if (!overcommits(name) && limit !== undefined && request !== undefined && compareQuantities(limit, request) !== 0) {
+  if (!allowsOvercommit(name) && limit !== undefined && request !== undefined && compareQuantities(limit, request) !== 0) {
     refuse('defaultRequest', request, `default value ${limit} must equal to defaultRequest value ${request} in ${name}`);
   }
   return errors;

@@ -1,5 +1,6 @@
 import { createdAtColumn, nameColumn } from '../../columns/column.js';
 import type { LimitRange } from '../../generated/types.js';
+import { roundAmounts } from '../../pods/round-amounts.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateLimitRange } from './limit-range-validation.js';
@@ -15,12 +16,17 @@ export const limitRanges = define<LimitRange>({
    */
   defaults(draft) {
     for (const item of draft.spec?.limits ?? []) {
+      roundAmounts(item.min, item.max, item.default, item.defaultRequest, item.maxLimitRequestRatio);
       if (item.type !== 'Container') continue;
       const limits = { ...item.max, ...item.default };
       const requests = { ...item.min, ...limits, ...item.defaultRequest };
       if (Object.keys(limits).length > 0) item.default = limits;
       if (Object.keys(requests).length > 0) item.defaultRequest = requests;
     }
+  },
+
+  prepareForCreate({ metadata = {} }) {
+    metadata.name ||= metadata.uid;
   },
 
   validate: validateLimitRange,

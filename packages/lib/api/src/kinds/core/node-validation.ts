@@ -92,12 +92,15 @@ function validatePodCidrs(cidrs: readonly string[], field: string): FieldError[]
   return [invalid(field, cidrs, 'may specify no more than one CIDR for each IP family')];
 }
 
-/** `podCIDRs` and `providerID` can be set only once, and `externalID` is immutable. */
+/**
+ * Each pod CIDR and `providerID` can be set only once, and `externalID` is immutable. Unlike in Kubernetes, a node may gain the
+ * CIDR of a second family, so that a cluster adds IPv6 without replacing its nodes.
+ */
 export function validateNodeUpdate(node: Draft<Node>, old: Node): FieldError[] {
   const { spec = {}, status = {} } = node;
   const errors = validateAddresses(status);
   const podCidrs = old.spec.podCIDRs ?? [];
-  if (podCidrs.length > 0 && !equalJson(spec.podCIDRs ?? [], podCidrs)) {
+  if (!equalJson((spec.podCIDRs ?? []).slice(0, podCidrs.length), podCidrs)) {
     errors.push(forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid'));
   }
   if ((old.spec.providerID ?? '') !== '' && spec.providerID !== old.spec.providerID) {

@@ -1,6 +1,7 @@
 import { ageColumn, nameColumn, textColumn, wide } from '../../columns/column.js';
 import type { Node, NodeSpec } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
+import { roundAmounts } from '../../pods/round-amounts.js';
 import { warnOfCidr } from '../../warnings/address-warnings.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -37,6 +38,7 @@ export const nodes = define<Node>({
 
   defaults(draft) {
     alignPodCidrs(draft.spec ?? {});
+    roundAmounts(draft.status?.capacity, draft.status?.allocatable);
     if (draft.status?.capacity !== undefined) draft.status.allocatable ??= { ...draft.status.capacity };
   },
 
@@ -54,6 +56,7 @@ export const nodes = define<Node>({
     if (old.status?.config === undefined) delete draft.status?.config;
   },
 
+  // Unlike in Kubernetes, an imported `configSource` or `status.config` is not validated. Neither has an effect.
   validate: validateNode,
   validateUpdate: validateNodeUpdate,
   validateStatusUpdate: validateNodeStatus,

@@ -1,5 +1,5 @@
 import type { NodeSelectorRequirement, VolumeNodeAffinity } from '../../generated/types.js';
-import { equalButEmptyLists } from '../../json.js';
+import { equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { renamedNodeLabels } from '../../values/node-labels.js';
 
@@ -13,7 +13,7 @@ export function isSameAffinity(now: Draft<VolumeNodeAffinity> | undefined, befor
     return { ...term, matchExpressions: term.matchExpressions.map((each, place) => follow(each, expressions[place]?.key)) };
   });
   return (
-    now !== undefined && equalButEmptyLists(now, { ...before, required: { ...before.required, nodeSelectorTerms: renamed } })
+    now !== undefined && equalIgnoringEmptyLists(now, { ...before, required: { ...before.required, nodeSelectorTerms: renamed } })
   );
 }
 

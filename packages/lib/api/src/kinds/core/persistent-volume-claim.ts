@@ -1,6 +1,7 @@
 import { accessModesText } from '../../columns/access-modes.js';
 import { ageColumn, nameColumn, textColumn, wide } from '../../columns/column.js';
 import type { PersistentVolumeClaim } from '../../generated/types.js';
+import { roundAmounts } from '../../pods/round-amounts.js';
 import { validateClaimSpec } from '../../pods/validate-claim.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -37,6 +38,12 @@ export const persistentVolumeClaims = define<PersistentVolumeClaim>({
     draft.spec ??= {};
     draft.spec.volumeMode ||= 'Filesystem';
     draft.status = { ...draft.status, phase: draft.status?.phase ?? 'Pending' };
+    roundAmounts(
+      draft.spec.resources?.requests,
+      draft.spec.resources?.limits,
+      draft.status.capacity,
+      draft.status.allocatedResources,
+    );
   },
 
   prepareForCreate(draft) {

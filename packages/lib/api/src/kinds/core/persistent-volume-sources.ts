@@ -1,7 +1,7 @@
 import { type FieldError, invalid } from '../../errors/field-error.js';
 import type { GlusterfsPersistentVolumeSource, ISCSIPersistentVolumeSource } from '../../generated/types.js';
 import type { Draft } from '../../objects.js';
-import { needs, validateIscsi } from '../../pods/volume-sources.js';
+import { requireFields, validateIscsi } from '../../pods/volume-sources.js';
 import { problemsOf } from '../../validation/check.js';
 import { dns1123LabelProblems } from '../../validation/names.js';
 
@@ -9,7 +9,7 @@ import { dns1123LabelProblems } from '../../validation/names.js';
 
 export function validateGlusterfsVolume(source: Draft<GlusterfsPersistentVolumeSource>, at: string): FieldError[] {
   const { endpointsNamespace: namespace } = source;
-  const errors = needs(source, at, 'endpoints', 'path');
+  const errors = requireFields(source, at, 'endpoints', 'path');
   if (namespace === undefined) return errors;
   const problem = 'if the endpointnamespace is set, it must be a valid namespace name';
   const problems = namespace === '' ? [problem] : dns1123LabelProblems(namespace);
@@ -31,6 +31,6 @@ export function validateIscsiVolume(source: Draft<ISCSIPersistentVolumeSource>, 
       ...error,
       message: message.replace(/ starting with iqn, eui, or naa$/, ''),
     })),
-    ...(secretRef === undefined ? [] : needs(secretRef, `${at}.secretRef`, 'name')),
+    ...(secretRef === undefined ? [] : requireFields(secretRef, `${at}.secretRef`, 'name')),
   ];
 }

@@ -1,13 +1,13 @@
 import { type FieldError, forbidden, invalid, notSupported, required } from '../../errors/field-error.js';
 import { unifiedDiff } from '../../errors/unified-diff.js';
 import type { PersistentVolume, PersistentVolumeSpec, SecretReference } from '../../generated/types.js';
-import { cloneJson, equalButEmptyLists } from '../../json.js';
+import { cloneJson, equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
-import { noBacksteps } from '../../pods/paths.js';
+import { validateNoBacksteps } from '../../pods/paths.js';
 import { validateAccessModes, validateClassName, volumeModes } from '../../pods/validate-claim.js';
 import { validateNodeSelector } from '../../pods/validate-scheduling.js';
 import {
-  needs,
+  requireFields,
   validateAzureDisk,
   validateFc,
   validateFlex,
@@ -25,6 +25,7 @@ import { immutable } from '../../validation/object-meta.js';
 import { compareQuantities, quantityValue } from '../../values/quantity.js';
 import { isSameAffinity } from './persistent-volume-affinity.js';
 import { validateGlusterfsVolume, validateIscsiVolume } from './persistent-volume-sources.js';
+import { optionsAnnotation } from './volume-warnings.js';
 
 const reclaimPolicies = ['Delete', 'Recycle', 'Retain'];
 const others = [
@@ -53,33 +54,33 @@ const validators: { readonly [K in SourceName]: Validate<K> } = {
   glusterfs: validateGlusterfsVolume,
   flocker: validateFlocker,
   nfs: validateNfs,
-  rbd: (source, at) => needs(source, at, 'monitors', 'image'),
+  rbd: (source, at) => requireFields(source, at, 'monitors', 'image'),
   quobyte: validateQuobyte,
-  cephfs: (source, at) => needs(source, at, 'monitors'),
+  cephfs: (source, at) => requireFields(source, at, 'monitors'),
   iscsi: validateIscsiVolume,
   cinder: (source, at) => [
-    ...needs(source, at, 'volumeID'),
-    ...(source.secretRef === undefined ? [] : needs(source.secretRef, `${at}.secretRef`, 'name', 'namespace')),
+    ...requireFields(source, at, 'volumeID'),
+    ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name', 'namespace')),
   ],
   fc: validateFc,
   flexVolume: validateFlex,
   azureFile: (source, at) => [
-    ...needs(source, at, 'secretName', 'shareName'),
+    ...requireFields(source, at, 'secretName', 'shareName'),
     ...(source.secretNamespace === '' ? [required(`${at}.secretNamespace`)] : []),
   ],
-  vsphereVolume: (source, at) => needs(source, at, 'volumePath'),
-  photonPersistentDisk: (source, at) => needs(source, at, 'pdID'),
-  portworxVolume: (source, at) => needs(source, at, 'volumeID'),
+  vsphereVolume: (source, at) => requireFields(source, at, 'volumePath'),
+  photonPersistentDisk: (source, at) => requireFields(source, at, 'pdID'),
+  portworxVolume: (source, at) => requireFields(source, at, 'volumeID'),
   azureDisk: validateAzureDisk,
-  scaleIO: (source, at) => needs(source, at, 'gateway', 'system', 'volumeName'),
-  local: ({ path = '' }, at) => (path === '' ? [required(`${at}.path`)] : noBacksteps(path, `${at}.path`)),
+  scaleIO: (source, at) => requireFields(source, at, 'gateway', 'system', 'volumeName'),
+  local: ({ path = '' }, at) => (path === '' ? [required(`${at}.path`)] : validateNoBacksteps(path, `${at}.path`)),
   storageos: (source, at) => [
     ...validateStorageOs(source, at),
-    ...(source.secretRef === undefined ? [] : needs(source.secretRef, `${at}.secretRef`, 'name', 'namespace')),
+    ...(source.secretRef === undefined ? [] : requireFields(source.secretRef, `${at}.secretRef`, 'name', 'namespace')),
   ],
   csi: (source, at) => [
     ...validateDriverName(source.driver, `${at}.driver`),
-    ...needs(source, at, 'volumeHandle'),
+    ...requireFields(source, at, 'volumeHandle'),
     ...secretNames.flatMap((name) => validateSecretReference(source[name], `${at}.${name}`)),
   ],
 };
@@ -113,7 +114,7 @@ export function validatePersistentVolume({ metadata, spec = {} }: Draft<Persiste
     ...validateCapacity(spec.capacity ?? {}, 'spec.capacity'),
     ...(policy === '' || reclaimPolicies.includes(policy) ? [] : [notSupported(field, policy, reclaimPolicies)]),
     ...validateNodeAffinity(spec),
-    ...validateSource(spec, metadata?.name ?? ''),
+    ...validateVolumeSource(spec, metadata?.name ?? ''),
     ...(root && policy === 'Recycle' ? [forbidden(field, "may not be 'recycle' for a hostPath mount of '/'")] : []),
     ...validateClassName(spec.storageClassName, 'spec.storageClassName'),
     ...(volumeMode === undefined || volumeModes.includes(volumeMode)
@@ -148,7 +149,28 @@ function validateNodeAffinity({ nodeAffinity }: Draft<PersistentVolumeSpec>): Fi
   return validateNodeSelector(nodeAffinity.required, at);
 }
 
-function validateSource(spec: Draft<PersistentVolumeSpec>, volume: string): FieldError[] {
+/** The volume types that would ignore the beta annotation for mount options. */
+const withoutOptionsAnnotation = [
+  'csi',
+  'fc',
+  'flexVolume',
+  'flocker',
+  'hostPath',
+  'local',
+  'portworxVolume',
+  'scaleIO',
+  'storageos',
+] as const;
+
+export function validateOptionsAnnotation({ metadata, spec = {} }: Draft<PersistentVolume>): FieldError[] {
+  const isIgnored =
+    metadata?.annotations?.[optionsAnnotation] !== undefined && withoutOptionsAnnotation.some((name) => spec[name] !== undefined);
+  return isIgnored
+    ? [forbidden(`metadata.annotations.${optionsAnnotation}`, 'may not specify mount options for this volume type')]
+    : [];
+}
+
+export function validateVolumeSource(spec: Draft<PersistentVolumeSpec>, volume: string): FieldError[] {
   const [first, ...more] = sourceNames.filter((name) => spec[name] !== undefined);
   if (first === undefined) return [required('spec', 'must specify a volume type')];
   return [
@@ -193,7 +215,7 @@ export function validatePersistentVolumeUpdate({ spec = {} }: Draft<PersistentVo
   const moved = nodeAffinity !== undefined && !isSameAffinity(spec.nodeAffinity, nodeAffinity);
   const why = 'field is immutable, except for updating from beta label to GA';
   return [
-    ...(equalButEmptyLists(now, before)
+    ...(equalIgnoringEmptyLists(now, before)
       ? []
       : [forbidden('spec.persistentvolumesource', `${fixed}\n${unifiedDiff(before, now)}`)]),
     ...immutable('volumeMode', spec.volumeMode, old.spec.volumeMode),

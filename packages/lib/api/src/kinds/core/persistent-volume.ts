@@ -2,10 +2,15 @@ import { accessModesText } from '../../columns/access-modes.js';
 import { ageColumn, nameColumn, textColumn, wide } from '../../columns/column.js';
 import type { PersistentVolume } from '../../generated/types.js';
 import { defaultVolumeSource } from '../../pods/default-volume-source.js';
+import { roundAmounts } from '../../pods/round-amounts.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { storageClassOf } from '../storage/class-name.js';
-import { validatePersistentVolume, validatePersistentVolumeUpdate } from './persistent-volume-validation.js';
+import {
+  validateOptionsAnnotation,
+  validatePersistentVolume,
+  validatePersistentVolumeUpdate,
+} from './persistent-volume-validation.js';
 import { warningsOfVolume } from './volume-warnings.js';
 
 export const persistentVolumes = define<PersistentVolume>({
@@ -36,6 +41,7 @@ export const persistentVolumes = define<PersistentVolume>({
     draft.spec.persistentVolumeReclaimPolicy ||= 'Retain';
     draft.spec.volumeMode ||= 'Filesystem';
     defaultVolumeSource(draft.spec);
+    roundAmounts(draft.spec.capacity);
     draft.status = { ...draft.status, phase: draft.status?.phase ?? 'Pending' };
   },
 
@@ -53,6 +59,7 @@ export const persistentVolumes = define<PersistentVolume>({
   },
 
   validate: validatePersistentVolume,
+  validateStrictly: validateOptionsAnnotation,
   validateUpdate: validatePersistentVolumeUpdate,
   warnings: warningsOfVolume,
 });

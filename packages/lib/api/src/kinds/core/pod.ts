@@ -6,6 +6,7 @@ import { podGracePeriodSeconds, preparePodForCreate, preparePodForUpdate, prepar
 import { validatePod, validatePodCreate } from '../../pods/validate-pod.js';
 import { validatePodStatusUpdate } from '../../pods/validate-pod-status.js';
 import { validatePodUpdate } from '../../pods/validate-pod-update.js';
+import { warnOfIps } from '../../warnings/address-warnings.js';
 import { warningsOfPod } from '../../warnings/pod-warnings.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -63,6 +64,10 @@ export const pods = define<Pod>({
   validateCreate: validatePodCreate,
   warnings: (pod, old) => (old === undefined ? warningsOfPod(pod) : []),
   prepareForStatusUpdate: preparePodStatus,
+  statusWarnings: ({ status }) => [
+    ...warnOfIps(status?.podIPs, 'status.podIPs'),
+    ...warnOfIps(status?.hostIPs, 'status.hostIPs'),
+  ],
   validateStatusUpdate: validatePodStatusUpdate,
   gracePeriodSeconds: podGracePeriodSeconds,
 });

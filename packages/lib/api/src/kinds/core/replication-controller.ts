@@ -11,6 +11,10 @@ import { validateReplicaStatus } from '../apps/replica-status.js';
 import { define, scaleOf, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 
+/**
+ * Kubernetes gives `non-convertible.kubernetes.io` annotations a meaning in an internal conversion, which does not exist
+ * here.
+ */
 export const replicationControllers = define<ReplicationController>({
   ...resourceTypes.replicationControllers,
   shortNames: ['rc'],

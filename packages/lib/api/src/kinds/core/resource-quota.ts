@@ -1,5 +1,6 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import type { ResourceQuota } from '../../generated/types.js';
+import { roundAmounts } from '../../pods/round-amounts.js';
 import { compareQuantities } from '../../values/quantity.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
@@ -17,6 +18,7 @@ export const resourceQuotas = define<ResourceQuota>({
     ageColumn,
   ],
 
+  defaults: ({ spec, status }) => roundAmounts(spec?.hard, status?.hard, status?.used),
   validate: validateQuota,
   validateUpdate: validateQuotaUpdate,
   validateStatusUpdate: validateQuotaStatus,

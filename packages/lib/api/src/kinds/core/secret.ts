@@ -1,6 +1,6 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import type { Secret } from '../../generated/types.js';
-import { setMember } from '../../json.js';
+import { setOwnProperty } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { base64OfText } from '../../values/base64.js';
 import { define } from '../define.js';
@@ -33,7 +33,7 @@ export const secrets = define<Secret>({
 function encodeStringData(draft: Draft<Secret>): void {
   if (draft.stringData === undefined) return;
   const data: Record<string, string | undefined> = { ...draft.data };
-  for (const [key, text = ''] of Object.entries(draft.stringData)) setMember(data, key, base64OfText(text));
+  for (const [key, text = ''] of Object.entries(draft.stringData)) setOwnProperty(data, key, base64OfText(text));
   draft.data = data;
   delete draft.stringData;
 }

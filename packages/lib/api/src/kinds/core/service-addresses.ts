@@ -52,6 +52,13 @@ function validateFamilies({ ipFamilies = [], ipFamilyPolicy }: Spec): FieldError
   return [...errors, notSupported('spec.ipFamilyPolicy', ipFamilyPolicy, familyPolicies)];
 }
 
+/** For a headless Service without a selector. The allocation of cluster IPs rejects any other. */
+export function validateFamilyCount({ spec: { ipFamilies = [], ipFamilyPolicy } = {} }: Draft<Service>): FieldError[] {
+  if (ipFamilyPolicy !== 'SingleStack' || ipFamilies.length < 2) return [];
+  const message = "must be 'RequireDualStack' or 'PreferDualStack' when multiple IP families are specified";
+  return [invalid('spec.ipFamilyPolicy', ipFamilyPolicy, message)];
+}
+
 function isIpv6(address: string): boolean {
   return parseAddress(address)?.family === 6;
 }

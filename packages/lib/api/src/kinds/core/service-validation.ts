@@ -3,7 +3,7 @@ import type { Service, ServicePort, ServiceSpec } from '../../generated/types.js
 import type { Draft } from '../../objects.js';
 import { protocols, validatePortReference } from '../../pods/validate-ports.js';
 import { isEmpty, oneOf, portNumber, problemsOf } from '../../validation/check.js';
-import { validateIp, validateOrdinaryIp } from '../../validation/ip.js';
+import { validateIp, validateNonSpecialIp } from '../../validation/ip.js';
 import { dns1123LabelProblems, dns1123SubdomainProblems, qualifiedNameProblems } from '../../validation/names.js';
 import { validateLabels } from '../../validation/object-meta.js';
 import { repeated } from '../../validation/repeated.js';
@@ -79,7 +79,7 @@ function validateAffinity({ sessionAffinity, sessionAffinityConfig: config }: Sp
 
 function validateExternalIp(field: string, address: string): FieldError[] {
   const errors = validateIp(field, address);
-  return errors.length > 0 ? errors : validateOrdinaryIp(field, address);
+  return errors.length > 0 ? errors : validateNonSpecialIp(field, address);
 }
 
 function validatePort(port: Draft<ServicePort>, index: number, isNameTaken: boolean, isOnly: boolean): FieldError[] {

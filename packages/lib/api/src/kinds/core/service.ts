@@ -3,8 +3,10 @@ import { addressesOf } from '../../columns/load-balancer.js';
 import { mapText } from '../../columns/pod-template.js';
 import type { Service } from '../../generated/types.js';
 import { dns1123LabelProblems, maskTrailingDash } from '../../validation/names.js';
+import { warnOfIps } from '../../warnings/address-warnings.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
+import { validateFamilyCount } from './service-addresses.js';
 import { defaultService } from './service-defaults.js';
 import { validateBalancers } from './service-status.js';
 import { keepAllocatedValues } from './service-update.js';
@@ -53,7 +55,9 @@ export const services = define<Service>({
 
   prepareForUpdate: keepAllocatedValues,
   validate: validateService,
+  validateStrictly: validateFamilyCount,
   warnings: warningsOfService,
+  statusWarnings: ({ status }) => warnOfIps(status?.loadBalancer?.ingress, 'status.loadBalancer.ingress'),
   validateStatusUpdate: ({ spec, status }) => validateBalancers(status?.loadBalancer?.ingress ?? [], spec?.type),
 });
 

@@ -5,7 +5,7 @@ import { warnOfVolumeTypes } from '../../warnings/deprecated-volumes.js';
 import { warnOfTerm } from '../../warnings/scheduling-warnings.js';
 import { classAnnotation } from '../storage/class-name.js';
 
-const optionsAnnotation = 'volume.beta.kubernetes.io/mount-options';
+export const optionsAnnotation = 'volume.beta.kubernetes.io/mount-options';
 const useClassName = 'deprecated since v1.8; use "storageClassName" attribute instead';
 const useOptions = 'deprecated since v1.31; use "mountOptions" attribute instead';
 

@@ -1,9 +1,12 @@
+import { parseIp } from '@flotilla/base';
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import { truncatedList } from '../../columns/truncated-list.js';
+import { type FieldError, invalid } from '../../errors/field-error.js';
 import { increment } from '../../exact-json.js';
 import type { EndpointSlice } from '../../generated/types.js';
 import { equalJson } from '../../json.js';
 import type { Draft } from '../../objects.js';
+import { validateMulticastScope } from '../../validation/ip.js';
 import { dns1123SubdomainProblems } from '../../validation/names.js';
 import { warnOfAddress } from '../../warnings/address-warnings.js';
 import { define } from '../define.js';
@@ -49,12 +52,26 @@ export const endpointSlices = define<EndpointSlice>({
   },
 
   validate: validateEndpointSlice,
+  validateStrictly: validateIpv6Addresses,
   validateUpdate: validateEndpointSliceUpdate,
   warnings: (draft, old) => [
     ...(old === undefined && draft.addressType === 'FQDN' ? ['spec.addressType: FQDN endpoints are deprecated'] : []),
     ...warnOfAddresses(draft),
   ],
 });
+
+function validateIpv6Addresses({ addressType, endpoints }: Draft<EndpointSlice>): FieldError[] {
+  if (addressType !== 'IPv6') return [];
+  return (endpoints ?? []).flatMap(({ addresses = [] }, index) =>
+    addresses.flatMap((text, i) => {
+      const at = `endpoints[${index}].addresses[${i}]`;
+      const canonical: string = parseIp(text) ?? text;
+      return canonical === text
+        ? validateMulticastScope(at, text)
+        : [invalid(at, text, `must be in canonical form ("${canonical}")`)];
+    }),
+  );
+}
 
 /** Warns about non-canonical IP addresses. Skips slices managed by the built-in controllers, which write canonical ones. */
 function warnOfAddresses({ metadata, endpoints = [] }: Draft<EndpointSlice>): string[] {

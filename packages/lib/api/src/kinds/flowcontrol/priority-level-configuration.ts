@@ -6,6 +6,7 @@ import { resourceTypes } from '../resource-types.js';
 import { validateConditions } from './conditions.js';
 import { validatePriorityLevel } from './priority-level-validation.js';
 
+/** Kubernetes rejects its internal `v1beta3` annotation for zero concurrency shares. That version is not served here. */
 export const priorityLevelConfigurations = define<PriorityLevelConfiguration>({
   ...resourceTypes.priorityLevelConfigurations,
   generation: true,

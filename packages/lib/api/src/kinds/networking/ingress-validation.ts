@@ -10,9 +10,9 @@ import {
   portNameProblems,
   wildcardSubdomainProblems,
 } from '../../validation/names.js';
+import { classAnnotation } from './gateway-selection.js';
 import { validateLocalReference } from './local-reference.js';
 
-export const classAnnotation = 'kubernetes.io/ingress.class';
 const pathTypes = ['Exact', 'ImplementationSpecific', 'Prefix'];
 const badSequences = ['//', '/./', '/../', '%2f', '%2F'];
 const badEnds = ['/..', '/.'];

@@ -1,9 +1,11 @@
 import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import { addressesOf } from '../../columns/load-balancer.js';
 import type { Ingress } from '../../generated/types.js';
+import { warnOfIps } from '../../warnings/address-warnings.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { classAnnotation, validateClassOnce, validateIngress, validateIngressStatus } from './ingress-validation.js';
+import { classAnnotation } from './gateway-selection.js';
+import { validateClassOnce, validateIngress, validateIngressStatus } from './ingress-validation.js';
 
 const hostsMax = 3;
 
@@ -28,6 +30,7 @@ export const ingresses = define<Ingress>({
       ? [`annotation ${JSON.stringify(classAnnotation)} is deprecated, please use 'spec.ingressClassName' instead`]
       : [],
   validateCreate: validateClassOnce,
+  statusWarnings: ({ status }) => warnOfIps(status?.loadBalancer?.ingress, 'status.loadBalancer.ingress'),
   validateStatusUpdate: validateIngressStatus,
 });
 

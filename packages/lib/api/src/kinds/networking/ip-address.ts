@@ -13,6 +13,7 @@ const parentShape = { Group: '', Resource: '', Namespace: '', Name: '' } as cons
 export const ipAddresses = define<IPAddress>({
   ...resourceTypes.ipAddresses,
   shortNames: ['ip'],
+  // A `generateName` gets a suffix, and so is invalid. Kubernetes uses it as the name.
   nameProblems: strictIpProblems,
   columns: [nameColumn, textColumn('ParentRef', 'The object that the address is allocated to.', parentText)],
 

@@ -14,6 +14,7 @@ const counts = ['disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'expec
 
 const specShape = { MinAvailable: null, Selector: null, MaxUnavailable: null, UnhealthyPodEvictionPolicy: null };
 
+/** Kubernetes' internal selector key for empty `v1beta1` selectors is not special, because that version is not served. */
 export const podDisruptionBudgets = define<PodDisruptionBudget>({
   ...resourceTypes.podDisruptionBudgets,
   shortNames: ['pdb'],

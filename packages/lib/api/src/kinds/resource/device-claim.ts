@@ -64,6 +64,6 @@ const claimShape: GoShape = {
 };
 
 /** Returns the spec as the Go struct that Kubernetes prints in its immutability error. */
-export function shownClaim({ devices = {} }: Draft<ResourceClaimSpec>): object {
+export function claimAsGoStruct({ devices = {} }: Draft<ResourceClaimSpec>): object {
   return { Devices: goForm(devices, claimShape) };
 }

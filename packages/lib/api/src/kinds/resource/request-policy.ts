@@ -9,6 +9,8 @@ const exceeds = (a: string, b: string) => compareQuantities(a, b) > 0;
 
 /**
  * Validates which amounts of a device's capacity a claim may consume.
+ * Kubernetes rounds amounts up before it checks steps and duplicates. No device is allocated here, so they have no
+ * effect.
  * @param isShared whether the device allows multiple allocations
  */
 export function validateRequestPolicy(capacity: Draft<DeviceCapacity>, isShared: boolean, field: string): FieldError[] {

@@ -1,12 +1,13 @@
 import { ageColumn, nameColumn } from '../../columns/column.js';
 import { invalid } from '../../errors/field-error.js';
 import type { ResourceClaimTemplate } from '../../generated/types.js';
-import { equalButEmptyLists } from '../../json.js';
+import { equalIgnoringEmptyLists } from '../../json.js';
 import { immutableMessage, validateAnnotations, validateLabels } from '../../validation/object-meta.js';
 import { define } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
-import { defaultDeviceClaim, shownClaim, validateDeviceClaim } from './device-claim.js';
+import { claimAsGoStruct, defaultDeviceClaim, validateDeviceClaim } from './device-claim.js';
 
+/** Kubernetes allows only labels and annotations in `spec.metadata`. No claim is created from a template here. */
 export const resourceClaimTemplates = define<ResourceClaimTemplate>({
   ...resourceTypes.resourceClaimTemplates,
   returnsDeleted: true,
@@ -24,7 +25,7 @@ export const resourceClaimTemplates = define<ResourceClaimTemplate>({
     ...validateDeviceClaim(spec.devices ?? {}, 'spec.spec.devices'),
   ],
   validateUpdate({ spec = {} }, old) {
-    const shown = { ...spec.metadata, Spec: shownClaim(spec.spec ?? {}) };
-    return equalButEmptyLists(spec, old.spec) ? [] : [invalid('spec', shown, immutableMessage)];
+    const shown = { ...spec.metadata, Spec: claimAsGoStruct(spec.spec ?? {}) };
+    return equalIgnoringEmptyLists(spec, old.spec) ? [] : [invalid('spec', shown, immutableMessage)];
   },
 });

@@ -2,13 +2,14 @@ import { ageColumn, nameColumn, textColumn } from '../../columns/column.js';
 import { metadataParts } from '../../definition.js';
 import { invalid } from '../../errors/field-error.js';
 import type { ResourceClaim } from '../../generated/types.js';
-import { equalButEmptyLists } from '../../json.js';
+import { equalIgnoringEmptyLists } from '../../json.js';
 import { immutableMessage } from '../../validation/object-meta.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { dropDeallocatedDevices, validateClaimStatus } from './claim-status.js';
-import { defaultDeviceClaim, shownClaim, validateDeviceClaim } from './device-claim.js';
+import { claimAsGoStruct, defaultDeviceClaim, validateDeviceClaim } from './device-claim.js';
 
+/** Consumers of a terminating claim are compared by UID; Kubernetes compares all their fields. */
 export const resourceClaims = define<ResourceClaim>({
   ...resourceTypes.resourceClaims,
   returnsDeleted: true,
@@ -21,7 +22,7 @@ export const resourceClaims = define<ResourceClaim>({
 
   validate: ({ spec = {} }) => validateDeviceClaim(spec.devices ?? {}, 'spec.devices'),
   validateUpdate: ({ spec = {} }, old) =>
-    equalButEmptyLists(spec, old.spec) ? [] : [invalid('spec', shownClaim(spec), immutableMessage)],
+    equalIgnoringEmptyLists(spec, old.spec) ? [] : [invalid('spec', claimAsGoStruct(spec), immutableMessage)],
   validateStatusUpdate: validateClaimStatus,
 });
 

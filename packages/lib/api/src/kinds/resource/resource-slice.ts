@@ -13,6 +13,10 @@ import { validatePoolName } from './device-names.js';
 import { advancedDevicesPerSliceMax, counterSetsPerSliceMax, devicesPerSliceMax } from './limits.js';
 import { validateDeviceNodes, validateSliceNodes } from './node-selection.js';
 
+/**
+ * Kubernetes also rejects a `validValues` amount that is repeated in another notation, and an empty `devices` or
+ * `sharedCounters` beside the other. No device is allocated here, so they have no effect.
+ */
 export const resourceSlices = define<ResourceSlice>({
   ...resourceTypes.resourceSlices,
   returnsDeleted: true,

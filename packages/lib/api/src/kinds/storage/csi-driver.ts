@@ -15,6 +15,7 @@ const lifecycleModes = ['Persistent', 'Ephemeral'];
 const tokenSecondsMin = 600;
 const updatePeriodSecondsMin = 10;
 
+/** Kubernetes accepts a name of over 63 characters, although no volume can refer to it. */
 export const csiDrivers = define<CSIDriver>({
   ...resourceTypes.csiDrivers,
   returnsDeleted: true,

@@ -2,7 +2,7 @@ import { ageColumn, countColumn, nameColumn } from '../../columns/column.js';
 import { duplicate, type FieldError, invalid, required } from '../../errors/field-error.js';
 import { goForm } from '../../errors/go-form.js';
 import type { CSINode, CSINodeDriver } from '../../generated/types.js';
-import { equalButEmptyLists } from '../../json.js';
+import { equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { nonNegative, problemsOf } from '../../validation/check.js';
 import { validateDriverName } from '../../validation/driver-name.js';
@@ -43,7 +43,7 @@ export const csiNodes = define<CSINode>({
     const drivers = new Map((old.spec.drivers ?? []).map((driver) => [driver.name, driver]));
     return (spec.drivers ?? []).flatMap((driver) => {
       const before = drivers.get(driver.name ?? '');
-      if (before === undefined || equalButEmptyLists(fixedPart(driver), fixedPart(before))) return [];
+      if (before === undefined || equalIgnoringEmptyLists(fixedPart(driver), fixedPart(before))) return [];
       return [invalid('spec.drivers', goForm(fixedPart(driver), driverShape), immutableMessage)];
     });
   },

@@ -3,13 +3,14 @@ import { metadataParts } from '../../definition.js';
 import { type FieldError, forbidden, invalid, required, tooLong } from '../../errors/field-error.js';
 import { goForm } from '../../errors/go-form.js';
 import type { VolumeAttachment, VolumeAttachmentSource, VolumeError } from '../../generated/types.js';
-import { equalButEmptyLists } from '../../json.js';
+import { equalIgnoringEmptyLists } from '../../json.js';
 import type { Draft } from '../../objects.js';
 import { between, problemsOf } from '../../validation/check.js';
 import { validateDriverName } from '../../validation/driver-name.js';
 import { dns1123SubdomainProblems } from '../../validation/names.js';
 import { immutableMessage } from '../../validation/object-meta.js';
 import { utf8Length } from '../../values/utf8.js';
+import { validateVolumeSource } from '../core/persistent-volume-validation.js';
 import { define, statusOf } from '../define.js';
 import { resourceTypes } from '../resource-types.js';
 import { validateInlineVolume } from './inline-volume.js';
@@ -49,9 +50,15 @@ export const volumeAttachments = define<VolumeAttachment>({
     ];
   },
 
+  validateStrictly({ spec }) {
+    const inline = spec?.source?.inlineVolumeSpec;
+    const errors = inline === undefined ? [] : validateVolumeSource(inline, '');
+    return errors.map((error) => ({ ...error, field: error.field.replace(/^spec/, 'spec.source.inlineVolumeSpec') }));
+  },
+
   validateUpdate: ({ spec = {} }, old) => {
     const printed = goForm({ ...spec, source: spec.source ?? {} }, specShape);
-    return equalButEmptyLists(spec, old.spec) ? [] : [invalid('spec', printed, immutableMessage)];
+    return equalIgnoringEmptyLists(spec, old.spec) ? [] : [invalid('spec', printed, immutableMessage)];
   },
   validateStatusUpdate: ({ status }) => [
     ...validateSize(status?.attachmentMetadata, 'status.attachmentMetadata'),

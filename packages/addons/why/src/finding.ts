@@ -1,0 +1,100 @@
+import type { KubernetesObject, Persisted } from '@flotilla/api';
+
+export interface ObjectRef {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace?: string;
+  readonly name: string;
+}
+
+export interface Fix {
+  readonly text: string;
+  /** A shell command, with upper-case placeholders where the user has to decide. */
+  readonly command?: string;
+}
+
+/** One root cause. */
+export interface Finding {
+  /** The key by which findings are merged. It is the same for one root cause, whichever object's analysis found it. */
+  readonly id: string;
+  /** A machine-readable name for the cause, such as `MissingSecret`. */
+  readonly reason: string;
+  readonly cause: string;
+  readonly evidence: readonly string[];
+  readonly fix: Fix;
+  /** The objects that lead from the symptom to the root cause, such as Ingress, Service, Pod, Secret. */
+  readonly chain: readonly ObjectRef[];
+  /** Every object whose problem has this cause. */
+  readonly affected: readonly ObjectRef[];
+}
+
+/** The diagnosis of one object: a summary of its state and the problems found. */
+export interface Analysis {
+  /** The object's state in one sentence. */
+  readonly summary: string;
+  readonly findings: readonly Finding[];
+}
+
+interface FindingParts {
+  readonly reason: string;
+  readonly cause: string;
+  readonly evidence?: readonly (string | undefined)[];
+  readonly fix: string;
+  readonly command?: string | undefined;
+  /** Another object that is at fault, such as a missing Secret. */
+  readonly root?: ObjectRef;
+  /**
+   * Findings with the same reason and scope are merged. It defaults to the object at fault; a workload as the
+   * scope merges the findings of its replicas.
+   */
+  readonly scope?: string;
+}
+
+export function finding(object: Persisted, { reason, cause, evidence = [], fix, command, root, scope }: FindingParts): Finding {
+  const own = refOf(object);
+  return {
+    id: `${reason} ${scope ?? refKey(root ?? own)}`,
+    reason,
+    cause,
+    evidence: evidence.filter((line) => line !== undefined && line !== '').map(String),
+    fix: { text: fix, ...(command !== undefined && { command }) },
+    chain: root === undefined ? [own] : [own, root],
+    affected: [own],
+  };
+}
+
+/** Attributes the findings of a dependency to `object`, by prepending it to their causal chain and their affected objects. */
+export function attributeTo(object: Persisted, findings: readonly Finding[]): readonly Finding[] {
+  const own = refOf(object);
+  return group(findings).map((one) => ({ ...one, chain: [own, ...one.chain], affected: [own, ...one.affected] }));
+}
+
+/** Merges findings with the same root cause, keeping the longest chain. */
+export function group(findings: readonly Finding[]): readonly Finding[] {
+  const groups = new Map<string, { longest: Finding; readonly affected: Map<string, ObjectRef> }>();
+  for (const one of findings) {
+    const known = groups.get(one.id) ?? { longest: one, affected: new Map<string, ObjectRef>() };
+    if (one.chain.length > known.longest.chain.length) known.longest = one;
+    for (const ref of one.affected) known.affected.set(refKey(ref), ref);
+    groups.set(one.id, known);
+  }
+  return [...groups.values()].map(({ longest, affected }) => ({ ...longest, affected: [...affected.values()] }));
+}
+
+export function refOf({ apiVersion = '', kind = '', metadata: { name, namespace } }: Persisted<KubernetesObject>): ObjectRef {
+  return { apiVersion, kind, ...(namespace !== undefined && { namespace }), name };
+}
+
+/** Returns a reference to the object with this kind and name in the same namespace as the given object. */
+export function refInSameNamespace(
+  { metadata: { namespace } }: Persisted,
+  kind: string,
+  name: string,
+  apiVersion = 'v1',
+): ObjectRef {
+  return { apiVersion, kind, ...(namespace !== undefined && { namespace }), name };
+}
+
+export function refKey({ kind, namespace, name }: ObjectRef): string {
+  return namespace === undefined ? `${kind} ${name}` : `${kind} ${namespace}/${name}`;
+}

@@ -1,0 +1,56 @@
+import { type Persisted, resourceTypes, type Service, type ServicePort } from '@flotilla/api';
+import { attributeTo, type Finding, finding, refKey, refOf } from '../finding.js';
+import { didYouMean, flag, kubectl, listText } from '../text.js';
+import { namesOf, type View } from '../view.js';
+import { backendProblems } from './service.js';
+
+export interface Backend {
+  readonly namespace: string;
+  readonly name: string;
+  /** A port number or name. Defaults to the Service's first port. */
+  readonly port: string | number | undefined;
+}
+
+export function servicePortOf({ spec }: Service, port: Backend['port']): ServicePort | undefined {
+  return spec.ports?.find((one) => port === undefined || one.port === port || one.name === port);
+}
+
+/** Follows a reference to a Service port, from an Ingress, an HTTPRoute or a client pod. */
+export function followBackend(view: View, from: Persisted, { namespace, name, port }: Backend): readonly Finding[] {
+  const service = view.get(resourceTypes.services, namespace, name);
+  if (service === undefined) return [];
+  if (service === null) {
+    const names = namesOf(view, resourceTypes.services, namespace);
+    return [
+      finding(from, {
+        reason: 'MissingService',
+        cause: `Service "${name}" does not exist in namespace ${namespace}${didYouMean(name, names)}`,
+        evidence: [`Services there: ${listText(names)}`],
+        fix: 'Correct the name, or create the Service.',
+        command: kubectl(
+          namespace,
+          'expose',
+          'deployment',
+          'DEPLOYMENT',
+          flag('--name', name),
+          flag('--port', typeof port === 'number' ? String(port) : 'PORT'),
+        ),
+        root: { apiVersion: 'v1', kind: 'Service', namespace, name },
+      }),
+    ];
+  }
+  const servicePort = servicePortOf(service, port);
+  if (servicePort !== undefined) return attributeTo(from, backendProblems(view, service, [servicePort]));
+  if (service.spec.type === 'ExternalName' || service.spec.clusterIP === 'None')
+    return attributeTo(from, backendProblems(view, service, []));
+  const ports = (service.spec.ports ?? []).map((one) => (one.name ? `${one.port} (${one.name})` : one.port));
+  return [
+    finding(from, {
+      reason: 'MissingServicePort',
+      cause: `Service ${name} has no port ${port}, only ${listText(ports)}`,
+      fix: "Use the Service's port, not the container's.",
+      root: refOf(service),
+      scope: `${refKey(refOf(service))} ${port}`,
+    }),
+  ];
+}

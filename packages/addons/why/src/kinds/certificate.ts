@@ -1,0 +1,59 @@
+import { type AcmeReason, acmeAnnotations, acmeNames, type Persisted, resourceTypes } from '@flotilla/api';
+import { type Finding, finding, refInSameNamespace } from '../finding.js';
+import { kubectl } from '../text.js';
+import { lastWarning, secondsSince, type View } from '../view.js';
+
+const fixes: Readonly<Record<string, string>> = {
+  Ordering: 'Wait for the order, which usually takes less than a minute.',
+  InvalidSettings: `Correct the ConfigMap ${acmeNames.namespace}/${acmeNames.settings}.`,
+  UnsupportedHostname: 'Name each hostname, with at most 100 per Secret, or create the Secret yourself.',
+  HostnameNotOwned: 'Remove the hostname from the TLS settings here. The namespace that used it first provides its certificate.',
+  RateLimited: 'Wait for the next attempt. Keep issued Secrets, and experiment with a staging server.',
+  ValidationFailed: "Point the hostname's A and AAAA records at the gateway, and open port 80 to the internet. Then retry:",
+  ServerUnavailable: 'Check the settings "server" and "caBundle", and that the control planes can reach that server. Then retry:',
+  OrderFailed: 'Correct the error. Then retry:',
+} satisfies Record<AcmeReason, string>;
+
+const retriedReasons: readonly string[] = ['ValidationFailed', 'ServerUnavailable', 'OrderFailed'] satisfies AcmeReason[];
+
+/** Explains why ACME has not issued or renewed a Secret that an Ingress or a listener names. */
+export function certificateProblems(view: View, object: Persisted, secretName: string): readonly Finding[] {
+  const { namespace } = object.metadata;
+  const secret = view.get(resourceTypes.secrets, namespace, secretName);
+  const notAfter = secret?.metadata.annotations?.[acmeAnnotations.notAfter];
+  const record = view
+    .list(resourceTypes.configMaps, namespace)
+    ?.find(({ metadata }) => metadata.annotations?.[acmeAnnotations.secret] === secretName);
+  const cause = `The certificate in Secret "${secretName}" has not been ${notAfter === undefined ? 'issued' : 'renewed'}`;
+  const common = { reason: 'CertificateNotIssued', cause, root: refInSameNamespace(object, 'Secret', secretName) };
+  if (record === undefined) {
+    const message = secret === null ? lastWarning(view, object, /^CertificateNotIssued$/)?.message : undefined;
+    if (!message?.includes(`Secret ${secretName}:`)) return [];
+    return [finding(object, { ...common, evidence: [message], fix: 'Correct the error, or create the Secret yourself.' })];
+  }
+  const read = (key: keyof typeof acmeAnnotations) => record.metadata.annotations?.[acmeAnnotations[key]];
+  const reason = read('reason') ?? '';
+  const isExpired = secondsSince(view, notAfter) > 0;
+  if (reason === 'Ordering' && notAfter !== undefined && !isExpired) return [];
+  return [
+    finding(object, {
+      ...common,
+      evidence: [
+        read('message'),
+        `Hostnames: ${read('hosts')}`,
+        notAfter && `The current certificate ${isExpired ? 'expired' : 'expires'} at ${notAfter}.`,
+        read('retryAt') && `Attempts: ${read('attempts')}; the next is at ${read('retryAt')}.`,
+      ],
+      fix: (Object.hasOwn(fixes, reason) && fixes[reason]) || 'Correct the error.',
+      command: retriedReasons.includes(reason) ? kubectl(namespace, 'delete', 'configmap', record.metadata.name) : undefined,
+    }),
+  ];
+}
+
+/** The certificate problems of a Gateway or ListenerSet, which owns the records of its unfinished orders. */
+export function listenerCertificateProblems(view: View, object: Persisted): readonly Finding[] {
+  return (view.list(resourceTypes.configMaps, object.metadata.namespace) ?? [])
+    .filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => uid === object.metadata.uid))
+    .flatMap(({ metadata }) => metadata.annotations?.[acmeAnnotations.secret] ?? [])
+    .flatMap((secretName) => certificateProblems(view, object, secretName));
+}

@@ -1,0 +1,66 @@
+import { type Ingress, type Persisted, resourceTypes } from '@flotilla/api';
+import { type Analysis, type Finding, finding, refInSameNamespace } from '../finding.js';
+import { count, flag, kubectl, listText, patchCommand } from '../text.js';
+import { eventsOf, namesOf, type View } from '../view.js';
+import { followBackend } from './backend.js';
+import { certificateProblems } from './certificate.js';
+
+export function analyseIngress(view: View, ingress: Persisted<Ingress>): Analysis {
+  const { name, namespace = '' } = ingress.metadata;
+  const { rules = [], defaultBackend, tls = [] } = ingress.spec ?? {};
+  const services = [defaultBackend, ...rules.flatMap(({ http }) => http?.paths ?? []).map(({ backend }) => backend)].flatMap(
+    (backend) => backend?.service ?? [],
+  );
+  const certificates = tls.flatMap(({ secretName }) => {
+    const unissued = secretName ? certificateProblems(view, ingress, secretName) : [];
+    if (unissued.length > 0) return unissued;
+    if (!secretName || view.get(resourceTypes.secrets, namespace, secretName) !== null) return [];
+    return finding(ingress, {
+      reason: 'MissingSecret',
+      cause: `TLS Secret "${secretName}" of Ingress ${name} does not exist in namespace ${namespace}`,
+      evidence: ["Clients get the ingress controller's default certificate."],
+      fix: 'Create the Secret.',
+      command: kubectl(namespace, 'create', 'secret', 'tls', secretName, flag('--cert', 'FILE'), flag('--key', 'FILE')),
+      root: refInSameNamespace(ingress, 'Secret', secretName),
+    });
+  });
+  const backends = services.flatMap((one) =>
+    followBackend(view, ingress, { namespace, name: one.name, port: one.port?.number ?? one.port?.name }),
+  );
+  const findings = [...wrongClass(view, ingress), ...backends, ...certificates];
+  return {
+    summary: `Ingress ${name} has ${count(services.length, 'backend')}.`,
+    findings: findings.length > 0 ? findings : gatewayWarning(view, ingress),
+  };
+}
+
+function wrongClass(view: View, ingress: Persisted<Ingress>): readonly Finding[] {
+  const className = ingress.spec?.ingressClassName;
+  if (className === undefined || view.get(resourceTypes.ingressClasses, undefined, className) !== null) return [];
+  const classes = namesOf(view, resourceTypes.ingressClasses);
+  return [
+    finding(ingress, {
+      reason: 'MissingIngressClass',
+      cause: `IngressClass "${className}" does not exist, so no controller serves Ingress ${ingress.metadata.name}`,
+      evidence: [`IngressClasses: ${listText(classes)}`],
+      fix: 'Use an existing class, or install that ingress controller.',
+      command: classes[0] && patchCommand(ingress, { spec: { ingressClassName: classes[0] } }),
+    }),
+  ];
+}
+
+/** The gateway's latest warning, unless it has since accepted the Ingress. */
+function gatewayWarning(view: View, ingress: Persisted<Ingress>): readonly Finding[] {
+  const latest = eventsOf(view, ingress).find(({ reason = '' }) => ['Rejected', 'RouteClosed', 'Accepted'].includes(reason));
+  if (latest?.type !== 'Warning') return [];
+  const { name, namespace = '' } = ingress.metadata;
+  return [
+    finding(ingress, {
+      reason: 'IngressRejected',
+      cause: `The gateway does not serve all of Ingress ${name}`,
+      evidence: [latest.message],
+      fix: 'Correct the host, path, annotation or backend that the message names.',
+      command: kubectl(namespace, 'edit', 'ingress', name),
+    }),
+  ];
+}

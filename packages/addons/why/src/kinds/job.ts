@@ -1,0 +1,65 @@
+import { type CronJob, type Job, type Persisted, podIsTerminal, resourceTypes } from '@flotilla/api';
+import { type Analysis, attributeTo, type Finding, finding } from '../finding.js';
+import { rejectionOf } from '../pods/rejection.js';
+import { patchCommand } from '../text.js';
+import { conditionOf, type View } from '../view.js';
+import { ownedBy } from '../workloads.js';
+import { analysePod } from './pod.js';
+
+function newestFirst<T extends Persisted>(objects: readonly T[]): readonly T[] {
+  return [...objects].sort((a, b) => Date.parse(b.metadata.creationTimestamp) - Date.parse(a.metadata.creationTimestamp));
+}
+
+function suspended(object: Persisted): Finding {
+  const cause = `${object.kind} ${object.metadata.name} is suspended and starts no pods`;
+  return finding(object, {
+    reason: 'Suspended',
+    cause,
+    fix: 'Resume it.',
+    command: patchCommand(object, { spec: { suspend: false } }),
+  });
+}
+
+export function analyseJob(view: View, job: Persisted<Job>): Analysis {
+  const { metadata, spec, status } = job;
+  if (conditionOf(job, 'Complete', 'True')) return { summary: `Job ${metadata.name} is complete.`, findings: [] };
+  const failed = conditionOf(job, 'Failed', 'True') ?? conditionOf(job, 'FailureTarget', 'True');
+  const pods = `${status?.active ?? 0} active, ${status?.succeeded ?? 0} succeeded, ${status?.failed ?? 0} failed`;
+  const summary = `Job ${metadata.name} ${failed ? `has failed (${failed.reason})` : 'is not complete'}; pods: ${pods}.`;
+  if (failed?.reason === 'DeadlineExceeded') {
+    const cause = `Job ${metadata.name} exceeded its activeDeadlineSeconds of ${spec?.activeDeadlineSeconds}`;
+    return {
+      summary,
+      findings: [finding(job, { reason: failed.reason, cause, fix: 'Recreate the Job with a longer deadline.' })],
+    };
+  }
+  if (spec?.suspend === true && failed === undefined) return { summary, findings: [suspended(job)] };
+  const own = newestFirst(ownedBy(view, resourceTypes.pods, job));
+  const relevant = [
+    ...own.filter((pod) => !podIsTerminal(pod)),
+    ...own.filter((pod) => pod.status?.phase === 'Failed').slice(0, 1),
+  ];
+  const findings = [
+    ...rejectionOf(view, job),
+    ...attributeTo(
+      job,
+      relevant.flatMap((pod) => analysePod(view, pod).findings),
+    ),
+  ];
+  if (findings.length === 0 && failed !== undefined) {
+    const fix = 'Its pods are gone. Use restartPolicy: Never to keep failed pods and their logs, and run it again.';
+    findings.push(
+      finding(job, { reason: failed.reason ?? 'JobFailed', cause: `Job ${metadata.name} has failed: ${failed.message}`, fix }),
+    );
+  }
+  return { summary, findings };
+}
+
+export function analyseCronJob(view: View, cronJob: Persisted<CronJob>): Analysis {
+  const { metadata, spec, status } = cronJob;
+  const last = status?.lastScheduleTime === undefined ? 'has not run yet' : `last ran at ${status.lastScheduleTime}`;
+  const summary = `CronJob ${metadata.name} (${spec?.schedule}) ${last}.`;
+  if (spec?.suspend === true) return { summary, findings: [suspended(cronJob)] };
+  const [newest] = newestFirst(ownedBy(view, resourceTypes.jobs, cronJob));
+  return { summary, findings: newest === undefined ? [] : attributeTo(cronJob, analyseJob(view, newest).findings) };
+}

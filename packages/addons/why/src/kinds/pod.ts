@@ -1,0 +1,84 @@
+import { isReady, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { type Analysis, attributeTo, type Finding, finding } from '../finding.js';
+import { nodeDown } from '../infrastructure/node.js';
+import { failingUnmount } from '../infrastructure/volume.js';
+import { containerProblems } from '../pods/containers.js';
+import { missingReferences } from '../pods/references.js';
+import { schedulingProblems } from '../pods/scheduling.js';
+import { kubectlOn, listText } from '../text.js';
+import { conditionOf, lastWarning, type View } from '../view.js';
+import { workloadScope } from '../workloads.js';
+
+export function analysePod(view: View, pod: Persisted<Pod>): Analysis {
+  const { metadata, spec, status } = pod;
+  const phase = metadata.deletionTimestamp === undefined ? (status?.phase ?? 'Pending') : 'Terminating';
+  const readiness = phase === 'Running' ? (isReady(pod) ? ' and ready' : ' but not ready') : '';
+  return {
+    summary: `Pod ${metadata.name} is ${phase}${readiness}${spec.nodeName ? ` on ${spec.nodeName}` : ' and has no node'}.`,
+    findings: problemsOf(view, pod),
+  };
+}
+
+function problemsOf(view: View, pod: Persisted<Pod>): readonly Finding[] {
+  const { metadata, spec, status } = pod;
+  const unmount = failingUnmount(view, pod);
+  if (unmount.length > 0) return unmount;
+  if (status?.phase === 'Succeeded') return [];
+  if (status?.phase === 'Failed') return status.reason === undefined ? containerProblems(view, pod) : [failed(view, pod)];
+  if (!spec.nodeName) return metadata.deletionTimestamp === undefined ? schedulingProblems(view, pod) : [];
+  const node = view.get(resourceTypes.nodes, undefined, spec.nodeName);
+  if (node === null) {
+    const cause = `Pod ${metadata.name} is bound to node "${spec.nodeName}", which does not exist`;
+    return [finding(pod, { reason: 'MissingNode', cause, fix: 'Correct or remove nodeName in the pod spec.' })];
+  }
+  const down = node === undefined ? [] : nodeDown(view, node);
+  if (down.length > 0) return attributeTo(pod, down);
+  if (metadata.deletionTimestamp !== undefined) return [];
+  const isWaiting = status?.phase !== 'Running' || status.containerStatuses?.some(({ state }) => state?.waiting !== undefined);
+  const missing = isWaiting ? missingReferences(view, pod) : [];
+  if (missing.length > 0) return missing;
+  const containers = containerProblems(view, pod);
+  if (containers.length > 0 || isReady(pod)) return containers;
+  return status?.phase === 'Running' ? unmetGates(view, pod) : notSetUp(view, pod);
+}
+
+function failed(view: View, pod: Persisted<Pod>): Finding {
+  const { reason = 'Failed', message } = pod.status ?? {};
+  return finding(pod, {
+    reason,
+    cause: `Pod ${pod.metadata.name} failed (${reason})${message === undefined ? '' : `: ${message}`}`,
+    fix:
+      reason === 'Evicted'
+        ? 'Raise its requests and limits or free up the node, then recreate the pod.'
+        : 'Remove the cause, then recreate the pod.',
+    command: kubectlOn(pod, 'delete'),
+    scope: workloadScope(view, pod),
+  });
+}
+
+function notSetUp(view: View, pod: Persisted<Pod>): readonly Finding[] {
+  if (conditionOf(pod, 'PodReadyToStartContainers', 'True') !== undefined) return [];
+  const warning = lastWarning(
+    view,
+    pod,
+    /^(FailedMount|FailedMapVolume|FailedAttachVolume|FailedCreatePodSandBox|NetworkNotReady)$/,
+  );
+  if (warning === undefined) return [];
+  const { reason = '', message } = warning;
+  const fix = /Mount|Volume/.test(reason)
+    ? 'Correct the volume, or create what it refers to.'
+    : "Check the node's container runtime and network.";
+  return [
+    finding(pod, { reason, cause: `Pod ${pod.metadata.name} cannot start: ${message}`, fix, scope: workloadScope(view, pod) }),
+  ];
+}
+
+function unmetGates(view: View, pod: Persisted<Pod>): readonly Finding[] {
+  const unmet = (pod.spec.readinessGates ?? [])
+    .map(({ conditionType }) => conditionType)
+    .filter((type) => !conditionOf(pod, type, 'True'));
+  if (unmet.length === 0) return [];
+  const cause = `Pod ${pod.metadata.name} waits for the readiness gate ${listText(unmet)}`;
+  const fix = 'Check the controller that sets this condition, or remove the gate.';
+  return [finding(pod, { reason: 'ReadinessGate', cause, fix, scope: workloadScope(view, pod) })];
+}

@@ -1,0 +1,238 @@
+import {
+  isReady,
+  matchesLabelSelector,
+  type Persisted,
+  type Pod,
+  podIsTerminal,
+  resourceTypes,
+  type Service,
+  type ServicePort,
+} from '@flotilla/api';
+import { nodeLoadBalancer } from '@flotilla/client';
+import { type Analysis, attributeTo, type Finding, finding, refKey, refOf } from '../finding.js';
+import { controllerGraceSeconds } from '../limits.js';
+import { blockingPolicies } from '../network-policies.js';
+import { closestName, count, flag, kubectl, kubectlOn, labelsText, listText, patchCommand } from '../text.js';
+import { lastWarning, secondsSince, type View } from '../view.js';
+import { workloadOf } from '../workloads.js';
+import { analysePod } from './pod.js';
+import { analyseDeployment, analyseReplicated } from './workload.js';
+
+export function analyseService(view: View, service: Persisted<Service>): Analysis {
+  const { metadata, spec } = service;
+  if (spec.type === 'ExternalName')
+    return { summary: `Service ${metadata.name} is an alias for ${spec.externalName}.`, findings: [] };
+  const ready = hasSelector(service) ? podsOf(view, service)?.filter(isReady).length : manualEndpoints(view, service);
+  return {
+    summary: `Service ${metadata.name} has ${ready === undefined ? 'an unknown number of endpoints' : count(ready, 'ready endpoint')}.`,
+    findings: [...backendProblems(view, service, spec.ports ?? []), ...noAddress(view, service)],
+  };
+}
+
+function hasSelector({ spec }: Service): boolean {
+  return Object.keys(spec.selector ?? {}).length > 0;
+}
+
+export function podsOf(view: View, service: Persisted<Service>): readonly Persisted<Pod>[] | undefined {
+  if (!hasSelector(service)) return [];
+  const selector = { matchLabels: service.spec.selector ?? {} };
+  return view
+    .list(resourceTypes.pods, service.metadata.namespace)
+    ?.filter((pod) => !podIsTerminal(pod) && matchesLabelSelector(selector, pod.metadata.labels));
+}
+
+function manualEndpoints(view: View, { metadata }: Persisted<Service>): number | undefined {
+  return view
+    .list(resourceTypes.endpointSlices, metadata.namespace)
+    ?.filter((slice) => slice.metadata.labels?.['kubernetes.io/service-name'] === metadata.name)
+    .flatMap(({ endpoints }) => endpoints ?? [])
+    .filter(({ conditions }) => conditions?.ready !== false).length;
+}
+
+/** Why connections to these ports of the Service do not reach a pod. */
+export function backendProblems(view: View, service: Persisted<Service>, ports: readonly ServicePort[]): readonly Finding[] {
+  if (service.spec.type === 'ExternalName') return [];
+  if (!hasSelector(service)) {
+    if (manualEndpoints(view, service) !== 0) return [];
+    const cause = `Service ${service.metadata.name} has no selector and no ready endpoints`;
+    const command = kubectlOn(service, 'set selector', 'KEY=VALUE');
+    return [
+      finding(service, { reason: 'NoEndpoints', cause, fix: 'Add a selector, or create an EndpointSlice for it.', command }),
+    ];
+  }
+  const pods = podsOf(view, service);
+  if (pods === undefined) return [];
+  if (pods.length === 0) return noPods(view, service);
+  return [
+    ...withoutIpv6(service, pods),
+    ...ports.flatMap((port) => wrongPort(view, service, port, pods)),
+    ...attributeTo(
+      service,
+      pods.flatMap((pod) => analysePod(view, pod).findings),
+    ),
+  ];
+}
+
+function withoutIpv6(service: Persisted<Service>, pods: readonly Persisted<Pod>[]): readonly Finding[] {
+  const pod = pods.find(({ status }) => status?.podIPs?.every(({ ip }) => !ip.includes(':')));
+  if (pod === undefined || service.spec.ipFamilies?.includes('IPv6') !== true) return [];
+  return [
+    finding(service, {
+      reason: 'NoEndpoints',
+      cause: `Pod ${pod.metadata.name} has no IPv6 address, so it gets none of the IPv6 traffic of Service ${service.metadata.name}`,
+      fix: `Replace the pod if it is older than the cluster's IPv6 CIDRs. Otherwise enable IPv6 on node ${pod.spec.nodeName}.`,
+    }),
+  ];
+}
+
+function noPods(view: View, service: Persisted<Service>): readonly Finding[] {
+  const { name, namespace } = service.metadata;
+  const selector = service.spec.selector ?? {};
+  const workload = [
+    ...(view.list(resourceTypes.deployments, namespace) ?? []),
+    ...(view.list(resourceTypes.statefulSets, namespace) ?? []),
+  ].find(({ spec }) => matchesLabelSelector({ matchLabels: selector }, spec?.template.metadata?.labels));
+  if (workload?.spec?.replicas === 0) {
+    const cause = `Service ${name} has no endpoints: ${workload.kind} ${workload.metadata.name} is scaled to 0`;
+    const command = kubectlOn(workload, 'scale', flag('--replicas', '1'));
+    return [finding(service, { reason: 'ScaledToZero', cause, fix: 'Scale it up.', command, root: refOf(workload) })];
+  }
+  if (workload !== undefined) {
+    const deployment =
+      workload.kind === 'Deployment' ? view.get(resourceTypes.deployments, namespace, workload.metadata.name) : undefined;
+    return attributeTo(service, (deployment ? analyseDeployment(view, deployment) : analyseReplicated(view, workload)).findings);
+  }
+  const near = nearestPod(selector, view.list(resourceTypes.pods, namespace) ?? []);
+  return [
+    finding(service, {
+      reason: 'SelectorMismatch',
+      cause: `No pod matches the selector ${labelsText(selector)} of Service ${name}${near ? ` (did you mean ${near.selector}?)` : ''}`,
+      evidence: [
+        near && `${refKey(refOf(workloadOf(view, near.pod)))} has pods labelled ${labelsText(near.pod.metadata.labels)}.`,
+      ],
+      fix: near
+        ? 'Correct the selector.'
+        : `Correct the selector, or run the pods in namespace ${namespace}: a Service selects only there.`,
+      command: near
+        ? kubectlOn(service, 'set selector', near.selector)
+        : kubectl(namespace, 'get', 'pods', flag('--show-labels')),
+    }),
+  ];
+}
+
+/** Finds the pod whose labels are most similar to a Service's selector, and a corrected selector that would match it. */
+function nearestPod(selector: Readonly<Record<string, string>>, pods: readonly Persisted<Pod>[]) {
+  const wanted = labelsText(selector).split(',');
+  const candidates = pods.map((pod) => {
+    const labels = labelsText(pod.metadata.labels).split(',');
+    const matches = wanted.flatMap((label) => {
+      if (labels.includes(label)) return { label, score: 2 };
+      const [key, value = ''] = label.split('=');
+      const typo = closestName(value, [pod.metadata.labels?.[key ?? ''] ?? '']);
+      const near = typo === undefined ? labels.find((one) => one.endsWith(`=${value}`)) : `${key}=${typo}`;
+      return near === undefined ? [] : { label: near, score: 1 };
+    });
+    return {
+      pod,
+      selector: matches.map(({ label }) => label).join(','),
+      score: matches.reduce((sum, { score }) => sum + score, 0),
+    };
+  });
+  return candidates.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score)[0];
+}
+
+export function containerPorts({ spec }: Pod, protocol = 'TCP') {
+  return [...spec.containers, ...(spec.initContainers ?? [])]
+    .flatMap(({ ports = [] }) => ports)
+    .filter((one) => (one.protocol ?? 'TCP') === protocol);
+}
+
+/** @returns undefined for a name that the pod does not define */
+export function targetPortOf({ port, targetPort = port, protocol }: ServicePort, pod: Pod): number | undefined {
+  return typeof targetPort === 'string'
+    ? containerPorts(pod, protocol).find(({ name }) => name === targetPort)?.containerPort
+    : Number(targetPort);
+}
+
+function wrongPort(
+  view: View,
+  service: Persisted<Service>,
+  servicePort: ServicePort,
+  pods: readonly Persisted<Pod>[],
+): readonly Finding[] {
+  const { port, targetPort = port, protocol = 'TCP' } = servicePort;
+  const declared = pods.flatMap((pod) => containerPorts(pod, protocol));
+  const isDeclared = declared.some(({ name, containerPort }) => name === targetPort || containerPort === targetPort);
+  const pod = pods.find(isReady);
+  const number = pod === undefined || protocol !== 'TCP' ? undefined : targetPortOf(servicePort, pod);
+  const isProven = isDeclared && pod?.spec.containers.some(({ readinessProbe }) => readinessProbe !== undefined);
+  // Test the target port by connecting to it, because declaring container ports is optional and a declared port may be closed.
+  const listens = pod === undefined || number === undefined || isProven ? undefined : probe(view, pod, number);
+  const isUnknownName = typeof targetPort === 'string' && !isDeclared;
+  const isSuspect = listens === undefined && pod !== undefined && declared.length > 0 && !isDeclared;
+  if (!isUnknownName && !isSuspect && listens !== false) return [];
+  const other = declared.find(({ containerPort }) => containerPort !== number);
+  const index = service.spec.ports?.indexOf(servicePort);
+  const patch = [{ op: 'replace', path: `/spec/ports/${index}/targetPort`, value: other?.containerPort }];
+  const problem = isUnknownName
+    ? 'no container has a port with that name'
+    : isSuspect
+      ? 'no container declares that port'
+      : 'nothing listens there';
+  return [
+    finding(service, {
+      reason: 'WrongTargetPort',
+      cause: `Service ${service.metadata.name} forwards port ${port} to targetPort ${targetPort}, but ${problem}`,
+      evidence: [
+        listens === false ? `Pod ${pod?.metadata.name} refuses connections on port ${number}.` : undefined,
+        isSuspect && !isUnknownName
+          ? 'The port could not be tested. If the application does listen on it, declare it.'
+          : undefined,
+        `Container ports: ${listText(declared.map(({ name, containerPort }) => (name ? `${containerPort} (${name})` : containerPort)))}`,
+      ],
+      fix: `Set targetPort to the application's port${isUnknownName ? '' : ', and make sure that it listens on 0.0.0.0, not 127.0.0.1'}.`,
+      command: other === undefined || isDeclared ? undefined : patchCommand(service, patch),
+      scope: `${refKey(refOf(service))} ${port}`,
+    }),
+  ];
+}
+
+/**
+ * Tests whether a pod's port is open. Skipped if a NetworkPolicy would drop the API server's packets, which
+ * would only cause a timeout.
+ */
+function probe(view: View, pod: Persisted<Pod>, number: number): boolean | undefined {
+  const { namespace = '', labels } = pod.metadata;
+  if (view.list(resourceTypes.networkPolicies, namespace) === undefined) return undefined;
+  const outsider = { namespace: '', labels: {}, ip: undefined };
+  const port = { protocol: 'TCP', number, names: [] };
+  const isIsolated = blockingPolicies(view, 'Ingress', { namespace, labels, ip: pod.status?.podIP }, outsider, port).length > 0;
+  return isIsolated ? undefined : view.listens(pod, number);
+}
+
+function noAddress(view: View, service: Persisted<Service>): readonly Finding[] {
+  const { metadata, spec, status } = service;
+  const verdict = status?.conditions?.find(({ type }) => type === nodeLoadBalancer.condition);
+  if (verdict?.reason === 'PortConflict')
+    return [
+      finding(service, {
+        reason: 'NoLoadBalancer',
+        cause: `A port of Service ${metadata.name} is already in use on the nodes`,
+        evidence: [verdict.message],
+        fix: 'Choose another port, or share ports 80 and 443 through an Ingress.',
+      }),
+    ];
+  if (spec.type !== 'LoadBalancer' || (status?.loadBalancer?.ingress ?? []).length > 0) return [];
+  if (secondsSince(view, metadata.creationTimestamp) < controllerGraceSeconds) return [];
+  return [
+    finding(service, {
+      reason: 'NoLoadBalancer',
+      cause: `No load balancer has assigned an address to Service ${metadata.name}`,
+      evidence: [
+        verdict?.message ?? lastWarning(view, service)?.message,
+        spec.loadBalancerClass && `loadBalancerClass: ${spec.loadBalancerClass}`,
+      ],
+      fix: 'Check the load balancer controller, or use the node port.',
+    }),
+  ];
+}

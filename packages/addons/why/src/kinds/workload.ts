@@ -1,0 +1,101 @@
+import {
+  type DaemonSet,
+  type Deployment,
+  isReady,
+  type KubernetesObject,
+  type Persisted,
+  type PodTemplateSpec,
+  podIsTerminal,
+  resourceTypes,
+} from '@flotilla/api';
+import { type Analysis, attributeTo, type Finding, finding } from '../finding.js';
+import { rejectionOf } from '../pods/rejection.js';
+import { kubectl, kubectlOn, labelsText } from '../text.js';
+import { type Condition, conditionOf, type View } from '../view.js';
+import { ownedBy } from '../workloads.js';
+import { analysePod } from './pod.js';
+
+/** A ReplicaSet, ReplicationController or StatefulSet. */
+export interface ReplicatedWorkload extends KubernetesObject {
+  readonly spec?: { readonly replicas?: number; readonly template?: PodTemplateSpec };
+  readonly status?: { readonly conditions?: readonly Condition[] };
+}
+
+function ownPods(
+  view: View,
+  owner: Persisted<ReplicatedWorkload>,
+  wanted: number,
+): { ready: number; findings: readonly Finding[] } {
+  const pods = ownedBy(view, resourceTypes.pods, owner).filter((pod) => !podIsTerminal(pod));
+  const live = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const rejected = live.length < wanted ? rejectionOf(view, owner) : [];
+  return {
+    ready: live.filter(isReady).length,
+    findings: [
+      ...rejected,
+      ...attributeTo(
+        owner,
+        pods.flatMap((pod) => analysePod(view, pod).findings),
+      ),
+    ],
+  };
+}
+
+function summaryOf({ kind, metadata }: Persisted, ready: number, wanted: number): string {
+  return `${kind} ${metadata.name} has ${ready} of ${wanted} pods ready.`;
+}
+
+export function analyseReplicated(view: View, owner: Persisted<ReplicatedWorkload>): Analysis {
+  const wanted = owner.spec?.replicas ?? 1;
+  const { ready, findings } = ownPods(view, owner, wanted);
+  return { summary: summaryOf(owner, ready, wanted), findings };
+}
+
+export function analyseDaemonSet(view: View, set: Persisted<DaemonSet>): Analysis {
+  const wanted = set.status?.desiredNumberScheduled ?? 0;
+  const { ready, findings } = ownPods(view, set, wanted);
+  const summary = summaryOf(set, ready, wanted);
+  if (wanted > 0 || set.status?.observedGeneration === undefined) return { summary, findings };
+  const selector = labelsText(set.spec?.template.spec?.nodeSelector);
+  const noNodes = finding(set, {
+    reason: 'NoEligibleNode',
+    cause: `DaemonSet ${set.metadata.name} runs nowhere: no node matches its ${selector ? `nodeSelector ${selector}` : 'affinity'} and tolerations`,
+    fix: 'Label a node, or correct the pod template.',
+    command: selector ? kubectl(undefined, 'label', 'node', 'NODE', ...selector.split(',')) : undefined,
+  });
+  return { summary, findings: [noNodes] };
+}
+
+export function analyseDeployment(view: View, deployment: Persisted<Deployment>): Analysis {
+  const { metadata, spec, status } = deployment;
+  const wanted = spec?.replicas ?? 1;
+  const sets = ownedBy(view, resourceTypes.replicaSets, deployment).map((set) => ownPods(view, set, set.spec?.replicas ?? 1));
+  const findings = [
+    ...attributeTo(
+      deployment,
+      sets.flatMap((set) => set.findings),
+    ),
+  ];
+  if (spec?.paused === true && (status?.updatedReplicas ?? 0) < wanted) {
+    const cause = `Deployment ${metadata.name} is paused, so its pod template is not rolled out`;
+    findings.unshift(
+      finding(deployment, { reason: 'Paused', cause, fix: 'Resume it.', command: kubectlOn(deployment, 'rollout resume') }),
+    );
+  }
+  const stalled = conditionOf(deployment, 'Progressing', 'False');
+  if (findings.length === 0 && stalled !== undefined) {
+    const cause = `The rollout of Deployment ${metadata.name} has stalled: ${stalled.message}`;
+    const command = kubectlOn(deployment, 'rollout undo');
+    findings.push(
+      finding(deployment, { reason: stalled.reason ?? 'Stalled', cause, fix: 'Check the new pods, or roll back.', command }),
+    );
+  }
+  return {
+    summary: summaryOf(
+      deployment,
+      sets.reduce((sum, { ready }) => sum + ready, 0),
+      wanted,
+    ),
+    findings,
+  };
+}

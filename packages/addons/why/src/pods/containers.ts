@@ -1,0 +1,200 @@
+import { type Container, type ContainerStatus, type Persisted, type Pod, type Probe, parseQuantity } from '@flotilla/api';
+import { type Finding, finding, refInSameNamespace } from '../finding.js';
+import { recoveredSeconds } from '../limits.js';
+import { count, flag, kubectl, patchCommand } from '../text.js';
+import { eventsOf, secondsSince, type View } from '../view.js';
+import { workloadCommand, workloadScope } from '../workloads.js';
+import { deviceProblem } from './devices.js';
+import { imageProblem, imageReasons } from './image.js';
+
+type Cause = Parameters<typeof finding>[1];
+
+interface Subject {
+  readonly view: View;
+  readonly pod: Persisted<Pod>;
+  readonly container: Container;
+  readonly status: ContainerStatus;
+  /** Whether the container is expected to exit with code 0. */
+  readonly mayFinish: boolean;
+  /** How messages refer to the container, such as `Container web of pod web-1`. */
+  readonly title: string;
+}
+
+export function containerProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
+  const { initContainers = [], containers, restartPolicy = 'Always' } = pod.spec;
+  const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
+  return [...initContainers, ...containers].flatMap((container) => {
+    const status = statuses.find(({ name }) => name === container.name);
+    if (status === undefined) return [];
+    const waiting = status.state?.waiting;
+    if (waiting !== undefined && imageReasons.includes(waiting.reason ?? '')) return imageProblem(view, pod, container, waiting);
+    const isInit = initContainers.includes(container);
+    const isSidecar = isInit && container.restartPolicy === 'Always';
+    // A sidecar of a failed pod was stopped with the pod, so it is not the cause.
+    if (isSidecar && pod.status?.phase === 'Failed') return [];
+    const title = `${isInit ? 'Init container' : 'Container'} ${container.name} of pod ${pod.metadata.name}`;
+    const subject = {
+      view,
+      pod,
+      container,
+      status,
+      title,
+      mayFinish: isInit ? !isSidecar : (container.restartPolicy ?? restartPolicy) !== 'Always',
+    };
+    const cause =
+      deviceProblem(pod, status, title) ??
+      notCreated(subject) ??
+      crashed(subject) ??
+      notReady(subject) ??
+      (isInit && !isSidecar ? blocking(subject) : undefined);
+    if (cause === undefined) return [];
+    return finding(pod, cause.root === undefined ? { scope: workloadScope(view, pod, container.name), ...cause } : cause);
+  });
+}
+
+function notCreated({ pod, status, title }: Subject): Cause | undefined {
+  const { reason = '', message = '' } = status.state?.waiting ?? {};
+  if (
+    ['', 'ContainerCreating', 'PodInitializing', 'RestartingAllContainers', 'CrashLoopBackOff', 'RunContainerError'].includes(
+      reason,
+    )
+  )
+    return undefined;
+  const [, key, kind = '', name = ''] = /couldn't find key (\S+) in (Secret|ConfigMap) \S+\/(\S+)/.exec(message) ?? [];
+  if (key !== undefined) {
+    const patch = { [kind === 'Secret' ? 'stringData' : 'data']: { [key]: 'VALUE' } };
+    return {
+      reason: 'MissingKey',
+      cause: `${kind} "${name}" has no key "${key}"`,
+      evidence: [`${title} reads an environment variable from it.`],
+      fix: 'Add the key, or correct it in the pod spec.',
+      command: patchCommand({ kind, metadata: { ...pod.metadata, name } }, patch),
+      root: refInSameNamespace(pod, kind, name),
+      scope: `${kind} ${pod.metadata.namespace}/${name} ${key}`,
+    };
+  }
+  const fix = /runAsNonRoot|non-root policy/.test(message)
+    ? 'Set securityContext.runAsUser to a non-zero UID, or use an image with a numeric non-root USER.'
+    : 'Correct the container spec.';
+  return { reason, cause: `${title} cannot start: ${message || reason}`, fix };
+}
+
+function crashed(subject: Subject): Cause | undefined {
+  const { view, pod, container, status, title, mayFinish } = subject;
+  const { running, terminated } = status.state ?? {};
+  const exit = terminated ?? status.lastState?.terminated;
+  if (exit === undefined || (exit.exitCode === 0 && mayFinish)) return undefined;
+  const isOom = exit.reason === 'OOMKilled';
+  const probe = failedProbe(subject, /^(Liveness|Startup) probe/, true);
+  // One restart, as after a reboot, is not a crash loop.
+  const isLooping = status.restartCount > 1 || isOom || probe !== undefined;
+  if (running !== undefined && (!isLooping || secondsSince(view, running.startedAt) > recoveredSeconds)) return undefined;
+  const restarts = status.restartCount > 0 ? `Restarted ${count(status.restartCount, 'time')}.` : undefined;
+  if (isOom) return outOfMemory(subject, restarts);
+  if (exit.reason === 'StartError' || exit.reason === 'ContainerCannotRun') {
+    return {
+      reason: 'StartError',
+      cause: `${title} cannot start: ${exit.message ?? exit.reason}`,
+      evidence: [container.command && `command: ${JSON.stringify(container.command)}`],
+      fix: 'Set command to an executable that exists in the image, with each argument as its own list item.',
+    };
+  }
+  const lines = view.log(pod, container.name, running !== undefined) ?? [];
+  const evidence = [restarts, ...lines.map((line) => `log: ${line}`)];
+  const command = kubectl(
+    pod.metadata.namespace,
+    'logs',
+    pod.metadata.name,
+    flag('-c', container.name),
+    ...(running ? [flag('--previous')] : []),
+  );
+  if (probe !== undefined) {
+    const isStartup = probe.startsWith('Startup');
+    return {
+      reason: 'ProbeKills',
+      cause: `${title} is restarted by its ${isStartup ? 'startup' : 'liveness'} probe: ${probe.replace(/^\w+ probe \w+: /, '')}`,
+      evidence: [probeText(isStartup ? container.startupProbe : container.livenessProbe), ...evidence],
+      fix: 'Correct the probe. If the application starts slowly, add a startupProbe or raise failureThreshold.',
+    };
+  }
+  if (exit.exitCode === 0) {
+    const fix = 'Run a process that stays in the foreground, or use a Job for a task that finishes.';
+    return {
+      reason: 'ExitsImmediately',
+      cause: `${title} exits with code 0 and is restarted, because restartPolicy is Always`,
+      evidence,
+      fix,
+    };
+  }
+  // Quote the last log line that mentions an error, because the very last line may be just a stack frame.
+  const telling = lines.findLast((line) => /error|fatal|panic|exception/i.test(line)) ?? lines.at(-1) ?? exit.message;
+  return {
+    reason: 'ContainerFails',
+    cause: `${title} exits with code ${exit.exitCode}${telling === undefined ? '' : `: ${telling.trim().slice(0, 200)}`}`,
+    evidence,
+    fix: 'Fix the error that the application logs.',
+    command,
+  };
+}
+
+function outOfMemory({ view, pod, container, title }: Subject, restarts: string | undefined): Cause {
+  const limit = container.resources?.limits?.['memory'];
+  const evidence = ['The kernel killed it (OOMKilled).', restarts];
+  if (limit === undefined) {
+    const fix = 'Set a memory request that covers its usage, so that it is scheduled on a node with enough.';
+    return {
+      reason: 'OOMKilled',
+      cause: `${title} was killed because node ${pod.spec.nodeName} ran out of memory`,
+      evidence,
+      fix,
+    };
+  }
+  const doubled = `${Math.ceil((2 * Number(parseQuantity(limit).nano / 1_000_000_000n)) / 2 ** 20)}Mi`;
+  return {
+    reason: 'OOMKilled',
+    cause: `${title} exceeds its memory limit of ${limit}`,
+    evidence,
+    fix: 'Raise the memory limit, or make the application use less.',
+    command: workloadCommand(view, pod, 'set resources', flag('-c', container.name), flag('--limits', `memory=${doubled}`)),
+  };
+}
+
+function notReady(subject: Subject): Cause | undefined {
+  const { container, status, title } = subject;
+  if (status.state?.running === undefined || status.ready) return undefined;
+  const isStartup = status.started === false;
+  const failure = failedProbe(subject, isStartup ? /^Startup probe/ : /^Readiness probe/);
+  if (failure === undefined) return undefined;
+  return {
+    reason: 'ProbeFails',
+    cause: `${title} fails its ${isStartup ? 'startup' : 'readiness'} probe: ${failure.replace(/^\w+ probe \w+: /, '')}`,
+    evidence: [probeText(isStartup ? container.startupProbe : container.readinessProbe)],
+    fix: "Check the probe's port, path or command against what the application serves.",
+  };
+}
+
+/** An init container that keeps running, typically while it waits for a dependency. */
+function blocking({ view, pod, container, status, title }: Subject): Cause | undefined {
+  if (secondsSince(view, status.state?.running?.startedAt) <= recoveredSeconds) return undefined;
+  return {
+    reason: 'InitContainerRuns',
+    cause: `${title} has not finished since ${status.state?.running?.startedAt}`,
+    evidence: (view.log(pod, container.name, false) ?? []).map((line) => `log: ${line}`),
+    fix: 'Check what it waits for. A sidecar needs restartPolicy: Always.',
+    command: kubectl(pod.metadata.namespace, 'logs', pod.metadata.name, flag('-c', container.name)),
+  };
+}
+
+/** @param isFatal only a failure for which the kubelet killed the container counts */
+function failedProbe({ view, pod, container }: Subject, kind: RegExp, isFatal = false): string | undefined {
+  const events = eventsOf(view, pod).filter(({ involvedObject }) => involvedObject.fieldPath?.includes(`{${container.name}}`));
+  if (isFatal && !events.some(({ message = '' }) => /failed (liveness|startup) probe/.test(message))) return undefined;
+  return events.find(({ reason, message = '' }) => reason === 'Unhealthy' && kind.test(message))?.message?.trim();
+}
+
+function probeText({ httpGet, tcpSocket, exec, grpc }: Probe = {}): string {
+  if (httpGet !== undefined) return `Probe: GET ${httpGet.path ?? '/'} on port ${httpGet.port}`;
+  return exec === undefined
+    ? `Probe: ${grpc ? 'gRPC' : 'TCP'} port ${(grpc ?? tcpSocket)?.port}`
+    : `Probe: exec ${JSON.stringify(exec.command)}`;
+}

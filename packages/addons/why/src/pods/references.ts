@@ -1,0 +1,62 @@
+import { type Persisted, type Pod, resourceTypes } from '@flotilla/api';
+import { type Finding, finding, refInSameNamespace } from '../finding.js';
+import { didYouMean, flag, kubectl } from '../text.js';
+import { namesOf, type View } from '../view.js';
+
+interface Reference {
+  readonly kind: 'Secret' | 'ConfigMap';
+  readonly name: string;
+  readonly use: string;
+  readonly key?: string;
+}
+
+/** Required Secrets and ConfigMaps that do not exist. */
+export function missingReferences(view: View, pod: Persisted<Pod>): readonly Finding[] {
+  const { namespace } = pod.metadata;
+  return referencesOf(pod).flatMap(({ kind, name, use, key = 'KEY' }) => {
+    const isSecret = kind === 'Secret';
+    const found = isSecret
+      ? view.get(resourceTypes.secrets, namespace, name)
+      : view.get(resourceTypes.configMaps, namespace, name);
+    if (found !== null) return [];
+    const names = isSecret ? namesOf(view, resourceTypes.secrets, namespace) : namesOf(view, resourceTypes.configMaps, namespace);
+    return finding(pod, {
+      reason: `Missing${kind}`,
+      cause: `${kind} "${name}" does not exist in namespace ${namespace}${didYouMean(name, names)}`,
+      evidence: [`Pod ${pod.metadata.name} needs it for ${use}.`],
+      fix: `Create the ${kind}, or correct its name in the pod spec.`,
+      command: kubectl(
+        namespace,
+        'create',
+        ...(isSecret ? ['secret', 'generic'] : ['configmap']),
+        name,
+        flag('--from-literal', `${key}=VALUE`),
+      ),
+      root: refInSameNamespace(pod, kind, name),
+    });
+  });
+}
+
+function referencesOf({ spec }: Pod): readonly Reference[] {
+  type Source = { readonly name?: string | undefined; readonly optional?: boolean; readonly key?: string } | undefined;
+  const required = (kind: Reference['kind'], source: Source, use: string): Reference[] =>
+    source?.name === undefined || source.optional === true
+      ? []
+      : [{ kind, name: source.name, use, ...(source.key !== undefined && { key: source.key }) }];
+  const both = (secret: Source, configMap: Source, use: string) => [
+    ...required('Secret', secret, use),
+    ...required('ConfigMap', configMap, use),
+  ];
+  return [
+    ...[...(spec.initContainers ?? []), ...spec.containers].flatMap(({ name, envFrom = [], env = [] }) => [
+      ...envFrom.flatMap(({ secretRef, configMapRef }) => both(secretRef, configMapRef, `envFrom of container ${name}`)),
+      ...env.flatMap((one) =>
+        both(one.valueFrom?.secretKeyRef, one.valueFrom?.configMapKeyRef, `variable ${one.name} of container ${name}`),
+      ),
+    ]),
+    ...(spec.volumes ?? []).flatMap(({ name, secret, configMap, projected }) => [
+      ...both(secret && { ...secret, name: secret.secretName }, configMap, `volume ${name}`),
+      ...(projected?.sources ?? []).flatMap((source) => both(source.secret, source.configMap, `volume ${name}`)),
+    ]),
+  ];
+}

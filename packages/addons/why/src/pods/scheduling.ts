@@ -1,0 +1,146 @@
+import {
+  claimNamesOf,
+  compareQuantities,
+  type Draft,
+  type Node,
+  type Persisted,
+  type Pod,
+  type PodSpec,
+  podAmounts,
+  resourceTypes,
+} from '@flotilla/api';
+import { attributeTo, type Finding, finding, refInSameNamespace } from '../finding.js';
+import { claimProblems } from '../infrastructure/claim.js';
+import { analyseNode } from '../infrastructure/node.js';
+import { strandedVolumes } from '../infrastructure/volume.js';
+import { controllerGraceSeconds } from '../limits.js';
+import { didYouMean, flag, kubectl, listText, patchCommand } from '../text.js';
+import { conditionOf, namesOf, secondsSince, type View } from '../view.js';
+import { workloadCommand, workloadScope } from '../workloads.js';
+import { noDevices } from './devices.js';
+
+type Cause = Omit<Parameters<typeof finding>[1], 'scope' | 'root'>;
+
+/** Why a pod has no node. */
+export function schedulingProblems(view: View, pod: Persisted<Pod>): readonly Finding[] {
+  const { name, namespace } = pod.metadata;
+  const claims = claimNamesOf(pod).flatMap((claimName) => {
+    const claim = view.get(resourceTypes.persistentVolumeClaims, namespace, claimName);
+    if (claim !== null) return claim === undefined ? [] : attributeTo(pod, claimProblems(view, claim));
+    const hint = didYouMean(claimName, namesOf(view, resourceTypes.persistentVolumeClaims, namespace));
+    return finding(pod, {
+      reason: 'MissingClaim',
+      cause: `PersistentVolumeClaim "${claimName}" does not exist in namespace ${namespace}${hint}`,
+      evidence: [`Pod ${name} mounts it and cannot be scheduled without it.`],
+      fix: 'Create the claim, or correct claimName in the pod spec.',
+      root: refInSameNamespace(pod, 'PersistentVolumeClaim', claimName),
+    });
+  });
+  if (claims.length > 0) return claims;
+  const report = (cause: Cause | undefined) =>
+    cause === undefined ? [] : [finding(pod, { ...cause, scope: workloadScope(view, pod) })];
+  const message = conditionOf(pod, 'PodScheduled', 'False')?.message;
+  if (message === undefined || (pod.spec.schedulingGates ?? []).length > 0) return report(notAttempted(view, pod));
+  if (/\bextender \S+ failed: /.test(message)) {
+    const cause = `A scheduler extender fails for pod ${name}`;
+    const fix = "Repair the extender, or remove it from the scheduler's --config.";
+    return report({ reason: 'ExtenderFailed', cause, evidence: [`Scheduler: ${message}`], fix });
+  }
+  const stranded = strandedVolumes(view, pod);
+  if (stranded.length > 0) return stranded;
+  const nodes = view.list(resourceTypes.nodes) ?? [];
+  const selected = nodes.filter(({ metadata }) =>
+    Object.entries(pod.spec.nodeSelector ?? {}).every(([key, value]) => metadata.labels?.[key] === value),
+  );
+  const own = nodes.length > 0 && selected.length === 0 ? noSelectedNode(pod, nodes) : tooLarge(view, pod, selected);
+  if (own !== undefined) return report({ ...own, evidence: [...(own.evidence ?? []), `Scheduler: ${message}`] });
+  const unavailable = selected.filter((node) => node.spec?.unschedulable === true || !conditionOf(node, 'Ready', 'True'));
+  if (selected.length > 0 && unavailable.length === selected.length)
+    return attributeTo(
+      pod,
+      unavailable.flatMap((node) => analyseNode(view, node).findings),
+    );
+  return report(rejected(pod, selected, message));
+}
+
+function notAttempted(view: View, pod: Persisted<Pod>): Cause | undefined {
+  const { schedulingGates = [], schedulerName = 'default-scheduler' } = pod.spec;
+  if (schedulingGates.length > 0) {
+    return {
+      reason: 'SchedulingGated',
+      cause: `Pod ${pod.metadata.name} is held by the scheduling gate ${listText(schedulingGates.map(({ name }) => name))}`,
+      fix: 'Check the controller that owns the gate, or remove the gate.',
+      command: patchCommand(pod, { spec: { schedulingGates: null } }),
+    };
+  }
+  if (secondsSince(view, pod.metadata.creationTimestamp) < controllerGraceSeconds) return undefined;
+  return {
+    reason: 'NoScheduler',
+    cause: `Scheduler "${schedulerName}" has not processed pod ${pod.metadata.name}`,
+    evidence: ['The pod has no PodScheduled condition.'],
+    ...(schedulerName === 'default-scheduler'
+      ? { fix: 'Check that a scheduler is running.', command: 'flotilla status' }
+      : { fix: 'Start that scheduler, or remove schedulerName from the pod spec.' }),
+  };
+}
+
+function noSelectedNode({ metadata, spec }: Persisted<Pod>, nodes: readonly Persisted<Node>[]): Cause {
+  const wanted = Object.entries(spec.nodeSelector ?? {}).map(([key, value]) => `${key}=${value}`);
+  const labels = nodes.flatMap((node) => Object.entries(node.metadata.labels ?? {}).map(([key, value]) => `${key}=${value}`));
+  const absent = wanted.find((label) => !labels.includes(label));
+  return {
+    reason: 'NodeSelectorMismatch',
+    cause: `No node matches the nodeSelector ${absent ?? wanted.join(',')} of pod ${metadata.name}${didYouMean(absent ?? '', labels)}`,
+    fix: 'Label a node, or correct the nodeSelector.',
+    command: kubectl(undefined, 'label', 'node', 'NODE', ...wanted),
+  };
+}
+
+function requestsOf({ spec }: Pod): readonly (readonly [resource: string, amount: string])[] {
+  // The cast is safe, because `podAmounts` does not modify the spec.
+  return Object.entries(podAmounts(spec as Draft<PodSpec>, 'requests'));
+}
+
+/** Detects a resource request of the pod that exceeds the allocatable amount of every node. */
+function tooLarge(view: View, pod: Persisted<Pod>, nodes: readonly Persisted<Node>[]): Cause | undefined {
+  for (const [resource, request] of requestsOf(pod)) {
+    const largest = nodes
+      .map(({ status }) => status?.allocatable?.[resource] ?? '0')
+      .sort(compareQuantities)
+      .at(-1);
+    if (largest === undefined || compareQuantities(request, largest) <= 0) continue;
+    if (largest === '0' && resource.includes('/')) return noDevices(pod, resource, nodes);
+    return {
+      reason: 'RequestTooLarge',
+      cause: `Pod ${pod.metadata.name} requests ${request} ${resource}, but the largest node has ${largest} allocatable`,
+      fix: `Lower the ${resource} request, or add a node that has enough.`,
+      command: workloadCommand(view, pod, 'set resources', flag('--requests', `${resource}=AMOUNT`)),
+    };
+  }
+  return undefined;
+}
+
+const fixes: readonly (readonly [message: RegExp, fix: string])[] = [
+  [/Insufficient|Too many pods/, 'Lower the requests, remove other pods, or add a node.'],
+  [/free ports/, 'Remove hostPort and use a Service, or run at most one such pod per node.'],
+  [/anti-affinity/, 'Add a node, run fewer replicas, or make the anti-affinity preferred instead of required.'],
+  [/topology spread/, 'Label the nodes with the topologyKey, or set whenUnsatisfiable to ScheduleAnyway.'],
+  [/taint/, 'Add a toleration to the pod, or remove the taint.'],
+  [/affinity/, 'Correct the affinity rules, or label a node or pod to match them.'],
+];
+
+function rejected(pod: Persisted<Pod>, nodes: readonly Persisted<Node>[], message: string): Cause {
+  const reasons = message.replace(/^0\/\d+ nodes are available: /, '').replace(/\.?\s*(preemption:|no new claims).*$|\.$/s, '');
+  const taints = nodes.flatMap(({ spec }) => spec?.taints ?? []).filter(({ effect }) => effect !== 'PreferNoSchedule');
+  const taintList = listText(taints.map(({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`));
+  const requests = requestsOf(pod).map(([resource, amount]) => `${resource}=${amount}`);
+  return {
+    reason: 'Unschedulable',
+    cause: `No node can run pod ${pod.metadata.name}: ${reasons}`,
+    evidence: [
+      /taint/.test(reasons) && taints.length > 0 ? `Node taints: ${taintList}` : undefined,
+      /Insufficient/.test(reasons) ? `Requests: ${listText(requests)}` : undefined,
+    ],
+    fix: fixes.find(([pattern]) => pattern.test(reasons))?.[1] ?? 'Change the pod spec or the nodes so that one node fits.',
+  };
+}

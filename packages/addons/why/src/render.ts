@@ -1,0 +1,48 @@
+import { type Finding, refKey } from './finding.js';
+import type { NodePlacement } from './placement.js';
+import type { Report } from './report.js';
+import { listText } from './text.js';
+import type { Warning } from './warnings.js';
+
+/** Lines of text, and tables whose rows have the same columns. */
+export type ReportOutput = readonly (string | readonly Readonly<Record<string, string>>[])[];
+
+/** A report as text. The first line is the first cause, or the summary if nothing is wrong. */
+export function renderReport({ summary, findings, skipped, placement = [] }: Report): ReportOutput {
+  const lines = [
+    ...findings.flatMap((one) => [...findingLines(one), '']),
+    summary,
+    ...skipped.map((reason) => `Not checked: ${reason}`),
+  ];
+  return [...lines.map(printable), ...(placement.length === 0 ? [] : [placement.map(placementRow)])];
+}
+
+export function renderWarnings(warnings: readonly Warning[]): readonly string[] {
+  return warnings.flatMap(({ cause, fix }) => ['', `Warning: ${cause}.`, `  Fix:   ${fix}`]).map(printable);
+}
+
+function findingLines({ cause, evidence, fix, chain, affected }: Finding): readonly string[] {
+  const inChain = chain.map(refKey);
+  const others = affected.map(refKey).filter((key) => !inChain.includes(key));
+  const labelled = (label: string, lines: readonly string[]) =>
+    lines.map((line, index) => `  ${(index === 0 ? label : '').padEnd(10)}${line}`);
+  return [
+    cause,
+    ...labelled(chain.length > 1 ? 'Chain:' : 'Object:', [inChain.join(' → ')]),
+    ...labelled('Also:', others.length === 0 ? [] : [listText(others)]),
+    ...labelled('Evidence:', evidence),
+    ...labelled('Fix:', [fix.text, ...(fix.command === undefined ? [] : [fix.command])]),
+  ];
+}
+
+/** Strips color codes and control characters, so that a workload's logs and events cannot manipulate the user's terminal. */
+function printable(line: string): string {
+  return line.replace(/\p{Cc}\[[\d;]*m/gu, '').replace(/\p{Cc}+/gu, ' ');
+}
+
+function placementRow({ node, obstacles, scores }: NodePlacement): Record<string, string> {
+  if (obstacles.length > 0) return { NODE: node, SCORE: '-', WHY: obstacles.join('; ') };
+  const parts = Object.entries(scores).sort(([, a], [, b]) => b - a);
+  const total = parts.reduce((sum, [, score]) => sum + score, 0);
+  return { NODE: node, SCORE: String(total), WHY: parts.map(([plugin, score]) => `${plugin} ${score}`).join(', ') };
+}

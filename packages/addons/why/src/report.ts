@@ -1,0 +1,107 @@
+import { apiVersionOf, type Persisted, type Pod, type ResourceNames } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import type { ApiClient } from '@flotilla/client';
+import { analyseCluster, analyseInfrastructure, analyseObject } from './analysers.js';
+import { analyseConnection } from './connection.js';
+import { type Analysis, type Finding, type ObjectRef, refOf } from './finding.js';
+import { storeQuorumProblems } from './infrastructure/store.js';
+import type { Backend } from './kinds/backend.js';
+import { type NodePlacement, placementOf } from './placement.js';
+import { Snapshot, type SnapshotOptions } from './snapshot.js';
+import { count } from './text.js';
+import type { View } from './view.js';
+import { clusterWarnings, type Warning } from './warnings.js';
+
+/** What `flotilla why -o json` prints and the dashboard renders. */
+export interface Report extends Analysis {
+  /** The diagnosed object. Absent in a report on a whole cluster or namespace. */
+  readonly object?: ObjectRef;
+  /** What could not be checked with the user's permissions. */
+  readonly skipped: readonly string[];
+  /** What will stop the cluster later. Only a report on the whole cluster has them. */
+  readonly warnings?: readonly Warning[];
+  readonly placement?: readonly NodePlacement[];
+}
+
+export interface ObjectOptions extends Pick<SnapshotOptions, 'openPorts'> {
+  /** When to add the scheduler's result per node for a pod. Default: never. */
+  readonly placement?: 'always' | 'unschedulable' | 'never';
+}
+
+const placementReasons: readonly string[] = ['Unschedulable', 'RequestTooLarge', 'NoDevices', 'NodeSelectorMismatch'];
+
+/** @throws StatusError or ConnectionError if the API server fails */
+export async function diagnose(
+  client: ApiClient,
+  type: ResourceNames,
+  read: Persisted,
+  options: ObjectOptions = {},
+): Promise<Report> {
+  const object = { ...read, apiVersion: apiVersionOf(type), kind: type.kind };
+  const snapshot = new Snapshot(client, options);
+  const analysis = await snapshot.settle((view) => analyseObject(view, type, object));
+  const report = { object: refOf(object), ...analysis, skipped: [...snapshot.skipped] };
+  const isRelevant = analysis.findings.some(({ reason }) => placementReasons.includes(reason));
+  const isWanted = options.placement === 'always' || (options.placement === 'unschedulable' && isRelevant);
+  if (!isWanted || type.group !== '' || type.plural !== 'pods') return report;
+  try {
+    // The cast is safe, because the resource type was checked to be pods.
+    return { ...report, placement: await placementOf(client, read as Persisted<Pod>) };
+  } catch (error) {
+    const reason = `scheduler scores, which need read access to nodes, pods and storage in all namespaces: ${errorMessage(error)}`;
+    return { ...report, skipped: [...report.skipped, reason] };
+  }
+}
+
+/**
+ * Diagnoses a whole cluster or one namespace.
+ * @throws StatusError or ConnectionError if the API server fails
+ */
+export async function diagnoseCluster(
+  client: ApiClient,
+  { namespace, openPorts }: Pick<SnapshotOptions, 'openPorts'> & { readonly namespace?: string | undefined } = {},
+): Promise<Report> {
+  const snapshot = new Snapshot(client, { openPorts, allNamespaces: namespace === undefined });
+  return clusterReport(snapshot, (view) => analyseCluster(view, namespace), namespace);
+}
+
+/**
+ * Diagnoses the store, DNS and the nodes.
+ * @throws StatusError or ConnectionError if the API server fails
+ */
+export function diagnoseInfrastructure(client: ApiClient): Promise<Report> {
+  return clusterReport(new Snapshot(client), analyseInfrastructure, undefined);
+}
+
+async function clusterReport(
+  snapshot: Snapshot,
+  analyse: (view: View) => readonly Finding[],
+  namespace: string | undefined,
+): Promise<Report> {
+  // Check the store's quorum first. Without it other reads fail, but the API server still reports the health
+  // of the store's members.
+  const fatal = namespace === undefined ? await snapshot.settle(storeQuorumProblems) : [];
+  if (fatal.length > 0 && !(await snapshot.canRead()))
+    return { summary: 'Nothing else can be checked until the store has quorum.', findings: fatal, skipped: [] };
+  const findings = await snapshot.settle(analyse);
+  const warnings = namespace === undefined ? { warnings: await snapshot.settle(clusterWarnings) } : {};
+  const scope =
+    snapshot.skipped.size > 0
+      ? ' in the resources that you may read'
+      : namespace === undefined
+        ? ''
+        : ` in namespace ${namespace}`;
+  const summary = `${findings.length === 0 ? 'No problems' : count(findings.length, 'problem')} found${scope}.`;
+  return { summary, findings, ...warnings, skipped: [...snapshot.skipped] };
+}
+
+/**
+ * Diagnoses why a pod cannot reach a Service.
+ * @throws StatusError or ConnectionError if the API server fails
+ */
+export async function diagnoseConnection(client: ApiClient, from: Persisted<Pod>, to: Backend): Promise<Report> {
+  const pod = { ...from, apiVersion: 'v1', kind: 'Pod' } as const;
+  const snapshot = new Snapshot(client);
+  const analysis = await snapshot.settle((view) => analyseConnection(view, pod, to));
+  return { object: refOf(pod), ...analysis, skipped: [...snapshot.skipped] };
+}

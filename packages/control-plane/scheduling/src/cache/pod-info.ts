@@ -1,0 +1,45 @@
+import type { Persisted, Pod } from '@flotilla/api';
+import { type HostPort, hostPortsOf } from '@flotilla/controller-kit';
+import { type AffinityTerm, readTerms, readWeightedTerms, type WeightedTerm } from './affinity-term.js';
+import { podRequests, type Resources } from './resources.js';
+
+/** A pod with precomputed values that plugins read repeatedly. */
+export interface PodInfo {
+  readonly pod: Persisted<Pod>;
+  readonly uid: string;
+  /** `namespace/name` */
+  readonly key: string;
+  readonly priority: number;
+  readonly requests: Resources;
+  /** The pod's requests with small defaults for missing CPU and memory requests. Used to score nodes. */
+  readonly nonZeroRequests: Resources;
+  readonly hostPorts: readonly HostPort[];
+  readonly requiredAffinity: readonly AffinityTerm[];
+  readonly requiredAntiAffinity: readonly AffinityTerm[];
+  readonly preferredAffinity: readonly WeightedTerm[];
+  readonly preferredAntiAffinity: readonly WeightedTerm[];
+}
+
+export function podInfo(pod: Persisted<Pod>): PodInfo {
+  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {};
+  return {
+    pod,
+    uid: pod.metadata.uid,
+    key: `${pod.metadata.namespace ?? ''}/${pod.metadata.name}`,
+    priority: pod.spec.priority ?? 0,
+    requests: podRequests(pod),
+    nonZeroRequests: podRequests(pod, true),
+    hostPorts: hostPortsOf(pod),
+    requiredAffinity: readTerms(podAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod),
+    requiredAntiAffinity: readTerms(podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution, pod),
+    preferredAffinity: readWeightedTerms(podAffinity?.preferredDuringSchedulingIgnoredDuringExecution, pod),
+    preferredAntiAffinity: readWeightedTerms(podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution, pod),
+  };
+}
+
+const basicResources = new Set(['cpu', 'memory', 'ephemeral-storage']);
+
+/** Whether a resource counts in a node's score. Extended resources count only for pods that request them. */
+export function isScored(resource: string, { requests }: PodInfo): boolean {
+  return basicResources.has(resource) || (requests.get(resource) ?? 0) > 0;
+}

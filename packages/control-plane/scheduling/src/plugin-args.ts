@@ -1,0 +1,36 @@
+import type { NodeAffinity } from '@flotilla/api';
+import { volumeTimeoutMs } from './limits.js';
+import { defaultMinCandidateNodes, type MinCandidateNodes } from './plugins/default-preemption/index.js';
+import { type AffinityWeights, defaultAffinityWeights } from './plugins/inter-pod-affinity/affinity-counts.js';
+import type { IgnoredResources } from './plugins/node-resources-fit/index.js';
+import { leastAllocated, type ScoringStrategy } from './plugins/node-resources-fit/scoring.js';
+import { type SpreadDefaults, systemDefaults } from './plugins/pod-topology-spread/constraints.js';
+
+/** The settings that a profile's `pluginConfig` can change. */
+export interface PluginArgs {
+  readonly scoring: ScoringStrategy;
+  readonly ignoredResources: IgnoredResources;
+  /** The resources that NodeResourcesBalancedAllocation evens out, if not CPU and memory. */
+  readonly balancedResources?: readonly string[];
+  readonly volumeTimeoutMs: number;
+  /** Node affinity that is added to every pod that this scheduler profile schedules. */
+  readonly addedAffinity: NodeAffinity;
+  readonly spreadDefaults: SpreadDefaults;
+  readonly affinityWeights: AffinityWeights;
+  readonly preemption: MinCandidateNodes;
+}
+
+export const defaultResources = [
+  { name: 'cpu', weight: 1 },
+  { name: 'memory', weight: 1 },
+];
+
+export const defaultArgs: PluginArgs = {
+  scoring: leastAllocated(defaultResources),
+  ignoredResources: { names: [], groups: [] },
+  volumeTimeoutMs,
+  addedAffinity: {},
+  spreadDefaults: systemDefaults,
+  affinityWeights: defaultAffinityWeights,
+  preemption: defaultMinCandidateNodes,
+};

@@ -1,0 +1,76 @@
+import type { Pod } from '@flotilla/api';
+import { parseResources, podRequests, type Resources } from '../../cache/resources.js';
+import { nodeOf } from '../../framework/cluster-event.js';
+import type { Plugin } from '../../framework/plugin.js';
+import type { ScoringStrategy } from './scoring.js';
+
+/** Extended resources that another component accounts for. A group is the part of a name before its slash. */
+export interface IgnoredResources {
+  readonly names: readonly string[];
+  readonly groups: readonly string[];
+}
+
+export function isExtendedResource(name: string): boolean {
+  return name.includes('/') && !name.includes('kubernetes.io/');
+}
+
+/**
+ * Rejects nodes whose remaining allocatable resources do not cover the pod's requests, and scores the others
+ * with `score`.
+ */
+export const nodeResourcesFit = (score: ScoringStrategy, ignored: IgnoredResources = { names: [], groups: [] }): Plugin => ({
+  name: 'NodeResourcesFit',
+  shape: ({ requests, nonZeroRequests }) => [[...requests], [...nonZeroRequests]],
+  wakes(event, pod) {
+    if (event.type === 'podDeleted') return true;
+    if (event.type === 'podUpdated') return shrinks(event);
+    const node = nodeOf(event);
+    if (node === undefined) return false;
+    const allocatable = parseResources(node.status?.allocatable);
+    if (event.type === 'nodeUpdated' && !grows(parseResources(event.before.status?.allocatable), allocatable, pod.requests)) {
+      return false;
+    }
+    return shortages(checked(pod.requests, ignored), allocatable, new Map(), 0).length === 0;
+  },
+  filter(_state, pod, node) {
+    const reasons = shortages(checked(pod.requests, ignored), node.allocatable, node.requested, node.podCount);
+    if (reasons.length === 0) return undefined;
+    // The request exceeds the node's allocatable resources, so preemption cannot help.
+    const unresolvable = shortages(checked(pod.requests, ignored), node.allocatable, new Map(), 0).length > 0;
+    return { reasons, unresolvable };
+  },
+  score: (_state, pod, node) => score(pod, node),
+});
+
+function checked(requests: Resources, { names, groups }: IgnoredResources): Resources {
+  if (names.length + groups.length === 0) return requests;
+  const isListed = (name: string) => names.includes(name) || groups.some((group) => name.startsWith(`${group}/`));
+  return new Map([...requests].filter(([name]) => !(isExtendedResource(name) && isListed(name))));
+}
+
+function shortages(requests: Resources, allocatable: Resources, requested: Resources, podCount: number): readonly string[] {
+  const reasons: string[] = [];
+  if (podCount + 1 > (allocatable.get('pods') ?? 0)) reasons.push('Too many pods');
+  for (const [name, amount] of requests) {
+    if (amount > 0 && amount > (allocatable.get(name) ?? 0) - (requested.get(name) ?? 0)) reasons.push(`Insufficient ${name}`);
+  }
+  return reasons;
+}
+
+/** Whether a node has more than before of something that the pod needs. */
+function grows(before: Resources, after: Resources, requests: Resources): boolean {
+  return ['pods', ...requests.keys()].some((name) => (after.get(name) ?? 0) > (before.get(name) ?? 0));
+}
+
+/** Caches whether a pod update lowered the pod's requests, because each update is checked against every unschedulable pod. */
+const shrinking = new WeakMap<object, boolean>();
+
+function shrinks(event: { readonly before: Pod; readonly after: Pod }): boolean {
+  let result = shrinking.get(event);
+  if (result === undefined) {
+    const after = podRequests(event.after);
+    result = [...podRequests(event.before)].some(([name, amount]) => (after.get(name) ?? 0) < amount);
+    shrinking.set(event, result);
+  }
+  return result;
+}

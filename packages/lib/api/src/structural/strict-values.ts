@@ -1,0 +1,34 @@
+// Checks of custom resources that upgraded clusters may skip, and that are therefore not part of `validateValue`.
+import { type FieldError, invalid, typeInvalid } from '../errors/field-error.js';
+import { isRecord } from '../json.js';
+import { goQuoted } from '../values/go-quoted.js';
+import { childPath, propertySchema, type StructuralSchema } from './structural-schema.js';
+import { valueFinder } from './value-finder.js';
+
+const findFormatted = valueFinder(({ type, format }) => format === 'mac' || (type === 'number' && format === 'float'));
+
+/** Reports values that Go cannot parse: a MAC address that is not 6, 8 or 20 bytes long, and a `float` beyond 32 bits. */
+export function strictValueErrors(root: StructuralSchema, object: object): FieldError[] {
+  return findFormatted(root, object).flatMap(({ path, value, schema: { format } }) => {
+    if (format === 'mac' && typeof value === 'string' && ![12, 16, 40].includes(value.replace(/[.:-]/g, '').length)) {
+      return [typeInvalid(path, value, `${path} in body must be of type mac: ${goQuoted(value)}`)];
+    }
+    const overflows = format === 'float' && typeof value === 'number' && !Number.isFinite(Math.fround(value));
+    return overflows ? [invalid(path, value, `Checked value must be of type number with format float in ${path}`)] : [];
+  });
+}
+
+const findClosed = valueFinder(({ additionalProperties }) => additionalProperties === false);
+
+/**
+ * Removes the fields that `additionalProperties: false` forbids, which validation would reject.
+ * @returns their paths
+ */
+export function dropForbiddenFields(root: StructuralSchema, object: object): readonly string[] {
+  return findClosed(root, object).flatMap(({ path, value, schema }) => {
+    if (!isRecord(value)) return [];
+    const names = Object.keys(value).filter((name) => propertySchema(schema, name) === undefined);
+    for (const name of names) delete value[name];
+    return names.map((name) => childPath(path, name));
+  });
+}

@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { gatesOffByDefault, gatesOnByDefault, missingFeatures, removedGates, restrictingSettings } from './known-gates.js';
+
+test('no feature gate is listed twice, and missingFeatures and restrictingSettings name only known gates', () => {
+  const all = [...gatesOnByDefault, ...gatesOffByDefault, ...removedGates];
+  assert.equal(new Set(all).size, all.length);
+  for (const name of missingFeatures) assert.ok(gatesOnByDefault.has(name), name);
+  for (const setting of restrictingSettings) assert.ok(all.includes(setting.replace(/=(true|false)$/, '')), setting);
+});
+
+test('differences.md names every missing feature', () => {
+  const manual = readFileSync(new URL('../../../docs/differences.md', import.meta.url), 'utf8');
+  const unnamed = [...missingFeatures].filter((name) => !manual.includes(`\`${name}\``));
+  assert.deepEqual(unnamed, []);
+});
