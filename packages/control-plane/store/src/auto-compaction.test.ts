@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { ManualClock, silentLogger } from '@flotilla/base';
 import { encodeCommand } from '@flotilla/mvcc';
 import { parseAutoCompaction, startAutoCompaction } from './auto-compaction.js';
-import { LoneMember } from './server/lone-member.js';
+import { FakeMember } from './server/lone-member.js';
 
-async function putTimes(member: LoneMember, times: number): Promise<void> {
+async function putTimes(member: FakeMember, times: number): Promise<void> {
   for (let i = 0; i < times; i++) {
     await member.propose(encodeCommand({ put: { key: Buffer.from('k'), value: Buffer.from(String(i)) } }));
   }
@@ -27,7 +27,7 @@ test('parses the auto-compaction flags as etcd does', () => {
 
 test('periodic compaction keeps the revisions written within the retention period', async () => {
   const clock = new ManualClock();
-  const member = new LoneMember();
+  const member = new FakeMember();
   const stop = startAutoCompaction(member, { mode: 'periodic', retentionMs: 1_000 }, clock, silentLogger);
   await putTimes(member, 5);
   clock.advance(1_000);
@@ -41,7 +41,7 @@ test('periodic compaction keeps the revisions written within the retention perio
 
 test('revision compaction keeps the configured number of revisions', async () => {
   const clock = new ManualClock();
-  const member = new LoneMember();
+  const member = new FakeMember();
   const stop = startAutoCompaction(member, { mode: 'revision', revisions: 3 }, clock, silentLogger);
   await putTimes(member, 9);
   clock.advance(300_000);
@@ -51,7 +51,7 @@ test('revision compaction keeps the configured number of revisions', async () =>
 
 test('auto-compaction works with auth enabled', async () => {
   const clock = new ManualClock();
-  const member = new LoneMember();
+  const member = new FakeMember();
   const stop = startAutoCompaction(member, { mode: 'revision', revisions: 3 }, clock, silentLogger);
   await putTimes(member, 9);
   for (const auth of [

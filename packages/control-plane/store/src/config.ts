@@ -4,8 +4,8 @@ import { ConfigError } from '@flotilla/process';
 import { type AutoCompaction, parseAutoCompaction } from './auto-compaction.js';
 import { readFeatureGates } from './feature-gates.js';
 import { snapshotIntervalMsMin } from './limits.js';
-import type { Bootstrap, BootstrapRequest } from './node/identity.js';
-import { clusterId, memberId } from './node/ids.js';
+import type { Bootstrap, BootstrapRequest } from './membership/identity.js';
+import { clusterId, memberId } from './membership/ids.js';
 import type { SnapshotSchedule } from './snapshot/snapshot-schedule.js';
 
 /** The flags as parsed by commander. Names and meanings match etcd's. */

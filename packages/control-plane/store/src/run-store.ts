@@ -4,19 +4,19 @@ import { ConfigError, type DaemonContext } from '@flotilla/process';
 import type { Tracer } from '@flotilla/tracing';
 import { Alarms } from './alarms.js';
 import { startAutoCompaction } from './auto-compaction.js';
+import { type RunningMember, startMember } from './bootstrap/start-member.js';
 import type { StoreConfig } from './config.js';
-import { answerHash, checkInitially, hashPath, startCorruptionChecks } from './corruption/corruption-check.js';
+import { checkInitially, handleHashRequest, hashPath, startCorruptionChecks } from './corruption/corruption-check.js';
 import { checkSelfInitially, startSelfChecks } from './corruption/self-check.js';
-import { canBeSpared, type Room, roomPath } from './disk-quorum.js';
+import { type DiskSpaceResponse, diskSpacePath, hasQuorumWithoutSelf } from './disk/disk-quorum.js';
+import { SpaceWatch } from './disk/space-watch.js';
 import { selfCheckMs } from './limits.js';
-import { formatId } from './node/ids.js';
-import type { AskMember } from './node/membership-changes.js';
+import { formatId } from './membership/ids.js';
+import type { QueryMember } from './node/membership-changes.js';
 import { registerNodeMetrics } from './node/node-metrics.js';
-import { type RunningMember, startMember } from './node/start-member.js';
 import { type ClientServer, serveClients } from './server/index.js';
-import { answerTtl, leaseTtlPath } from './server/lease-clock.js';
+import { handleTtlRequest, leaseTtlPath } from './server/lease-clock.js';
 import { startSnapshotSchedule } from './snapshot/snapshot-schedule.js';
-import { SpaceWatch } from './space-watch.js';
 
 export interface RunningStore {
   /** Rejects when the member cannot continue: its disk failed, or an invariant was violated. */
@@ -40,9 +40,9 @@ export async function runStore(config: StoreConfig, context: DaemonContext): Pro
   let lessor: Lessor | undefined;
   let space: SpaceWatch | undefined;
   const peerPages = (store: MvccStore, clusterId: bigint) => ({
-    [hashPath]: (query: URLSearchParams) => answerHash(store, clusterId, query),
-    [roomPath]: async (): Promise<Room> => ({ hasRoom: space?.hasRoom === true }),
-    [leaseTtlPath]: (query: URLSearchParams) => answerTtl(lessor, query),
+    [hashPath]: (query: URLSearchParams) => handleHashRequest(store, clusterId, query),
+    [diskSpacePath]: async (): Promise<DiskSpaceResponse> => ({ hasRoom: space?.hasRoom === true }),
+    [leaseTtlPath]: (query: URLSearchParams) => handleTtlRequest(lessor, query),
   });
   const tracer = await tracerOf(config, context);
   const running = await startMember({ config, openMachine, clock, random, log, onFatal, peerPages, signal: context.signal });
@@ -83,7 +83,7 @@ export async function runStore(config: StoreConfig, context: DaemonContext): Pro
 }
 
 /** Skips the members that are down or turned away, so that they cost no timeout and their data does not count. */
-function ifConnected({ member, ask }: Pick<RunningMember<MvccStore>, 'member' | 'ask'>): AskMember {
+function ifConnected({ member, ask }: Pick<RunningMember<MvccStore>, 'member' | 'ask'>): QueryMember {
   return async (other, path) => {
     if (![...member.transport.peers()].some(({ id, connected }) => id === other.id && connected))
       throw new Error('not connected');
@@ -104,7 +104,7 @@ function watchSpace(
     clock,
     log,
     async stepAside() {
-      if (!(await canBeSpared(member, ask))) return false;
+      if (!(await hasQuorumWithoutSelf(member, ask))) return false;
       await member.handOver();
       return true;
     },

@@ -2,7 +2,7 @@ import { type Cancel, type Clock, ConfigError, errorMessage, type Logger } from 
 import type { HashResult, MvccStore } from '@flotilla/mvcc';
 import type { Alarms } from '../alarms.js';
 import type { ClusterMember, Member } from '../member.js';
-import { formatId } from '../node/ids.js';
+import { formatId } from '../membership/ids.js';
 import { findCorrupt, type MemberHash } from './find-corrupt.js';
 
 /** The path at which a member serves its KV hash. It is on the peer listener, so callers need no etcd user or client URL. */
@@ -20,7 +20,7 @@ export interface CorruptionCheckOptions {
 }
 
 /** Handles `GET /members/hashkv?revision=…&cluster=…`. A member of another cluster differs without being corrupt. */
-export async function answerHash(store: MvccStore, clusterId: bigint, query: URLSearchParams): Promise<HashResult> {
+export async function handleHashRequest(store: MvccStore, clusterId: bigint, query: URLSearchParams): Promise<HashResult> {
   if ((query.get('cluster') ?? formatId(clusterId)) !== formatId(clusterId)) throw new Error('cluster ID mismatch');
   return store.hash(Number(query.get('revision') ?? 0));
 }
@@ -60,8 +60,8 @@ export function startCorruptionChecks(options: CorruptionCheckOptions, intervalM
 export async function checkMembers(options: CorruptionCheckOptions): Promise<void> {
   const { member, alarms, log } = options;
   const { store } = member;
-  const own = await ownHash(member);
-  const peers = await askAll(options, own.revision);
+  const own = await localMemberHash(member);
+  const peers = await fetchPeerHashes(options, own.revision);
   await member.linearizable();
   const later = { revision: store.revision, compactRevision: (await store.hash()).compactRevision };
   const corrupt = findCorrupt({ own, peers, later, members: member.members().length });
@@ -82,8 +82,8 @@ export async function checkMembers(options: CorruptionCheckOptions): Promise<voi
  * @throws ConfigError if the hashes differ
  */
 export async function checkInitially(options: Omit<CorruptionCheckOptions, 'alarms'>): Promise<void> {
-  const own = await ownHash(options.member);
-  const peers = await askAll(options, own.revision);
+  const own = await localMemberHash(options.member);
+  const peers = await fetchPeerHashes(options, own.revision);
   const comparable = peers.filter(({ compactRevision }) => compactRevision === own.compactRevision);
   if (comparable.some(({ hash }) => hash !== own.hash)) {
     throw new ConfigError(`checkInitialHashKV failed: ${formatId(own.memberId)} found data inconsistency with peers`);
@@ -91,12 +91,12 @@ export async function checkInitially(options: Omit<CorruptionCheckOptions, 'alar
   options.log.info({ 'number-of-peers-checked': comparable.length }, 'initial corruption checking passed; no corruption');
 }
 
-export async function ownHash({ id: memberId, store }: Member<MvccStore>): Promise<MemberHash> {
+export async function localMemberHash({ id: memberId, store }: Member<MvccStore>): Promise<MemberHash> {
   return { ...(await store.hash()), memberId };
 }
 
 /** Returns the hashes of the other members that have reached `revision` and respond. */
-export async function askAll(
+export async function fetchPeerHashes(
   { member, ask, log }: Pick<CorruptionCheckOptions, 'member' | 'ask' | 'log'>,
   revision: number,
 ): Promise<readonly MemberHash[]> {
@@ -104,7 +104,7 @@ export async function askAll(
   const answers = others.map(async (other): Promise<MemberHash[]> => {
     try {
       const answer = await ask(other, `${hashPath}?revision=${revision}&cluster=${formatId(member.clusterId)}`);
-      // The cast is safe, because the peer builds its response with `answerHash`.
+      // The cast is safe, because the peer builds its response with `handleHashRequest`.
       return [{ ...(answer as HashResult), memberId: other.id }];
     } catch (error) {
       log.warn({ peer: formatId(other.id), revision, reason: errorMessage(error) }, 'cannot fetch hash from remote peer');

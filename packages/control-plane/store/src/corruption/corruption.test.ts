@@ -4,12 +4,12 @@ import { silentLogger } from '@flotilla/base';
 import { type Command, encodeCommand } from '@flotilla/mvcc';
 import { eventually, longRun, requires } from '@flotilla/testing';
 import { Alarms } from '../alarms.js';
+import { openDatabase } from '../database/level-database.js';
 import type { ClusterMember } from '../member.js';
-import { openDatabase } from '../node/level-database.js';
-import { StateStorage } from '../node/state-storage.js';
-import { LoneMember } from '../server/lone-member.js';
+import { FakeMember } from '../server/lone-member.js';
+import { StateStorage } from '../storage/state-storage.js';
 import { findLeader, type MemberProcess, startCluster } from '../testing/process-cluster.js';
-import { answerHash, checkInitially, checkMembers } from './corruption-check.js';
+import { checkInitially, checkMembers, handleHashRequest } from './corruption-check.js';
 import { findCorrupt, type MemberHash } from './find-corrupt.js';
 import { checkSelf } from './self-check.js';
 
@@ -36,7 +36,7 @@ test('findCorrupt reports members that are ahead of the leader or differ from th
 });
 
 /** A fake leader that lists two more members. */
-class Leader extends LoneMember {
+class Leader extends FakeMember {
   override members(): readonly ClusterMember[] {
     const named = (id: bigint) => ({ id, name: `n${id}`, peerUrls: [], clientUrls: [], isLearner: false });
     return [...super.members(), named(2n), named(3n)];
@@ -44,11 +44,11 @@ class Leader extends LoneMember {
 }
 
 function cluster(commands: readonly Command[]) {
-  const members = [new Leader(), new LoneMember(), new LoneMember()] as const;
-  const propose = (member: LoneMember, command: Command) => member.propose(encodeCommand(command));
+  const members = [new Leader(), new FakeMember(), new FakeMember()] as const;
+  const propose = (member: FakeMember, command: Command) => member.propose(encodeCommand(command));
   const ask = async ({ id }: ClusterMember, path: string) => {
     const [, query] = path.split('?');
-    return answerHash((id === 2n ? members[1] : members[2]).store, members[0].clusterId, new URLSearchParams(query));
+    return handleHashRequest((id === 2n ? members[1] : members[2]).store, members[0].clusterId, new URLSearchParams(query));
   };
   const [member] = members;
   const options = { member, alarms: new Alarms(member, silentLogger), ask, log: silentLogger };
@@ -89,7 +89,7 @@ test('raises CORRUPT once for the member whose hash differs, and fails the initi
 test('a self check stops only the member that differs from the majority', async () => {
   const verdictOf = async (values: readonly [string, string, string | undefined]) => {
     const { members, propose, options } = cluster([]);
-    for (const [i, value] of values.entries()) if (value !== undefined) await propose(members[i] as LoneMember, put(value));
+    for (const [i, value] of values.entries()) if (value !== undefined) await propose(members[i] as FakeMember, put(value));
     const stopped: string[] = [];
     const member = Object.assign(options.member, { guard: { stop: (fault: string) => void stopped.push(fault) } });
     const check = () => checkSelf({ ...options, member });
@@ -107,8 +107,8 @@ test('a self check stops only the member that differs from the majority', async 
 });
 
 test('a member gives its hash to no other cluster', async () => {
-  const { store, clusterId } = new LoneMember();
-  await assert.rejects(answerHash(store, clusterId, new URLSearchParams({ cluster: 'abc' })), /cluster ID mismatch/);
+  const { store, clusterId } = new FakeMember();
+  await assert.rejects(handleHashRequest(store, clusterId, new URLSearchParams({ cluster: 'abc' })), /cluster ID mismatch/);
 });
 
 /** Changes a value on disk with a valid checksum, as a bug would. */

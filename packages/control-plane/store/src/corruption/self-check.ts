@@ -1,10 +1,10 @@
 import { backoffMs, type Cancel, type Clock, errorMessage, type Random } from '@flotilla/base';
 import type { MvccStore } from '@flotilla/mvcc';
+import type { PeerGuard } from '../admission/peer-guard.js';
 import type { Alarms } from '../alarms.js';
 import { selfCheckBackoff } from '../limits.js';
 import type { Member } from '../member.js';
-import type { PeerGuard } from '../node/admission/peer-guard.js';
-import { askAll, type CorruptionCheckOptions, ownHash } from './corruption-check.js';
+import { type CorruptionCheckOptions, fetchPeerHashes, localMemberHash } from './corruption-check.js';
 
 export interface SelfCheckOptions extends Pick<CorruptionCheckOptions, 'ask' | 'log'> {
   readonly member: Member<MvccStore> & { readonly guard: Pick<PeerGuard, 'stop'> };
@@ -73,9 +73,9 @@ async function compare(options: Omit<SelfCheckOptions, 'alarms'>): Promise<Verdi
   const { member, log } = options;
   const members = member.members();
   if (members.length <= 1) return members.length === 1 ? 'agrees' : 'unknown';
-  const own = await ownHash(member);
+  const own = await localMemberHash(member);
   const voters = new Set(members.filter(({ isLearner }) => !isLearner).map(({ id }) => id));
-  const comparable = [own, ...(await askAll(options, own.revision))].filter(
+  const comparable = [own, ...(await fetchPeerHashes(options, own.revision))].filter(
     ({ memberId, compactRevision }) => voters.has(memberId) && compactRevision === own.compactRevision,
   );
   const hashes = comparable.map(({ hash }) => hash);

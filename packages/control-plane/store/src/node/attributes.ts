@@ -1,6 +1,6 @@
 import type { Logger } from '@flotilla/base';
-import { formatId, parseId } from './ids.js';
-import type { MemberStorage } from './member-storage.js';
+import { formatId, parseId } from '../membership/ids.js';
+import type { MemberStorage } from '../storage/member-storage.js';
 
 interface Published {
   readonly id: string;

@@ -12,11 +12,11 @@ import {
   type SnapshotMessage,
   type Write,
 } from '@flotilla/raft';
+import type { DiskWriter } from '../disk/disk-writer.js';
 import { catchUpEntries, flushBytes, flushDelayMs } from '../limits.js';
 import type { StateMachine } from '../member.js';
-import type { DiskWriter } from './disk-writer.js';
-import type { MemberStorage } from './member-storage.js';
-import type { StagedSnapshot } from './snapshot-transfer.js';
+import type { MemberStorage } from '../storage/member-storage.js';
+import type { StagedSnapshot } from '../storage/snapshot-transfer.js';
 
 export interface DriverOptions<S extends StateMachine<unknown>> {
   readonly raft: RaftNode;

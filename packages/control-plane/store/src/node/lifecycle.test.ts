@@ -4,9 +4,6 @@ import { findLeader, type MemberProcess, startCluster } from '../testing/process
 
 const { test } = fileRequires(longRun);
 
-const listMembers = async (member: MemberProcess) =>
-  (await member.call('/v3/cluster/member/list', {}))['members'] as { ID: string; peerURLs: string[]; isLearner?: boolean }[];
-
 async function restart(member: MemberProcess, signal: 'SIGKILL' | 'SIGTERM', ...flags: string[]): Promise<void> {
   await member.stop(signal);
   member.start(...flags);
@@ -44,12 +41,12 @@ test('a learner takes only valid peer URLs, stays a learner at a new one, and is
     for (const change of [add, update]) await assert.rejects(change(url), /given member URLs are invalid/, url);
   }
   await update(`http://${net}.3:2380`);
-  const learner = (await listMembers(member)).find(({ isLearner }) => isLearner);
+  const learner = (await member.listMembers()).find(({ isLearner }) => isLearner);
   assert.deepEqual(learner?.peerURLs, [`http://${net}.3:2380`]);
 
   for (const flags of [['--force-new-cluster'], ['--force-new-cluster'], []]) {
     await restart(member, 'SIGKILL', ...flags);
-    assert.equal((await listMembers(member)).length, 1);
+    assert.equal((await member.listMembers()).length, 1);
   }
 });
 
@@ -78,5 +75,5 @@ test('a follower knows a lease that was just granted, and concurrent removals of
   await follower.stop();
   follower.start();
   await eventually(() => follower.put('a', 'c'));
-  assert.equal((await listMembers(follower)).length, 2);
+  assert.equal((await follower.listMembers()).length, 2);
 });

@@ -2,10 +2,10 @@ import type { AbortSignalLike, Clock, Logger } from '@flotilla/base';
 import type { Entry, RaftNode } from '@flotilla/raft';
 import { slowApplyMs } from '../limits.js';
 import type { StateMachine } from '../member.js';
+import { formatId, parseId } from '../membership/ids.js';
+import type { MemberStorage } from '../storage/member-storage.js';
 import { AttributePublisher, type Attributes } from './attributes.js';
 import { decodeEntryData, type EntryData, encodeEntryData } from './entry-data.js';
-import { formatId, parseId } from './ids.js';
-import type { MemberStorage } from './member-storage.js';
 import type { Proposals } from './proposals.js';
 
 export interface LogEntriesOptions<S extends StateMachine<unknown>> {

@@ -9,27 +9,27 @@ import {
   type RaftNode,
   type RaftStatus,
 } from '@flotilla/raft';
+import { removedText } from '../admission/fault-text.js';
+import { PeerGuard } from '../admission/peer-guard.js';
+import type { PeerRecords } from '../admission/peer-records.js';
+import type { DiskReserve } from '../disk/disk-reserve.js';
+import { DiskWriter } from '../disk/disk-writer.js';
 import { pendingProposalsMax, pendingReadsMax, readRetryMs, removedDelayMs, requestTimeoutMs } from '../limits.js';
 import type { ClusterMember, Leadership, Member, MemberStatus, StateMachine } from '../member.js';
-import { removedText } from './admission/fault-text.js';
-import { PeerGuard } from './admission/peer-guard.js';
-import type { PeerRecords } from './admission/peer-records.js';
-import type { DiskReserve } from './disk-reserve.js';
-import { DiskWriter } from './disk-writer.js';
+import { formatId } from '../membership/ids.js';
+import { type ClusterView, checkPeerUrls, memberOf } from '../membership/reconfiguration-rules.js';
+import type { MemberStorage } from '../storage/member-storage.js';
+import type { StagedSnapshot } from '../storage/snapshot-transfer.js';
+import type { SnapshotStream, Transport, TransportEvents } from '../transport/transport.js';
+import type { Origin } from '../wal/record.js';
 import { Driver } from './driver.js';
 import { decodeEntryData } from './entry-data.js';
-import { formatId } from './ids.js';
 import { LeadershipWatch } from './leadership.js';
 import { LogEntries } from './log-entries.js';
-import type { MemberStorage } from './member-storage.js';
-import { type AskMember, MembershipChanges } from './membership-changes.js';
+import { MembershipChanges, type QueryMember } from './membership-changes.js';
 import { Proposals } from './proposals.js';
 import { ReadIndexBatcher } from './read-index.js';
-import { type ClusterView, checkPeerUrls, memberOf } from './reconfiguration-rules.js';
 import { SnapshotService } from './snapshot-service.js';
-import type { StagedSnapshot } from './snapshot-transfer.js';
-import type { SnapshotStream, Transport, TransportEvents } from './transport.js';
-import type { Origin } from './wal/record.js';
 
 export interface MemberNodeOptions<S extends StateMachine<unknown>> {
   readonly id: bigint;
@@ -46,7 +46,7 @@ export interface MemberNodeOptions<S extends StateMachine<unknown>> {
    * GETs a path from another member's peer listener.
    * @throws Error if the member does not respond
    */
-  readonly ask: AskMember;
+  readonly ask: QueryMember;
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly snapshotCount: number;
@@ -92,6 +92,7 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
   readonly leadership: LeadershipWatch;
   #cancelEnd: Cancel | undefined;
   #databaseBytes = 0;
+  #dialed: readonly ClusterMember[] = [];
   /** Counters that are exported as metrics. */
   readonly counts = { heartbeatSendFailures: 0, promotions: 0 };
   /** Called each time the disk fills up. */
@@ -137,7 +138,12 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
       onMembersChanged: () => this.#membersChanged(),
     });
     this.origin = storage.identity.origin;
-    this.guard = new PeerGuard({ ...options, recordMs: options.timelineStepMs, announce: () => this.transport.announce() });
+    this.guard = new PeerGuard({
+      ...options,
+      recordMs: options.timelineStepMs,
+      announce: () => this.transport.announce(),
+      onUnlistedPeer: () => this.connectTo(this.#dialed),
+    });
     this.transport = options.newTransport(this.#transportEvents());
     this.#snapshots = new SnapshotService({
       storage,
@@ -164,7 +170,9 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
 
   /** Sets the peers to dial. A member without state knows none, and must be told. */
   connectTo(members: readonly ClusterMember[]): void {
-    this.transport.setMembers(members);
+    this.#dialed = members;
+    const unlisted = this.guard.unlistedPeers().filter(({ id }) => !members.some((member) => member.id === id));
+    this.transport.setMembers([...members, ...unlisted]);
   }
 
   async close(): Promise<void> {
@@ -348,7 +356,9 @@ export class MemberNode<S extends StateMachine<unknown>> implements Member<S> {
       onUnreachable: (id: bigint) => raft.reportUnreachable(id),
       onUp: (id: bigint) => this.#runAndWake(() => this.#peerUp(id)),
       onDown: (id: bigint) => this.#runAndWake(() => raft.reportLeaderLost(id)),
-      onRemoved: () => this.#removed(),
+      onRemoved: (by: bigint) => {
+        if (this.guard.trustsRemovalBy(by)) this.#removed();
+      },
       onSnapshotStream: (from: bigint, stream: SnapshotStream) => this.#snapshots.receive(from, stream),
     };
   }

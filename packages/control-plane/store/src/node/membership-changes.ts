@@ -2,10 +2,7 @@ import type { Clock } from '@flotilla/base';
 import { isStoreError, StoreError } from '@flotilla/mvcc';
 import type { ConfChange, ConfChangeStep, RaftNode } from '@flotilla/raft';
 import type { ClusterMember } from '../member.js';
-import { formatId, memberId, parseId } from './ids.js';
-import type { LeadershipWatch } from './leadership.js';
-import type { MemberStorage } from './member-storage.js';
-import type { Proposals } from './proposals.js';
+import { formatId, memberId, parseId } from '../membership/ids.js';
 import {
   type ClusterView,
   checkAdd,
@@ -14,9 +11,12 @@ import {
   checkRemove,
   checkStep,
   memberOf,
-} from './reconfiguration-rules.js';
+} from '../membership/reconfiguration-rules.js';
+import type { MemberStorage } from '../storage/member-storage.js';
+import type { LeadershipWatch } from './leadership.js';
+import type { Proposals } from './proposals.js';
 
-export type AskMember = (member: ClusterMember, path: string) => Promise<unknown>;
+export type QueryMember = (member: ClusterMember, path: string) => Promise<unknown>;
 
 interface ChangeContext {
   readonly peerUrls?: readonly string[];
@@ -44,10 +44,10 @@ export class MembershipChanges {
   readonly #storage: MemberStorage;
   readonly #proposals: Proposals<unknown>;
   readonly #wake: () => void;
-  readonly #ask: AskMember;
+  readonly #ask: QueryMember;
 
   /** @param ask GETs a path from another member's peer listener */
-  constructor(raft: RaftNode, storage: MemberStorage, proposals: Proposals<unknown>, wake: () => void, ask: AskMember) {
+  constructor(raft: RaftNode, storage: MemberStorage, proposals: Proposals<unknown>, wake: () => void, ask: QueryMember) {
     this.#raft = raft;
     this.#storage = storage;
     this.#proposals = proposals;

@@ -7,12 +7,12 @@ import { setImmediate } from 'node:timers/promises';
 import { silentLogger } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { until } from '@flotilla/testing';
-import { openDatabase } from './level-database.js';
-import { Membership } from './membership.js';
-import { nodeFiles } from './node-files.js';
-import { openStorage } from './open-storage.js';
+import { openStorage } from '../bootstrap/open-storage.js';
+import { openDatabase } from '../database/level-database.js';
+import { nodeFiles } from '../disk/node-files.js';
+import { Membership } from '../membership/membership.js';
+import type { SnapshotStream } from '../transport/transport.js';
 import { SnapshotService, type SnapshotServiceOptions } from './snapshot-service.js';
-import type { SnapshotStream } from './transport.js';
 
 const members = [1n, 2n].map((id) => ({
   id,

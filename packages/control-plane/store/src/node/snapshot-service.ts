@@ -1,10 +1,10 @@
 import type { Clock, Logger } from '@flotilla/base';
 import type { SnapshotMessage } from '@flotilla/raft';
-import { DamagedValueError } from './checked-value.js';
-import { formatId } from './ids.js';
-import type { MemberStorage } from './member-storage.js';
-import { receiveSnapshot, type StagedSnapshot, sendSnapshot } from './snapshot-transfer.js';
-import type { SnapshotStream } from './transport.js';
+import { DamagedValueError } from '../database/checked-value.js';
+import { formatId } from '../membership/ids.js';
+import type { MemberStorage } from '../storage/member-storage.js';
+import { receiveSnapshot, type StagedSnapshot, sendSnapshot } from '../storage/snapshot-transfer.js';
+import type { SnapshotStream } from '../transport/transport.js';
 
 export interface SnapshotServiceOptions {
   readonly storage: MemberStorage;

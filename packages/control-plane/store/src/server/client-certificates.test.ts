@@ -10,7 +10,7 @@ import { nativePath, nativeProtocol, openNative } from '@flotilla/store-client';
 import { openEtcd } from '@flotilla/store-client/etcd';
 import { WebSocket } from 'ws';
 import { clientTls, serveForTest } from '../testing/serve-for-test.js';
-import { LoneMember } from './lone-member.js';
+import { FakeMember } from './lone-member.js';
 
 /*
  * With a trusted CA but without --client-cert-auth, etcd still requires a client certificate, but
@@ -46,7 +46,7 @@ test('a trusted CA alone makes every protocol require a client certificate', { t
 });
 
 test('without --client-cert-auth, a certificate does not identify a user', { timeout: 20_000 }, async (t) => {
-  const member = new LoneMember();
+  const member = new FakeMember();
   for (const auth of [
     { kind: 'userAdd', user: 'root', passwordHash: new Uint8Array(1) },
     { kind: 'userGrantRole', user: 'root', role: 'root' },

@@ -29,10 +29,10 @@ import type { StoreStatus } from '@flotilla/store-client';
 import type { Tracer } from '@flotilla/tracing';
 import type { Alarms } from '../alarms.js';
 import type { Member } from '../member.js';
-import type { AskMember } from '../node/membership-changes.js';
+import type { QueryMember } from '../node/membership-changes.js';
 import { type AuthService, anonymousUser } from './auth/auth-service.js';
 import type { Caller } from './caller.js';
-import { askLeaderForTtl } from './lease-clock.js';
+import { fetchTtlFromLeader } from './lease-clock.js';
 import { etcdVersion, watchProgressMsMin } from './limits.js';
 import { databaseBytes, type ServerMetrics } from './server-metrics.js';
 
@@ -40,7 +40,7 @@ export interface ClientServiceOptions {
   readonly member: Member<MvccStore>;
   readonly lessor: Lessor;
   /** Queries another member. If undefined, a follower reports its own countdown of a lease. */
-  readonly ask?: AskMember | undefined;
+  readonly ask?: QueryMember | undefined;
   readonly auth: AuthService;
   readonly random: Random;
   /** Maximum size of an encoded command. */
@@ -72,7 +72,7 @@ export class ClientService {
   readonly metrics: ServerMetrics;
   readonly tracer: Tracer | undefined;
   readonly #random: Random;
-  readonly #ask: AskMember | undefined;
+  readonly #ask: QueryMember | undefined;
   readonly #alarms: Alarms;
   #defragmenting: Promise<void> | undefined;
 
@@ -130,7 +130,7 @@ export class ClientService {
 
   /** @returns the time until the lease expires, or undefined if it does not exist */
   async leaseRemainingMs(id: bigint): Promise<number | undefined> {
-    const leaders = this.#ask === undefined ? undefined : await askLeaderForTtl(this.member, this.#ask, id);
+    const leaders = this.#ask === undefined ? undefined : await fetchTtlFromLeader(this.member, this.#ask, id);
     return leaders ?? this.lessor.remainingMs(id);
   }
 

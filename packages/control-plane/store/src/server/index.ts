@@ -6,7 +6,7 @@ import { ConfigError, type Metrics, reloadingTls, type TlsMaterial, type TlsPath
 import type { Tracer } from '@flotilla/tracing';
 import type { Alarms } from '../alarms.js';
 import type { Member } from '../member.js';
-import type { AskMember } from '../node/membership-changes.js';
+import type { QueryMember } from '../node/membership-changes.js';
 import { AuthService } from './auth/auth-service.js';
 import { ClientService } from './client-service.js';
 import type { Gateway } from './gateway/gateway.js';
@@ -14,14 +14,14 @@ import type { GrpcServer } from './grpc/grpc-server.js';
 import { startLeaseClock } from './lease-clock.js';
 import { type Listener, listen, type ProtocolHandlers } from './listener.js';
 import { NativeServer } from './native/native-server.js';
-import { OperatorPages } from './operator-pages.js';
+import { MonitoringEndpoints } from './operator-pages.js';
 import { registerServerMetrics } from './server-metrics.js';
 
 export interface ServeClientsOptions {
   readonly member: Member<MvccStore>;
   readonly alarms: Alarms;
   /** Queries another member of the cluster, if there is one. */
-  readonly ask?: AskMember;
+  readonly ask?: QueryMember;
   /** The URLs on which to listen for clients, such as `https://127.11.1.1:2379`. Port 0 picks a free port. */
   readonly listenClientUrls: readonly URL[];
   /** `--listen-metrics-urls`: additional listeners that serve only /metrics, /version and the health endpoints. */
@@ -91,7 +91,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
     tracer: options.tracer,
   });
   const native = new NativeServer(service, log);
-  const pages = new OperatorPages(service, metrics, clock, log);
+  const pages = new MonitoringEndpoints(service, metrics, clock, log);
   // The gateway and gRPC are loaded on first use, because they cost start-up time and memory.
   let gateway: Promise<Gateway> | undefined;
   let grpc: Promise<GrpcServer> | undefined;
@@ -140,7 +140,7 @@ export async function serveClients(options: ServeClientsOptions): Promise<Client
  * Handlers without the KV protocols, for metrics URLs, which may be exposed more widely than the
  * client URLs.
  */
-function operatorPagesOnly(pages: OperatorPages): ProtocolHandlers {
+function operatorPagesOnly(pages: MonitoringEndpoints): ProtocolHandlers {
   return {
     request: (request, response) => {
       if (!pages.serve(request, response)) response.writeHead(404, { 'content-type': 'text/plain' }).end('404 page not found\n');

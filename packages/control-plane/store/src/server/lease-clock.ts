@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '@flotilla/base';
 import { type Command, encodeCommand, Lessor, type LessorOptions, type MvccStore } from '@flotilla/mvcc';
 import type { Member } from '../member.js';
-import type { AskMember } from '../node/membership-changes.js';
+import type { QueryMember } from '../node/membership-changes.js';
 
 /** The peer endpoint at which a member reports its countdown of the lease `id`. */
 export const leaseTtlPath = '/leases/ttl';
@@ -39,7 +39,7 @@ export function startLeaseClock(
 }
 
 /** Handles `GET /leases/ttl?id=…`. A member that does not serve clients yet has no lessor. */
-export async function answerTtl(lessor: Lessor | undefined, query: URLSearchParams): Promise<TtlAnswer> {
+export async function handleTtlRequest(lessor: Lessor | undefined, query: URLSearchParams): Promise<TtlAnswer> {
   return { remainingMs: lessor?.remainingMs(BigInt(query.get('id') ?? 0)) };
 }
 
@@ -48,10 +48,10 @@ export async function answerTtl(lessor: Lessor | undefined, query: URLSearchPara
  * or a snapshot.
  * @returns undefined on the leader, and if the leader does not respond or runs a release without the endpoint
  */
-export async function askLeaderForTtl(member: Member<MvccStore>, ask: AskMember, id: bigint): Promise<number | undefined> {
+export async function fetchTtlFromLeader(member: Member<MvccStore>, ask: QueryMember, id: bigint): Promise<number | undefined> {
   const { leader: leaderId } = member.status();
   const leader = member.members().find((other) => other.id === leaderId && other.id !== member.id);
   if (leader === undefined) return undefined;
-  // The cast is safe, because the leader builds its response with `answerTtl`.
+  // The cast is safe, because the leader builds its response with `handleTtlRequest`.
   return ((await ask(leader, `${leaseTtlPath}?id=${id}`).catch(() => ({}))) as TtlAnswer).remainingMs;
 }

@@ -6,7 +6,7 @@ import type { ClusterMember, Leadership, Member, MemberStatus } from '../member.
  * A fake member without a cluster, disk or Raft, which applies proposals immediately. For tests of
  * the API front ends.
  */
-export class LoneMember implements Member<MvccStore> {
+export class FakeMember implements Member<MvccStore> {
   readonly id = 0x8e9e05c52164694dn;
   readonly clusterId = 0xcdf818194e3a8c32n;
   readonly name = 'lone';

@@ -18,7 +18,7 @@ const text = (status: number, body: string): Page => ({ status, type: 'text/plai
  * Serves /health, /livez, /readyz, /version and /metrics. Probes request these constantly, so they
  * are served without loading the web framework.
  */
-export class OperatorPages {
+export class MonitoringEndpoints {
   readonly #service: ClientService;
   readonly #metrics: Metrics;
   readonly #checks: HealthChecks;

@@ -2,7 +2,7 @@ import type { MvccStore } from '@flotilla/mvcc';
 import type { Metrics } from '@flotilla/process';
 import { Counter, Gauge, Histogram } from 'prom-client';
 import type { Member } from '../member.js';
-import { formatId } from '../node/ids.js';
+import { formatId } from '../membership/ids.js';
 import { CallMetrics } from './call-metrics.js';
 import { alarmNames } from './etcd/alarm-names.js';
 import { clusterVersion, etcdVersion } from './limits.js';

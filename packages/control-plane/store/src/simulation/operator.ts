@@ -1,6 +1,6 @@
 import { assert, pick, type Random, randomInt, seededRandom } from '@flotilla/base';
 import { Disk, type EventQueue, Host, isolate, SimDatabase, SimFiles } from '@flotilla/sim';
-import { clustersIn } from '../node/admission/describe-cluster.js';
+import { clustersIn } from '../bootstrap/describe-cluster.js';
 import { decodeSnapshot } from '../snapshot/decode-snapshot.js';
 import { encodeSnapshot } from '../snapshot/encode-snapshot.js';
 import { restoreStorage } from '../snapshot/restore-snapshot.js';
@@ -52,7 +52,8 @@ export class Operator {
       const { members } = this.#cluster;
       // A host that has not run since a restore is rightly a member of a second restore of the same snapshot.
       const haveMet = members.every(({ life }) => life?.node.members().every(({ id }) => life.node.guard.hasMet(id)));
-      const mayRepeat = haveMet && this.#cluster.current.length === members.length;
+      const followLeader = members.every(({ life }) => life?.node.status().leader !== 0n);
+      const mayRepeat = haveMet && followLeader && this.#cluster.current.length === members.length;
       if (this.#snapshot === undefined || !mayRepeat || this.#chance(0.3)) this.#snapshot = await this.#save();
       if (this.#snapshot === undefined) return;
       await this.#wait(0, 1_000);

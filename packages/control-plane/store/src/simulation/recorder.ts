@@ -20,6 +20,8 @@ export class Recorder {
   lastElectionMs = 0;
   readonly #queue: EventQueue;
   readonly #commands = new Map<number, TimedCommand & { readonly answer: string }>();
+  /** What the previous cluster applied after the fork. A forced member replays some of it from its log. */
+  readonly #inherited = new Map<number, TimedCommand>();
   readonly #run: Run;
 
   constructor(queue: EventQueue, run: Run = { faults: new Map(), tail: [], failure: undefined }) {
@@ -31,6 +33,7 @@ export class Recorder {
   fork(appliedIndex: number): Recorder {
     const fork = new Recorder(this.#queue, this.#run);
     for (const [index, command] of this.#commands) if (index <= appliedIndex) fork.#commands.set(index, command);
+    for (const [index, command] of [...this.#inherited, ...this.#commands]) fork.#inherited.set(index, command);
     return fork;
   }
 
@@ -61,7 +64,10 @@ export class Recorder {
     const answer = summary(result);
     const known = this.#commands.get(index);
     if (known === undefined) {
-      this.#commands.set(index, { index, command, atMs: this.#queue.nowMs, answer });
+      const earlier = this.#inherited.get(index);
+      const isReplay = earlier !== undefined && Buffer.compare(earlier.command, command) === 0;
+      if (!isReplay) this.#inherited.clear();
+      this.#commands.set(index, { index, command, atMs: isReplay ? earlier.atMs : this.#queue.nowMs, answer });
       return;
     }
     const same = Buffer.compare(known.command, command) === 0 && known.answer === answer;

@@ -4,13 +4,14 @@ import { seededRandom, silentLogger } from '@flotilla/base';
 import { MvccStore } from '@flotilla/mvcc';
 import { Disk, EventQueue, Host, SimDatabase, SimFiles } from '@flotilla/sim';
 import { longRun, requires } from '@flotilla/testing';
+import { openDisk } from '../bootstrap/open-disk.js';
+import { DamagedValueError } from '../database/checked-value.js';
+import { stateKey } from '../database/keys.js';
+import { DiskReserve } from '../disk/disk-reserve.js';
 import type { Backend } from '../member.js';
-import { DamagedValueError } from '../node/checked-value.js';
-import { DiskReserve } from '../node/disk-reserve.js';
-import { stateKey } from '../node/keys.js';
-import { openDisk } from '../node/open-disk.js';
 import { SnapshotService } from '../node/snapshot-service.js';
-import type { SnapshotStream } from '../node/transport.js';
+import type { SnapshotStream } from '../transport/transport.js';
+import type { Assembly } from './sim-member.js';
 import { simulate } from './simulation.js';
 
 /** Minimal reproductions of bugs that the simulation found. */
@@ -101,7 +102,20 @@ test(
   'a member that reads a damaged value while a watch catches up exits, and the cluster converges',
   requires(longRun),
   async () => {
-    const { faults } = await simulate({ seed: 5_569, members: 3 });
-    assert.ok(faults.has('flipped bit'));
+    let isDamaged = false;
+    let restarts = 0;
+    const assembled = ({ member }: Assembly) => {
+      if (member.damaged) restarts++;
+      const read = member.database.getSync.bind(member.database);
+      member.database.getSync = (key) => {
+        if (isDamaged || !new Error().stack?.includes('catchUp')) return read(key);
+        isDamaged = true;
+        member.damaged = true;
+        return Buffer.from('damaged');
+      };
+    };
+    for (let seed = 1; !isDamaged && seed <= 20; seed++)
+      await simulate({ seed, members: 3, faults: ['partition'], plant: { assembled } });
+    assert.deepEqual({ isDamaged, restarts }, { isDamaged: true, restarts: 1 });
   },
 );

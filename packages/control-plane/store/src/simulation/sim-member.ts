@@ -4,18 +4,18 @@ import { createMetrics } from '@flotilla/process';
 import type { RaftNode, RestoredState } from '@flotilla/raft';
 import { Disk, type EventQueue, Host, type Network, SimDatabase, SimFiles } from '@flotilla/sim';
 import { Alarms } from '../alarms.js';
+import type { DescribedCluster, FetchPeer } from '../bootstrap/describe-cluster.js';
+import { finishJoining } from '../bootstrap/finish-joining.js';
+import { describeCluster, memberEndpoints } from '../bootstrap/member-pages.js';
+import { type OpenedDisk, openDisk } from '../bootstrap/open-disk.js';
+import { resolveBootstrap, withKnownMembers } from '../bootstrap/resolve-bootstrap.js';
+import type { Database } from '../database/database.js';
+import type { Files } from '../disk/files.js';
 import { dialTimeoutMs, requestTimeoutMs } from '../limits.js';
 import type { Backend } from '../member.js';
-import type { DescribedCluster, FetchPeer } from '../node/admission/describe-cluster.js';
-import { finishJoining } from '../node/admission/finish-joining.js';
-import { describeCluster, memberPages } from '../node/admission/member-pages.js';
-import { resolveBootstrap, withKnownMembers } from '../node/admission/resolve-bootstrap.js';
-import type { Database } from '../node/database.js';
-import type { Files } from '../node/files.js';
-import type { BootstrapRequest } from '../node/identity.js';
-import { randomId } from '../node/ids.js';
+import type { BootstrapRequest } from '../membership/identity.js';
+import { randomId } from '../membership/ids.js';
 import { MemberNode } from '../node/member-node.js';
-import { type OpenedDisk, openDisk } from '../node/open-disk.js';
 import { AuthService } from '../server/auth/auth-service.js';
 import { ClientService } from '../server/client-service.js';
 import { startLeaseClock } from '../server/lease-clock.js';
@@ -200,7 +200,7 @@ export class SimMember {
       { id, electionTicks, heartbeatTicks: 1, random: own, restored: plant.restored?.(restored) ?? restored, limits },
       recorder.raft,
     );
-    const pages = memberPages(() => node, true);
+    const pages = memberEndpoints(() => node, true);
     const node: MemberNode<MvccStore> = new MemberNode({
       ...settings,
       id,
@@ -344,7 +344,9 @@ export class SimMember {
     const reason = error instanceof Error ? error : new Error(String(error));
     recorder.note(this.name, `dies: ${reason.stack}`);
     this.crash(false);
-    const isRetried = /replaces itself|without a quorum|could not retrieve|add it first/.test(reason.message);
+    const isRetried = /replaces itself|without a quorum|could not retrieve|add it first|free space on its disk/.test(
+      reason.message,
+    );
     this.refuses = reason.name === 'ConfigError' && !isRetried;
     if (this.refuses) return; // the member stays down until the operator repairs it
     const expected = isRetried || 'code' in reason || (this.damaged && reason.name === 'DamagedValueError');

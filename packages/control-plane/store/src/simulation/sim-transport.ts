@@ -3,11 +3,11 @@ import type { Message } from '@flotilla/raft';
 import { type EventQueue, type Host, type Network, SimStream } from '@flotilla/sim';
 import { dialBackoff, peerPingMs } from '../limits.js';
 import type { ClusterMember } from '../member.js';
-import type { Hello } from '../node/admission/hello.js';
-import { decodeMessages, encodeMessage } from '../node/frame-codec.js';
-import { formatId } from '../node/ids.js';
-import type { PeerPages } from '../node/peer-listener.js';
-import type { SnapshotStream, Transport, TransportEvents } from '../node/transport.js';
+import type { Hello } from '../membership/hello.js';
+import { formatId } from '../membership/ids.js';
+import { decodeMessages, encodeMessage } from '../transport/frame-codec.js';
+import type { PeerEndpoints } from '../transport/peer-listener.js';
+import type { SnapshotStream, Transport, TransportEvents } from '../transport/transport.js';
 import type { Recorder } from './recorder.js';
 
 /** A host's address on the simulated network is a number, which its peer URL contains. */
@@ -45,7 +45,7 @@ export interface SimTransportOptions {
   readonly id: bigint;
   readonly address: bigint;
   readonly recorder: Recorder;
-  readonly pages: PeerPages;
+  readonly pages: PeerEndpoints;
   readonly host: Host;
   readonly queue: EventQueue;
   readonly random: Random;
@@ -168,7 +168,7 @@ export class SimTransport implements Transport {
     if (toLife !== undefined && toLife !== this.#life) return;
     if (kind === 'hello' && hello !== undefined) void this.#judge(packet, hello);
     else if (kind === 'welcome') this.#connected(from, fromLife);
-    else if (kind === 'removed') this.#events.onRemoved();
+    else if (kind === 'removed') this.#events.onRemoved(from);
     else if (kind === 'closed') this.#lost(from);
     else if (kind === 'refused') hello && guard.refusedBy(from, hello);
     else if (this.#admitted.get(source) !== fromLife || (hello !== undefined && !guard.heard(hello))) {

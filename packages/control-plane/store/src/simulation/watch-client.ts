@@ -1,7 +1,7 @@
 import { type Cancel, pick, randomInt } from '@flotilla/base';
 import type { KeyValue, WatchEvent } from '@flotilla/mvcc';
 import type { WatchResponseRecord, WatchSessionRecord } from '@flotilla/sim';
-import { oneByOne, type StreamSession } from '../server/etcd/call.js';
+import { type StreamSession, sendEachSeparately } from '../server/etcd/call.js';
 import { watch } from '../server/etcd/watch-session.js';
 import { bytesField, countField, idField, messageField, rawListField, type Wire } from '../server/etcd/wire.js';
 import type { SimMember } from './sim-member.js';
@@ -89,7 +89,7 @@ export class WatchClient {
     const send = (message: Wire) => this.#send(member, message);
     const sink = {
       send,
-      sendEach: oneByOne(send),
+      sendEach: sendEachSeparately(send),
       end() {},
       fail: (error: unknown) => this.#options.recorder.fail(error),
     };

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { ConfigError, silentLogger } from '@flotilla/base';
 import { MvccStore } from '@flotilla/mvcc';
 import type { Entry } from '@flotilla/raft';
-import { PeerRecords } from '../node/admission/peer-records.js';
-import { DamagedValueError } from '../node/checked-value.js';
+import { PeerRecords } from '../admission/peer-records.js';
+import { openStorage } from '../bootstrap/open-storage.js';
+import { DamagedValueError } from '../database/checked-value.js';
+import { openDatabase } from '../database/level-database.js';
+import { nodeFiles } from '../disk/node-files.js';
 import { decodeEntryData } from '../node/entry-data.js';
-import { openDatabase } from '../node/level-database.js';
-import { nodeFiles } from '../node/node-files.js';
-import { openStorage } from '../node/open-storage.js';
 import { encodeState } from './encode-snapshot.js';
 import { writeSnapshotFile } from './snapshot-file.js';
 

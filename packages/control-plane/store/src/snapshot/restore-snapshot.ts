@@ -3,13 +3,13 @@ import { dirname, join, resolve } from 'node:path';
 import { silentLogger } from '@flotilla/base';
 import { withLaterRevision } from '@flotilla/mvcc';
 import { ConfigError } from '@flotilla/process';
-import type { Bootstrap } from '../node/identity.js';
-import { clusterId } from '../node/ids.js';
-import { openDatabase } from '../node/level-database.js';
-import { nodeFiles } from '../node/node-files.js';
-import { createStorage, type StorageParts } from '../node/open-storage.js';
+import { createStorage, type StorageParts } from '../bootstrap/open-storage.js';
+import { openDatabase } from '../database/level-database.js';
+import { nodeFiles } from '../disk/node-files.js';
+import type { Bootstrap } from '../membership/identity.js';
+import { clusterId } from '../membership/ids.js';
 import { type DecodedSnapshot, decodeSnapshot } from './decode-snapshot.js';
-import { readSnapshotFile, syncFolder, verifySnapshotFile } from './snapshot-file.js';
+import { readSnapshotFile, syncDirectory, verifySnapshotFile } from './snapshot-file.js';
 import type { SnapshotHeader } from './snapshot-format.js';
 
 export interface RestoreOptions {
@@ -53,7 +53,7 @@ export async function restoreSnapshot(file: string, options: RestoreOptions): Pr
     }
     await mkdir(dirname(resolve(dataDir)), { recursive: true });
     await rename(staging, dataDir);
-    await syncFolder(dirname(resolve(dataDir)));
+    await syncDirectory(dirname(resolve(dataDir)));
     return { ...header, clusterId: restored.clusterId, memberId: restored.memberId, revision: header.revision + bumpRevision };
   } finally {
     await rm(staging, { recursive: true, force: true });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { encodeCommand } from '@flotilla/mvcc';
 import { eventually, flotillaBundle, longRun, requires } from '@flotilla/testing';
-import { LoneMember } from '../server/lone-member.js';
+import { FakeMember } from '../server/lone-member.js';
 import { MemberProcess, startCluster } from '../testing/process-cluster.js';
 import { encodeSnapshot } from './encode-snapshot.js';
 import { writeSnapshotFile } from './snapshot-file.js';
@@ -73,7 +73,7 @@ test('a three-member cluster restored from a snapshot keeps revisions, leases an
   const { grantedTTL, keys } = await two.call('/v3/lease/timetolive', { ID: '77', keys: true });
   assert.deepEqual([grantedTTL, keys], ['3600', ['bGVhc2Vk']]);
   assert.deepEqual((await one.call('/v3/auth/user/list', {}))['users'], ['alice']);
-  const list = (await one.call('/v3/cluster/member/list', {}))['members'] as { name: string; peerURLs: string[] }[];
+  const list = await one.listMembers();
   assert.deepEqual(list.map(({ name }) => name).sort(), ['m1', 'm2', 'm3']);
   await one.put('b', 'new');
   assert.equal(await two.get('b'), 'new');
@@ -92,7 +92,7 @@ test('--bump-revision raises the revision and marks all earlier revisions as com
   timeout: 60_000,
 }, async (t) => {
   const folder = folderFor(t);
-  const lone = new LoneMember();
+  const lone = new FakeMember();
   for (const value of ['one', 'two'])
     await lone.propose(encodeCommand({ put: { key: Buffer.from('a'), value: Buffer.from(value) } }));
   const file = join(folder, 'file');
@@ -127,7 +127,7 @@ test('--bump-revision raises the revision and marks all earlier revisions as com
 
 test('restore fails with etcdutl’s error messages and leaves no files behind', { timeout: 60_000 }, async (t) => {
   const folder = folderFor(t);
-  const member = new LoneMember();
+  const member = new FakeMember();
   for (let i = 0; i < 50; i++) {
     await member.propose(encodeCommand({ put: { key: Buffer.from(`k${i}`), value: Buffer.alloc(1_000, i) } }));
   }

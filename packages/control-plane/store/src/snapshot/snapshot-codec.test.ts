@@ -3,17 +3,17 @@ import test from 'node:test';
 import { encodeCommand, MemoryBackend, MvccStore } from '@flotilla/mvcc';
 import { longRun, requires } from '@flotilla/testing';
 import { snapshotBlobBytes } from '../limits.js';
-import { LoneMember } from '../server/lone-member.js';
+import { FakeMember } from '../server/lone-member.js';
 import { decodeSnapshot } from './decode-snapshot.js';
 import { encodeSnapshot } from './encode-snapshot.js';
 import { TrailingDigest } from './trailing-digest.js';
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));
-const put = (member: LoneMember, key: string, value: string, lease = 0n) =>
+const put = (member: FakeMember, key: string, value: string, lease = 0n) =>
   member.propose(encodeCommand({ put: { key: bytes(key), value: bytes(value), lease } }));
 
-async function filled(): Promise<LoneMember> {
-  const member = new LoneMember();
+async function filled(): Promise<FakeMember> {
+  const member = new FakeMember();
   for (let i = 0; i < 100; i++) await put(member, `key-${i % 40}`, `value ${i}`);
   await member.propose(encodeCommand({ leaseGrant: { id: 7n, ttlSeconds: 60 } }));
   await put(member, 'leased', 'x', 7n);
@@ -35,7 +35,7 @@ async function* pieces(file: Buffer, size: number): AsyncGenerator<Buffer> {
   for (let at = 0; at < file.length; at += size) yield file.subarray(at, at + size);
 }
 
-const encoded = async (member: LoneMember) => Buffer.concat(await all((await encodeSnapshot(member)).blobs));
+const encoded = async (member: FakeMember) => Buffer.concat(await all((await encodeSnapshot(member)).blobs));
 
 /**
  * Verifies a file's digest, as restore does.
@@ -98,7 +98,7 @@ test('a snapshot excludes writes made while it is streaming', async () => {
 });
 
 test('a snapshot of an empty store round-trips', async () => {
-  const file = await encoded(new LoneMember());
+  const file = await encoded(new FakeMember());
   await check(file);
   assert.equal((await storeOf(file, 64)).revision, 1);
 });

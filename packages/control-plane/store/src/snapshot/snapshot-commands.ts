@@ -1,10 +1,10 @@
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
 import { type Command, Option } from 'commander';
+import { clustersIn } from '../bootstrap/describe-cluster.js';
+import { readMembersFile } from '../bootstrap/members-file.js';
 import { type NewClusterFlags, newClusterBootstrap } from '../config.js';
-import { clustersIn } from '../node/admission/describe-cluster.js';
-import { readMembersFile } from '../node/admission/members-file.js';
-import { formatId } from '../node/ids.js';
+import { formatId } from '../membership/ids.js';
 import { extractSnapshot } from './extract-snapshot.js';
 import { type EndpointFlags, fetchSnapshot } from './fetch-snapshot.js';
 import { restoreSnapshot } from './restore-snapshot.js';

@@ -22,7 +22,7 @@ export async function writeSnapshotFile(path: string, blobs: AsyncIterable<Uint8
       await file.close();
     }
     await rename(part, path);
-    await syncFolder(dirname(path));
+    await syncDirectory(dirname(path));
   } catch (error) {
     await rm(part, { force: true });
     throw error;
@@ -39,7 +39,7 @@ async function writeAll(file: FileHandle, blobs: AsyncIterable<Uint8Array>): Pro
   await file.sync();
 }
 
-export async function syncFolder(path: string): Promise<void> {
+export async function syncDirectory(path: string): Promise<void> {
   const folder = await open(path, 'r');
   try {
     await folder.sync();

@@ -1,5 +1,5 @@
 import type { ClusterMember } from '../member.js';
-import { formatId, parseId } from '../node/ids.js';
+import { formatId, parseId } from '../membership/ids.js';
 
 /**
  * A snapshot file: a member's applied state at one point in time. All numbers are big-endian.

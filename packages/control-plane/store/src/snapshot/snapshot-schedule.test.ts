@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import { type Logger, ManualClock, silentLogger } from '@flotilla/base';
 import type { StoredContents } from '@flotilla/mvcc';
 import { until } from '@flotilla/testing';
-import { LoneMember } from '../server/lone-member.js';
+import { FakeMember } from '../server/lone-member.js';
 import { planSnapshots, snapshotName } from './schedule-plan.js';
 import { startSnapshotSchedule } from './snapshot-schedule.js';
 import { snapshotStatus } from './snapshot-status.js';
@@ -46,12 +46,12 @@ test('planSnapshots uses the existing file names to decide when the next snapsho
   }
 });
 
-function start(t: TestContext, schedule: { dir?: string; log?: Logger; member?: LoneMember; clock?: ManualClock } = {}) {
+function start(t: TestContext, schedule: { dir?: string; log?: Logger; member?: FakeMember; clock?: ManualClock } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'flotilla-schedule-'));
   const {
     dir = join(folder, 'made', 'by', 'it'),
     log = silentLogger,
-    member = new LoneMember(),
+    member = new FakeMember(),
     clock = new ManualClock(),
   } = schedule;
   const stop = startSnapshotSchedule(member, { dir, intervalMs: 60_000, retention: 2 }, clock, log);
@@ -107,7 +107,7 @@ test('logs a failure to write to the directory and retries later', async (t) => 
 });
 
 test('a snapshot that fails half-way leaves nothing behind', async (t) => {
-  const member = new LoneMember();
+  const member = new FakeMember();
   const { contents } = member.store;
   member.store.contents = (): StoredContents => ({
     ...contents.call(member.store),

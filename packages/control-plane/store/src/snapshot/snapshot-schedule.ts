@@ -4,7 +4,7 @@ import type { Cancel, Clock, Logger } from '@flotilla/base';
 import type { MvccStore } from '@flotilla/mvcc';
 import { snapshotRetryMs } from '../limits.js';
 import type { Member } from '../member.js';
-import { formatId } from '../node/ids.js';
+import { formatId } from '../membership/ids.js';
 import { encodeSnapshot } from './encode-snapshot.js';
 import { planSnapshots, type SchedulePlanOptions, snapshotName } from './schedule-plan.js';
 import { writeSnapshotFile } from './snapshot-file.js';

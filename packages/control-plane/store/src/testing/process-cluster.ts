@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -20,6 +21,7 @@ export class MemberProcess {
   readonly #flags: readonly string[];
   readonly #environment: Readonly<Record<string, string>>;
   #child: ChildProcess | undefined;
+  readonly #exits = new WeakMap<ChildProcess, Exit>();
 
   constructor(clientUrl: string, flags: readonly string[], environment: Readonly<Record<string, string>> = {}) {
     this.clientUrl = clientUrl;
@@ -31,24 +33,26 @@ export class MemberProcess {
   /** Starts the process. Follow with `untilExit` if it is expected to fail. */
   start(...moreFlags: readonly string[]): void {
     const args = [flotillaBundle, 'store', ...this.#flags, ...moreFlags];
-    this.#child = spawn(process.execPath, args, {
+    const child = spawn(process.execPath, args, {
       env: { ...process.env, ...this.#environment },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    this.#child.stdout?.on('data', (part: Buffer) => {
+    let stderr = '';
+    child.stdout.on('data', (part: Buffer) => {
       this.output += part.toString();
     });
+    child.stderr.on('data', (part: Buffer) => {
+      stderr += part.toString();
+    });
+    child.on('close', (code) => this.#exits.set(child, { code, stderr }));
+    this.#child = child;
   }
 
+  /** Waits for the process that was started last, which may have exited already. */
   async untilExit(): Promise<Exit> {
     const child = this.#child;
     if (child === undefined) throw new Error('not started');
-    let stderr = '';
-    child.stderr?.on('data', (part: Buffer) => {
-      stderr += part.toString();
-    });
-    const [code] = await once(child, 'close');
-    return { code, stderr };
+    return eventually(() => this.#exits.get(child) ?? assert.fail(`${this.clientUrl} still runs:\n${this.output}`));
   }
 
   async stop(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
@@ -78,10 +82,21 @@ export class MemberProcess {
     return first === undefined ? undefined : Buffer.from(first.value, 'base64').toString();
   }
 
+  async listMembers(): Promise<ListedMember[]> {
+    return (await this.call('/v3/cluster/member/list', {}))['members'] as ListedMember[];
+  }
+
   async metric(name: string): Promise<number> {
     const text = await (await fetch(`${this.clientUrl}/metrics`)).text();
     return Number(new RegExp(`^${name}(?:\\{.*\\})? (.*)$`, 'm').exec(text)?.[1]);
   }
+}
+
+interface ListedMember {
+  readonly ID: string;
+  readonly name: string;
+  readonly peerURLs: string[];
+  readonly isLearner?: boolean;
 }
 
 export interface ClusterOptions {

@@ -4,7 +4,7 @@ import { TestAuthority } from '@flotilla/process/testing';
 import type { Tracer } from '@flotilla/tracing';
 import { Alarms } from '../alarms.js';
 import { serveClients } from '../server/index.js';
-import { LoneMember } from '../server/lone-member.js';
+import { FakeMember } from '../server/lone-member.js';
 
 let made: ReturnType<typeof makeTls> | undefined;
 
@@ -38,7 +38,7 @@ function serverTls(clientCertAuth: boolean) {
 /** Serves a member on a free port of the loopback interface. */
 export async function serveForTest(
   options: {
-    member?: LoneMember;
+    member?: FakeMember;
     port?: number;
     tls?: boolean;
     /** `--client-cert-auth`; true by default. */
@@ -51,7 +51,7 @@ export async function serveForTest(
     clock?: Clock;
   } = {},
 ) {
-  const member = options.member ?? new LoneMember();
+  const member = options.member ?? new FakeMember();
   const scheme = options.tls === true ? 'https' : 'http';
   const server = await serveClients({
     member,

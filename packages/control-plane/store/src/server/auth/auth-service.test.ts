@@ -4,10 +4,10 @@ import { ManualClock, silentLogger } from '@flotilla/base';
 import { type ApplyResult, type AuthRequest, authErrors, encodeCommand, type PlainCommand } from '@flotilla/mvcc';
 import type { Caller } from '../caller.js';
 import type { ClientService } from '../client-service.js';
-import { oneByOne } from '../etcd/call.js';
+import { sendEachSeparately } from '../etcd/call.js';
 import { streamCalls } from '../etcd/calls.js';
 import type { Wire } from '../etcd/wire.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 import { AuthService } from './auth-service.js';
 import { Passwords } from './passwords.js';
 
@@ -21,7 +21,7 @@ class Log {
   readonly entries: Uint8Array[] = [];
 }
 
-class LogMember extends LoneMember {
+class LogMember extends FakeMember {
   readonly #log: Log;
   #applied = 0;
   /** Called once, before the next proposal is appended. */
@@ -194,7 +194,7 @@ test('a watch stream waits until the member has applied its auth token, and keep
     const send = (message: Wire) => answers.push(message) > 0;
     const sink = {
       send,
-      sendEach: oneByOne(send),
+      sendEach: sendEachSeparately(send),
       end() {},
       fail: (error: unknown) => assert.fail(String(error)),
     };

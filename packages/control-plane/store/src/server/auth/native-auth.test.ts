@@ -7,7 +7,7 @@ import { systemClock, systemRandom } from '@flotilla/process';
 import { FrameBatch, frameTypes, nativePath, nativeProtocol, openNative, readFrames } from '@flotilla/store-client';
 import { WebSocket } from 'ws';
 import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const denied = { code: 'permission-denied', message: 'etcdserver: permission denied' };
@@ -22,8 +22,8 @@ const signInNeeded: readonly AuthRequest[] = [
   { kind: 'enable' },
 ];
 
-async function guarded(): Promise<LoneMember> {
-  const member = new LoneMember();
+async function guarded(): Promise<FakeMember> {
+  const member = new FakeMember();
   await member.propose(encodeCommand({ put: { key: bytes('secret'), value: bytes('1') } }));
   for (const auth of signInNeeded) assert('response' in (await member.propose(encodeCommand({ auth }))));
   return member;
@@ -56,7 +56,7 @@ test('the native protocol authorizes requests as the user in the client certific
 });
 
 /** Applies the command that enables auth only when the next request is already in flight. */
-class LateMember extends LoneMember {
+class LateMember extends FakeMember {
   async #learn(): Promise<void> {
     if (!this.store.auth.enabled) await super.propose(encodeCommand({ auth: { kind: 'enable' } }));
   }
@@ -74,7 +74,7 @@ class LateMember extends LoneMember {
 for (const late of ['put', 'range', 'txn'] as const) {
   test(`a ${late} runs as its caller even if auth is enabled while it is in flight`, async (t) => {
     const member = new LateMember();
-    for (const auth of signInNeeded.slice(0, -1)) await LoneMember.prototype.propose.call(member, encodeCommand({ auth }));
+    for (const auth of signInNeeded.slice(0, -1)) await FakeMember.prototype.propose.call(member, encodeCommand({ auth }));
     const { url, close } = await serveForTest({ member, tls: true });
     const kv = openNative({ endpoints: [url], tls: clientTls, clock: systemClock, random: systemRandom, log: silentLogger });
     t.after(() => kv.close().then(close));

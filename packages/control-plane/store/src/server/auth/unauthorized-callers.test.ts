@@ -3,7 +3,7 @@ import test, { type TestContext } from 'node:test';
 import { type AuthRequest, encodeCommand } from '@flotilla/mvcc';
 import { serveForTest } from '../../testing/serve-for-test.js';
 import { streamCalls, unaryCalls } from '../etcd/calls.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 
 /*
  * Checks that every RPC in the call table, including future ones, enforces authentication and
@@ -55,7 +55,7 @@ const openToUsers = [
 
 /** Calls every RPC except those in `except`, and matches the first response against `expected`. */
 async function callAll(t: TestContext, except: readonly string[], headers: Record<string, string>, expected: RegExp) {
-  const member = new LoneMember();
+  const member = new FakeMember();
   const { url, close } = await serveForTest({ member });
   t.after(close);
   for (const auth of requests) assert('response' in (await member.propose(encodeCommand({ auth }))));

@@ -36,7 +36,7 @@ export interface StreamSink {
 /**
  * Implements `sendEach` with one `send` per message, for sinks that cannot share encoded fields.
  */
-export function oneByOne(send: StreamSink['send']): StreamSink['sendEach'] {
+export function sendEachSeparately(send: StreamSink['send']): StreamSink['sendEach'] {
   return (own, shared) => own.map((message) => send({ ...shared, ...message })).every((room) => room);
 }
 

@@ -3,8 +3,8 @@ import * as health from '../grpc/health.js';
 import * as auth from './auth-calls.js';
 import type { Operation, StreamOperation } from './call.js';
 import * as election from './election.js';
-import { forRoot, forUsers } from './guarded.js';
-import { afterTokenApplied, streamForRoot } from './guarded-streams.js';
+import { requireRoot, requireUser } from './guarded.js';
+import { afterTokenApplied, requireRootForStream } from './guarded-streams.js';
 import { leaseKeepAlive } from './lease-keep-alive.js';
 import * as locks from './lock.js';
 import * as maintenance from './maintenance.js';
@@ -17,7 +17,7 @@ import { watch } from './watch-session.js';
  * The table of all served RPCs: the gRPC name, and the JSON gateway paths that accept the request
  * message as a POST. New RPCs are added only here.
  *
- * With auth enabled, `forRoot`, `streamForRoot` and `forUsers` restrict who may call an RPC. The
+ * With auth enabled, `requireRoot`, `requireRootForStream` and `requireUser` restrict who may call an RPC. The
  * other RPCs check permissions themselves, and health checks are open to all, as in etcd.
  */
 export interface UnaryCall {
@@ -54,28 +54,36 @@ export const unaryCalls: readonly UnaryCall[] = [
   {
     name: `${lease}/LeaseTimeToLive`,
     paths: ['/v3/lease/timetolive', '/v3/kv/lease/timetolive'],
-    operation: forUsers(operations.leaseTimeToLive),
+    operation: requireUser(operations.leaseTimeToLive),
   },
   { name: `${lease}/LeaseLeases`, paths: ['/v3/lease/leases', '/v3/kv/lease/leases'], operation: operations.leaseLeases },
-  { name: `${cluster}/MemberList`, paths: ['/v3/cluster/member/list'], operation: forUsers(members.memberList) },
-  { name: `${cluster}/MemberAdd`, paths: ['/v3/cluster/member/add'], operation: forRoot(members.memberAdd) },
-  { name: `${cluster}/MemberRemove`, paths: ['/v3/cluster/member/remove'], operation: forRoot(members.memberRemove) },
-  { name: `${cluster}/MemberUpdate`, paths: ['/v3/cluster/member/update'], operation: forRoot(members.memberUpdate) },
-  { name: `${cluster}/MemberPromote`, paths: ['/v3/cluster/member/promote'], operation: forRoot(members.memberPromote) },
-  { name: `${maintenanceService}/Status`, paths: ['/v3/maintenance/status'], operation: forUsers(maintenance.status) },
-  { name: `${maintenanceService}/Alarm`, paths: ['/v3/maintenance/alarm'], operation: forUsers(maintenance.alarm) },
-  { name: `${maintenanceService}/Defragment`, paths: ['/v3/maintenance/defragment'], operation: forRoot(maintenance.defragment) },
-  { name: `${maintenanceService}/Hash`, paths: [], operation: forRoot(maintenance.hash) },
+  { name: `${cluster}/MemberList`, paths: ['/v3/cluster/member/list'], operation: requireUser(members.memberList) },
+  { name: `${cluster}/MemberAdd`, paths: ['/v3/cluster/member/add'], operation: requireRoot(members.memberAdd) },
+  { name: `${cluster}/MemberRemove`, paths: ['/v3/cluster/member/remove'], operation: requireRoot(members.memberRemove) },
+  { name: `${cluster}/MemberUpdate`, paths: ['/v3/cluster/member/update'], operation: requireRoot(members.memberUpdate) },
+  { name: `${cluster}/MemberPromote`, paths: ['/v3/cluster/member/promote'], operation: requireRoot(members.memberPromote) },
+  { name: `${maintenanceService}/Status`, paths: ['/v3/maintenance/status'], operation: requireUser(maintenance.status) },
+  { name: `${maintenanceService}/Alarm`, paths: ['/v3/maintenance/alarm'], operation: requireUser(maintenance.alarm) },
+  {
+    name: `${maintenanceService}/Defragment`,
+    paths: ['/v3/maintenance/defragment'],
+    operation: requireRoot(maintenance.defragment),
+  },
+  { name: `${maintenanceService}/Hash`, paths: [], operation: requireRoot(maintenance.hash) },
   {
     name: `${maintenanceService}/HashKV`,
     paths: ['/v3/maintenance/hashkv', '/v3/maintenance/hash'],
-    operation: forRoot(maintenance.hashKv),
+    operation: requireRoot(maintenance.hashKv),
   },
-  { name: `${maintenanceService}/Downgrade`, paths: ['/v3/maintenance/downgrade'], operation: forRoot(maintenance.downgrade) },
+  {
+    name: `${maintenanceService}/Downgrade`,
+    paths: ['/v3/maintenance/downgrade'],
+    operation: requireRoot(maintenance.downgrade),
+  },
   {
     name: `${maintenanceService}/MoveLeader`,
     paths: ['/v3/maintenance/transfer-leadership'],
-    operation: forRoot(maintenance.moveLeader),
+    operation: requireRoot(maintenance.moveLeader),
   },
   { name: `${mutex}/Lock`, paths: ['/v3/lock/lock'], operation: locks.lock },
   { name: `${mutex}/Unlock`, paths: ['/v3/lock/unlock'], operation: locks.unlock },
@@ -110,7 +118,7 @@ export const streamCalls: readonly StreamCall[] = [
     name: `${maintenanceService}/Snapshot`,
     paths: ['/v3/maintenance/snapshot'],
     type: 'server_stream',
-    stream: streamForRoot(snapshot),
+    stream: requireRootForStream(snapshot),
   },
   {
     name: `${elections}/Observe`,

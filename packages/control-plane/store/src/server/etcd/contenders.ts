@@ -36,7 +36,7 @@ export interface Contender {
  * @param lease the lease ID; for 0n, a new 60-second lease is granted
  * @throws StoreError `lease-not-found`
  */
-export async function enter(call: Call, name: Uint8Array, lease: bigint, value: Uint8Array): Promise<Contender> {
+export async function enqueueContender(call: Call, name: Uint8Array, lease: bigint, value: Uint8Array): Promise<Contender> {
   const { service, caller } = call;
   const granted = lease !== 0n ? lease : (await service.leaseGrant({ ttlSeconds: contenderLeaseTtlSeconds, id: 0n }, caller)).id;
   const prefix = prefixOf(name);
@@ -64,7 +64,7 @@ export function prefixOf(name: Uint8Array): Uint8Array {
 }
 
 /** Returns the current lock holder or election leader: the key under the prefix with the lowest create revision. */
-export async function holder(
+export async function currentHolder(
   call: Call,
   prefix: Uint8Array,
 ): Promise<{ readonly kv: KeyValue | undefined; readonly revision: number }> {
@@ -97,7 +97,7 @@ export async function awaitTurn(call: Call, contender: Contender, lost: string):
     return revision;
   } catch (error) {
     // Ignore a failure to delete the contender's key, because the key is also deleted when its lease expires.
-    await leave(call, contender).catch(() => {});
+    await removeContender(call, contender).catch(() => {});
     throw error;
   }
 }
@@ -107,7 +107,10 @@ export async function awaitTurn(call: Call, contender: Contender, lost: string):
  * disconnected.
  * @returns the store revision
  */
-export async function leave(call: Call, { key, createRevision }: Pick<Contender, 'key' | 'createRevision'>): Promise<number> {
+export async function removeContender(
+  call: Call,
+  { key, createRevision }: Pick<Contender, 'key' | 'createRevision'>,
+): Promise<number> {
   return (await transact(call, { key, createRevision }, [{ deleteRange: { key } }], [])).revision;
 }
 
@@ -161,17 +164,17 @@ function deletion({ service }: Call, key: Uint8Array, from: number, signal: Abor
  * Converts store errors to gRPC code Unknown. etcd implements locks and elections with an internal
  * client, whose errors lose their status codes.
  */
-export function asOwnClient(operation: Operation): Operation {
+export function withUnknownErrorCode(operation: Operation): Operation {
   return async (call, request) => {
     try {
       return await operation(call, request);
     } catch (error) {
-      throw unclassified(error);
+      throw toUnknownError(error);
     }
   };
 }
 
-export function unclassified(error: unknown): unknown {
+export function toUnknownError(error: unknown): unknown {
   const known = error instanceof StoreError && error.code !== 'cancelled';
   return known ? new StoreError('unclassified', error.message) : error;
 }

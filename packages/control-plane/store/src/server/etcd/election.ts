@@ -1,6 +1,15 @@
 import { compareBytes, type KeyValue, prefixEnd, StoreError, type Watcher, type WatchRequest } from '@flotilla/mvcc';
 import type { Call, Operation, StreamOperation, StreamSession, StreamSink } from './call.js';
-import { asOwnClient, awaitTurn, enter, holder, leave, prefixOf, transact, unclassified } from './contenders.js';
+import {
+  awaitTurn,
+  currentHolder,
+  enqueueContender,
+  prefixOf,
+  removeContender,
+  toUnknownError,
+  transact,
+  withUnknownErrorCode,
+} from './contenders.js';
 import { asBuffer, header, keyValue } from './responses.js';
 import { bytesField, countField, idField, messageField, type Wire } from './wire.js';
 
@@ -8,10 +17,10 @@ import { bytesField, countField, idField, messageField, type Wire } from './wire
  * Responds once the lease is the leader of `name`. The value is stored immediately, and takes
  * effect when the candidate is elected.
  */
-export const campaign: Operation = asOwnClient(async (call, request) => {
+export const campaign: Operation = withUnknownErrorCode(async (call, request) => {
   const name = bytesField(request, 'name');
   const value = bytesField(request, 'value');
-  const contender = await enter(call, name, idField(request, 'lease'), value);
+  const contender = await enqueueContender(call, name, idField(request, 'lease'), value);
   const { key, lease, createRevision, before } = contender;
   if (before !== undefined && compareBytes(before.value, value) !== 0) await put(call, { key, lease, createRevision }, value);
   await awaitTurn(call, contender, 'etcdserver: requested lease not found');
@@ -19,20 +28,20 @@ export const campaign: Operation = asOwnClient(async (call, request) => {
   return { header: header(call.service, contender.revision), leader };
 });
 
-export const proclaim: Operation = asOwnClient(async (call, request) => {
+export const proclaim: Operation = withUnknownErrorCode(async (call, request) => {
   const revision = await put(call, leaderField(request), bytesField(request, 'value'));
   return { header: header(call.service, revision) };
 });
 
-export const leader: Operation = asOwnClient(async (call, request) => {
-  const { kv, revision } = await holder(call, prefixOf(bytesField(request, 'name')));
+export const leader: Operation = withUnknownErrorCode(async (call, request) => {
+  const { kv, revision } = await currentHolder(call, prefixOf(bytesField(request, 'name')));
   if (kv === undefined) throw new StoreError('unclassified', 'election: no leader');
   return { header: header(call.service, revision), kv: keyValue(kv) };
 });
 
 /** Gives up leadership. Succeeds without effect if the caller is no longer the leader. */
-export const resign: Operation = asOwnClient(async (call, request) => {
-  return { header: header(call.service, await leave(call, leaderField(request))) };
+export const resign: Operation = withUnknownErrorCode(async (call, request) => {
+  return { header: header(call.service, await removeContender(call, leaderField(request))) };
 });
 
 export const observe: StreamOperation = (call, sink) => new ObserveSession(call, sink);
@@ -95,13 +104,13 @@ class ObserveSession implements StreamSession {
   #find(prefix: Uint8Array): void {
     this.#watcher?.cancel();
     this.#watcher = undefined;
-    holder(this.#call, prefix).then(
+    currentHolder(this.#call, prefix).then(
       ({ kv, revision }) => {
         if (this.#closed) return;
         if (kv === undefined) this.#awaitFirst(prefix, revision + 1);
         else this.#follow(prefix, kv, revision);
       },
-      (error: unknown) => this.#closed || this.#sink.fail(unclassified(error)),
+      (error: unknown) => this.#closed || this.#sink.fail(toUnknownError(error)),
     );
   }
 

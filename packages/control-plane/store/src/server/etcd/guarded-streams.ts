@@ -20,7 +20,7 @@ export function afterTokenApplied(open: StreamOperation): StreamOperation {
 }
 
 /** Restricts a stream to users with the root role while auth is enabled. */
-export function streamForRoot(open: StreamOperation): StreamOperation {
+export function requireRootForStream(open: StreamOperation): StreamOperation {
   return (call, sink, clock) => {
     const { auth } = call.service;
     if (!auth.enabled) return open(call, sink, clock);

@@ -1,7 +1,7 @@
 import type { Operation } from './call.js';
 
 /** Restricts an operation to authenticated users while auth is enabled. */
-export function forUsers(operation: Operation): Operation {
+export function requireUser(operation: Operation): Operation {
   return async (call, request) => {
     await call.service.auth.requireUser(call.caller);
     return operation(call, request);
@@ -9,7 +9,7 @@ export function forUsers(operation: Operation): Operation {
 }
 
 /** Restricts an operation to users with the root role while auth is enabled. */
-export function forRoot(operation: Operation): Operation {
+export function requireRoot(operation: Operation): Operation {
   return async (call, request) => {
     await call.service.auth.requireRoot(call.caller);
     return operation(call, request);

@@ -1,5 +1,5 @@
 import type { Operation } from './call.js';
-import { asOwnClient, awaitTurn, enter } from './contenders.js';
+import { awaitTurn, enqueueContender, withUnknownErrorCode } from './contenders.js';
 import { deleteRange } from './operations.js';
 import { asBuffer, header } from './responses.js';
 import { bytesField, idField } from './wire.js';
@@ -7,14 +7,14 @@ import { bytesField, idField } from './wire.js';
 const noValue = new Uint8Array(0);
 
 /** Responds once the lease holds the lock `name`; immediately if it already does. */
-export const lock: Operation = asOwnClient(async (call, request) => {
-  const contender = await enter(call, bytesField(request, 'name'), idField(request, 'lease'), noValue);
+export const lock: Operation = withUnknownErrorCode(async (call, request) => {
+  const contender = await enqueueContender(call, bytesField(request, 'name'), idField(request, 'lease'), noValue);
   const revision = await awaitTurn(call, contender, 'mutex: session is expired');
   return { header: header(call.service, revision), key: asBuffer(contender.key) };
 });
 
 /** Deletes the key that `lock` returned. The caller need not be the holder. */
-export const unlock: Operation = asOwnClient(async (call, request) => {
+export const unlock: Operation = withUnknownErrorCode(async (call, request) => {
   const { header: head } = await deleteRange(call, { key: request['key'] });
   return { header: head };
 });

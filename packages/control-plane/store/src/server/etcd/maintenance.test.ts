@@ -9,7 +9,7 @@ import { TrailingDigest } from '../../snapshot/trailing-digest.js';
 import { etcdctl, withEtcdctl } from '../../testing/etcdctl-process.js';
 import { GrpcClient } from '../../testing/grpc-client.js';
 import { serveForTest } from '../../testing/serve-for-test.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 
 async function serve(t: TestContext, quotaBytes = 0) {
   const server = await serveForTest({ quotaBytes });
@@ -64,7 +64,7 @@ test('rejects the requests that an active alarm blocks, without writing to the l
 
 test('accepts a put when the command that disarms NOSPACE is committed but not yet applied locally', async (t) => {
   /** A lagging member, which applies the commands in `missed` only on a linearizable read. */
-  class Behind extends LoneMember {
+  class Behind extends FakeMember {
     readonly missed: Uint8Array[] = [];
     override async linearizable(): Promise<void> {
       for (const command of this.missed.splice(0)) await this.propose(command);

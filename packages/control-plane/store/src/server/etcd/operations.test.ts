@@ -4,7 +4,7 @@ import { encodeCommand, StoreError } from '@flotilla/mvcc';
 import type { ClusterMember } from '../../member.js';
 import { GrpcClient, type Message } from '../../testing/grpc-client.js';
 import { serveForTest } from '../../testing/serve-for-test.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 
 const key = Buffer.from('k');
 const int64Max = String(2n ** 63n - 1n);
@@ -80,7 +80,7 @@ test('reports the quota, and a database size that is at least what counts agains
 });
 
 /** A member that learns of member 7 only when it catches up. */
-class Behind extends LoneMember {
+class Behind extends FakeMember {
   readonly known: ClusterMember[] = [...super.members()];
 
   override members() {

@@ -4,8 +4,8 @@ import { setImmediate } from 'node:timers/promises';
 import { ManualClock } from '@flotilla/base';
 import { encodeCommand } from '@flotilla/mvcc';
 import type { ClientService } from '../client-service.js';
-import { LoneMember } from '../lone-member.js';
-import { oneByOne } from './call.js';
+import { FakeMember } from '../lone-member.js';
+import { sendEachSeparately } from './call.js';
 import { watch } from './watch-session.js';
 import { messageField, rawListField, type Wire } from './wire.js';
 
@@ -13,7 +13,7 @@ const watchProgressMs = 1_000;
 
 /** Opens a watch stream without a network, so that the test decides when the client is slow. */
 function openStream(t: TestContext) {
-  const member = new LoneMember();
+  const member = new FakeMember();
   const clock = new ManualClock();
   const service = { member, store: member.store, watchProgressMs, requestBytesMax: 1e6, refusesWatch: () => undefined };
   const client = { isSlow: false };
@@ -24,7 +24,7 @@ function openStream(t: TestContext) {
       lines.push(`${message['watch_id']}: ${kind} to ${messageField(message, 'header')?.['revision']}`);
     return !client.isSlow;
   };
-  const sink = { send, sendEach: oneByOne(send), end() {}, fail: assert.ifError };
+  const sink = { send, sendEach: sendEachSeparately(send), end() {}, fail: assert.ifError };
   const session = watch({ service: service as unknown as ClientService, caller: {} }, sink, clock);
   t.after(() => session.close());
   return {

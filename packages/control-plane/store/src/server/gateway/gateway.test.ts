@@ -7,7 +7,7 @@ import { StoreError } from '@flotilla/mvcc';
 import { nativePath } from '@flotilla/store-client';
 import { until } from '@flotilla/testing';
 import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 
 const b64 = (text: string) => Buffer.from(text).toString('base64');
 
@@ -176,7 +176,7 @@ test('a metrics URL serves metrics and health, but none of the KV protocols', as
 });
 
 test('a member without its quorum is not healthy', async () => {
-  class Minority extends LoneMember {
+  class Minority extends FakeMember {
     override async linearizable(): Promise<void> {
       throw new StoreError('unavailable', 'etcdserver: no leader');
     }

@@ -10,14 +10,14 @@ import type { MemberStatus } from '../../member.js';
 import { GrpcClient, type Message } from '../../testing/grpc-client.js';
 import { framed, keyHex, RawClient } from '../../testing/raw-client.js';
 import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 
 const timeout = 60_000;
 const kv = 'etcdserverpb.KV';
 const bytes = (text: string) => Buffer.from(text);
 
 /** Blocks proposals until `goOn` is called, and records the aborted ones. */
-class SlowMember extends LoneMember {
+class SlowMember extends FakeMember {
   readonly givenUp: unknown[] = [];
   readonly #waiting: (() => void)[] = [];
 
@@ -41,7 +41,7 @@ class SlowMember extends LoneMember {
   }
 }
 
-class LeaderlessMember extends LoneMember {
+class LeaderlessMember extends FakeMember {
   leaderless = false;
 
   override status(): MemberStatus {

@@ -4,7 +4,7 @@ import type { KeyValueStore } from '@flotilla/store-client';
 import { contractSuite, failoverSuite } from '@flotilla/store-client/contract';
 import { openEtcd } from '@flotilla/store-client/etcd';
 import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 
 const connect = (endpoints: readonly string[]): KeyValueStore =>
   openEtcd({ endpoints, clock: systemClock, random: { next: () => 0 }, log: silentLogger });
@@ -26,7 +26,7 @@ failoverSuite('gRPC', twoMembers, connect);
 
 /** Simulates a consistent cluster with two servers on one store. */
 async function twoMembers() {
-  const member = new LoneMember();
+  const member = new FakeMember();
   const servers = [await serveForTest({ member }), await serveForTest({ member })];
   return {
     endpoints: servers.map(({ url }) => url),

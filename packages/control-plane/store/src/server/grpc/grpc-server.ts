@@ -10,7 +10,7 @@ import type { Stream, StreamListener } from './http2/stream.js';
 import type { CallContext } from './incoming-call.js';
 import { LeaderMonitor } from './leader-monitor.js';
 import { Methods } from './methods.js';
-import { OutputTurns, SocketOutput } from './socket-output.js';
+import { FlushScheduler, SocketOutput } from './socket-output.js';
 import { errorTrailersOnly } from './status.js';
 import { StreamCall } from './stream-call.js';
 import { UnaryCall } from './unary-call.js';
@@ -34,7 +34,7 @@ export function createGrpcServer(service: ClientService, clock: Clock, log: Logg
 class Server implements GrpcServer {
   readonly #shared: Omit<CallContext, 'commonName'>;
   readonly #methods: Methods;
-  readonly #turns: OutputTurns;
+  readonly #turns: FlushScheduler;
   readonly #connections = new Map<Socket, Http2Connection>();
   #closing = false;
 
@@ -43,7 +43,7 @@ class Server implements GrpcServer {
     const leaderMonitor = new LeaderMonitor(hasLeader, clock, electionMs);
     this.#shared = { service, clock, log, streams: new Set(), leaderMonitor };
     this.#methods = new Methods(service.metrics.calls);
-    this.#turns = new OutputTurns(service.metrics.grpcTraffic);
+    this.#turns = new FlushScheduler(service.metrics.grpcTraffic);
   }
 
   accept(socket: Socket): void {

@@ -9,7 +9,7 @@ import { serveForTest } from '../../testing/serve-for-test.js';
 import { startEtcd } from '../../testing/start-etcd.js';
 import { Http2Connection } from './http2/connection.js';
 import type { Header } from './http2/hpack-decoder.js';
-import { OutputTurns, SocketOutput } from './socket-output.js';
+import { FlushScheduler, SocketOutput } from './socket-output.js';
 
 let server: Awaited<ReturnType<typeof serveForTest>>;
 before(async () => {
@@ -211,7 +211,7 @@ test('reassembles a message from many DATA frames', { timeout: 30_000 }, async (
 test('decodes every printable character that Node.js’s HPACK encoder sends', { timeout: 30_000 }, async () => {
   const seen: Header[] = [];
   const listener = createServer((socket) => {
-    const output = new SocketOutput(socket, new OutputTurns({ sentBytes: 0 }));
+    const output = new SocketOutput(socket, new FlushScheduler({ sentBytes: 0 }));
     const onRequest = (stream: { reset(code: number): void }, head: { headers: readonly Header[] }) => {
       seen.push(...head.headers);
       stream.reset(8);

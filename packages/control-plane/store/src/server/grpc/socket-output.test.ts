@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import test from 'node:test';
-import { OutputTurns, SocketOutput } from './socket-output.js';
+import { FlushScheduler, SocketOutput } from './socket-output.js';
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -24,7 +24,7 @@ test('coalesces the writes of one event loop turn, and flushes before closing', 
     return write(chunk);
   };
   const traffic = { sentBytes: 0 };
-  const output = new SocketOutput(socket, new OutputTurns(traffic));
+  const output = new SocketOutput(socket, new FlushScheduler(traffic));
   output.write(Buffer.from('a'));
   output.write(Buffer.from('b'));
   assert.deepEqual([writes, output.unsentBytes], [[], 2]);

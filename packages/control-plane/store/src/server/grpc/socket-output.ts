@@ -5,7 +5,7 @@ import type { Output } from './http2/output.js';
  * Flushes sockets once per event loop turn, so that all of a connection's responses in that turn
  * take one system call.
  */
-export class OutputTurns {
+export class FlushScheduler {
   readonly traffic: { sentBytes: number };
   #pending: SocketOutput[] = [];
 
@@ -27,12 +27,12 @@ export class OutputTurns {
 
 export class SocketOutput implements Output {
   readonly #socket: Socket;
-  readonly #turns: OutputTurns;
+  readonly #turns: FlushScheduler;
   #parts: Buffer[] = [];
   #bytes = 0;
   #ending = false;
 
-  constructor(socket: Socket, turns: OutputTurns) {
+  constructor(socket: Socket, turns: FlushScheduler) {
     this.#socket = socket;
     this.#turns = turns;
   }

@@ -16,15 +16,15 @@ import {
 import { longRun, requires } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { serveForTest } from '../../testing/serve-for-test.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 
 const options = { timeout: 30_000 };
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const prefix: WatchRequest = { key: bytes('a/'), rangeEnd: bytes('a0') };
-const put = (member: LoneMember, key: string) => member.propose(encodeCommand({ put: { key: bytes(key), value: bytes('v') } }));
+const put = (member: FakeMember, key: string) => member.propose(encodeCommand({ put: { key: bytes(key), value: bytes('v') } }));
 
 test('sends an event once for all identical watches of a connection', options, async (t) => {
-  const member = new LoneMember();
+  const member = new FakeMember();
   const server = await serveForTest({ member });
   t.after(() => server.close());
   const socket = new WebSocket(server.url.replace('http', 'ws') + nativePath, nativeProtocol);
@@ -68,7 +68,7 @@ test('a watch whose responses are consumed never exhausts its flow-control windo
   ...options,
   ...requires(longRun),
 }, async (t) => {
-  const member = new LoneMember();
+  const member = new FakeMember();
   const server = await serveForTest({ member });
   const kv = openNative({ endpoints: [server.url], clock: systemClock, random: systemRandom, log: silentLogger });
   t.after(async () => {

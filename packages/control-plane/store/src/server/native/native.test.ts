@@ -17,18 +17,18 @@ import { contractSuite, failoverSuite } from '@flotilla/store-client/contract';
 import { until } from '@flotilla/testing';
 import { WebSocket } from 'ws';
 import { clientTls, serveForTest } from '../../testing/serve-for-test.js';
-import { LoneMember } from '../lone-member.js';
+import { FakeMember } from '../lone-member.js';
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text));
 const key = bytes('a');
 
-const serve = (member: LoneMember, port = 0) => serveForTest({ member, port });
+const serve = (member: FakeMember, port = 0) => serveForTest({ member, port });
 
 const connect = (endpoints: string[], clock: Clock = systemClock): KeyValueStore =>
   openNative({ endpoints, clock, random: { next: () => 0 }, log: silentLogger });
 
 contractSuite('native', async () => {
-  const { url, close } = await serve(new LoneMember());
+  const { url, close } = await serve(new FakeMember());
   return { kv: connect([url]), close };
 });
 
@@ -39,7 +39,7 @@ failoverSuite('native protocol, auto-detected', twoMembers, (endpoints) =>
 
 /** Simulates a consistent cluster with two servers on one store. */
 async function twoMembers() {
-  const member = new LoneMember();
+  const member = new FakeMember();
   const servers = [await serve(member), await serve(member)];
   return {
     endpoints: servers.map(({ url }) => url),
@@ -97,7 +97,7 @@ test('over its quota, the store rejects puts and lease grants until the alarm is
 test('when its member stops, a watch resumes on another member without missing or repeating an event', {
   timeout: 20_000,
 }, async () => {
-  const member = new LoneMember(); // two servers on one store simulate a consistent cluster
+  const member = new FakeMember(); // two servers on one store simulate a consistent cluster
   const servers = [await serve(member), await serve(member)];
   const kv = connect(servers.map(({ url }) => url));
   const watch = kv.watch({ key });
@@ -122,12 +122,12 @@ test('when its member stops, a watch resumes on another member without missing o
   await servers[1]!.close();
 });
 
-async function writeDirectly(member: LoneMember, value: string): Promise<void> {
+async function writeDirectly(member: FakeMember, value: string): Promise<void> {
   await member.propose(encodeCommand({ put: { key, value: bytes(value) } }));
 }
 
 test('a write whose response is lost fails with unknown-outcome and is not retried', { timeout: 20_000 }, async () => {
-  class Stuck extends LoneMember {
+  class Stuck extends FakeMember {
     proposals = 0;
     received: () => void = () => {};
     override propose(): Promise<ApplyResult> {
@@ -137,7 +137,7 @@ test('a write whose response is lost fails with unknown-outcome and is not retri
     }
   }
   const stuck = new Stuck();
-  const other = new LoneMember();
+  const other = new FakeMember();
   const servers = [await serve(stuck), await serve(other)];
   const kv = connect(servers.map(({ url }) => url));
   const received = new Promise<void>((resolve) => {
@@ -155,7 +155,7 @@ test('a write whose response is lost fails with unknown-outcome and is not retri
 });
 
 test('retries a write that the member rejected as unavailable', { timeout: 20_000 }, async () => {
-  class Electing extends LoneMember {
+  class Electing extends FakeMember {
     refusals = 3;
     override async propose(command: Uint8Array): Promise<ApplyResult> {
       if (this.refusals-- > 0) throw new StoreError('unavailable', 'etcdserver: no leader');
@@ -170,12 +170,12 @@ test('retries a write that the member rejected as unavailable', { timeout: 20_00
 });
 
 test('fails over from a member without a leader', { timeout: 20_000 }, async () => {
-  class Partitioned extends LoneMember {
+  class Partitioned extends FakeMember {
     override async linearizable(): Promise<void> {
       throw new StoreError('unavailable', 'etcdserver: no leader');
     }
   }
-  const servers = [await serve(new Partitioned()), await serve(new LoneMember())];
+  const servers = [await serve(new Partitioned()), await serve(new FakeMember())];
   const kv = connect(
     servers.map(({ url }) => url),
     fastClock,
@@ -188,7 +188,7 @@ test('fails over from a member without a leader', { timeout: 20_000 }, async () 
 test('after a failover from a member without a leader, its in-flight requests can still complete', {
   timeout: 20_000,
 }, async () => {
-  class Leaderless extends LoneMember {
+  class Leaderless extends FakeMember {
     readonly held: (() => void)[] = [];
     override propose(command: Uint8Array): Promise<ApplyResult> {
       return new Promise((resolve, reject) => {
@@ -200,7 +200,7 @@ test('after a failover from a member without a leader, its in-flight requests ca
     }
   }
   const leaderless = new Leaderless();
-  const servers = [await serve(leaderless), await serve(new LoneMember())];
+  const servers = [await serve(leaderless), await serve(new FakeMember())];
   const kv = connect(
     servers.map(({ url }) => url),
     fastClock,
@@ -219,7 +219,7 @@ test('after a failover from a member without a leader, its in-flight requests ca
 });
 
 test('a request fails as unavailable, with the cause, when no member is reachable', { timeout: 20_000 }, async () => {
-  const server = await serve(new LoneMember());
+  const server = await serve(new FakeMember());
   await server.close();
   const kv = connect([server.url], fastClock);
   await assert.rejects(kv.put({ key, value: key }), { code: 'unavailable', message: /no member reachable.*ECONNREFUSED/ });
@@ -227,7 +227,7 @@ test('a request fails as unavailable, with the cause, when no member is reachabl
 });
 
 test('when the response to a read is lost, the client retries the read on another member', { timeout: 20_000 }, async () => {
-  class Stuck extends LoneMember {
+  class Stuck extends FakeMember {
     received: () => void = () => {};
     override linearizable(): Promise<void> {
       this.received();
@@ -235,7 +235,7 @@ test('when the response to a read is lost, the client retries the read on anothe
     }
   }
   const stuck = new Stuck();
-  const servers = [await serve(stuck), await serve(new LoneMember())];
+  const servers = [await serve(stuck), await serve(new FakeMember())];
   const kv = connect(servers.map(({ url }) => url));
   const received = new Promise<void>((resolve) => {
     stuck.received = resolve;
@@ -249,7 +249,7 @@ test('when the response to a read is lost, the client retries the read on anothe
 });
 
 test('rejects an oversized request and keeps the connection open', { timeout: 20_000 }, async () => {
-  const server = await serve(new LoneMember());
+  const server = await serve(new FakeMember());
   const kv = connect([server.url]);
   const tooLarge = { code: 'too-large', message: 'etcdserver: request is too large' };
   for (const size of [3_000_000, 1_600_000]) {
@@ -263,7 +263,7 @@ test('rejects an oversized request and keeps the connection open', { timeout: 20
 });
 
 test('rejects requests above the limit of pending bytes and completes the accepted ones', { timeout: 20_000 }, async () => {
-  const server = await serve(new LoneMember());
+  const server = await serve(new FakeMember());
   const kv = connect([server.url]);
   const value = new Uint8Array(1_000_000);
   const outcomes = await Promise.allSettled(Array.from({ length: 100 }, () => kv.put({ key, value })));
@@ -278,7 +278,7 @@ test('rejects requests above the limit of pending bytes and completes the accept
 });
 
 test('rejects malformed frames without affecting other clients', { timeout: 20_000 }, async () => {
-  const server = await serve(new LoneMember());
+  const server = await serve(new FakeMember());
   const kv = connect([server.url]);
   await kv.put({ key, value: key });
   for (const garbage of [
@@ -312,8 +312,8 @@ function refusal(socket: WebSocket): Promise<string> {
 }
 
 test('fails with a ConfigError when the port is in use', async () => {
-  const server = await serve(new LoneMember());
-  await assert.rejects(serve(new LoneMember(), server.port), {
+  const server = await serve(new FakeMember());
+  await assert.rejects(serve(new FakeMember(), server.port), {
     name: 'ConfigError',
     message: `listen tcp 127.0.0.1:${server.port}: bind: address already in use`,
   });
