@@ -41,6 +41,13 @@ export class ConfigNode {
     return value;
   }
 
+  oneOf<T extends string>(name: string, values: readonly T[]): T {
+    const text = this.requiredText(name);
+    const value = values.find((one) => one === text);
+    if (value === undefined) throw this.problem(`${name}: want ${values.join(' or ')}`);
+    return value;
+  }
+
   flag(name: string): boolean | undefined {
     // Convert YAML 1.1 booleans such as `yes` and `no` here, because the parser has left them as strings.
     const word = this.#take(name);

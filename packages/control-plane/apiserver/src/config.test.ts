@@ -34,7 +34,7 @@ for (const [argv, message] of [
   [['--authorization-mode', 'Node,Webhook'], /needs --authorization-webhook-config-file/],
   [['--authorization-webhook-config-file', 'a'], /needs Webhook in --authorization-mode/],
   [['--authorization-config', 'a', '--authorization-mode', 'RBAC'], /cannot be combined/],
-  [['--service-cluster-ip-range', '10.0.0.0/24,fd00::/108'], /dual-stack and IPv6 Services are not supported/],
+  [['--service-cluster-ip-range', 'fd00::/108,10.0.0.0/24'], /optionally an IPv6 range after it/],
   [['--kubelet-preferred-address-types', 'InternalIP,Nearby'], /"Nearby" is not one of InternalIP, /],
   [['--max-requests-inflight=0', '--max-mutating-requests-inflight=0'], /cannot both be 0/],
   [['--event-ttl', '0s'], /--event-ttl: must be at least 1s/],

@@ -1,4 +1,4 @@
-import { isIPv4 } from 'node:net';
+import { type Cidr, cidrAddress, networkOf, parseCidr } from '@flotilla/base';
 import {
   addTlsPolicyFlags,
   booleanFlag,
@@ -13,7 +13,7 @@ import type { Command } from 'commander';
 import { type AuditFlags, addAuditFlags, checkAuditFlags } from './audit/flags.js';
 import { type AuthorizationFlags, addAuthorizationFlags, checkAuthorizationFlags } from './auth/authorization-flags.js';
 import { type AuthenticationFlags, addAuthenticationFlags, checkAuthenticationFlags } from './auth/flags.js';
-import { addressTypesByDefault } from './http/nodes/kubelet-client.js';
+import { addressTypesByDefault } from './kubelet-client/kubelet-client.js';
 import { readsInFlightMax, requestTimeoutMs, streamsByDefault, watchWindowEventsMax, writesInFlightMax } from './limits.js';
 import type { NodePortRange } from './services/node-ports.js';
 
@@ -90,7 +90,11 @@ export function addFlags(command: Command): void {
     .option('--tls-cert-file <file>', 'serving certificate')
     .option('--tls-private-key-file <file>', 'private key for --tls-cert-file')
     .option('--admission-control-config-file <file>', 'AdmissionConfiguration for PodSecurity and PodNodeSelector')
-    .option('--service-cluster-ip-range <cidr>', 'CIDR from which cluster IPs are allocated', '10.96.0.0/16')
+    .option(
+      '--service-cluster-ip-range <cidr>',
+      'IPv4 CIDR of cluster IPs; for dual-stack, add an IPv6 CIDR after a comma',
+      '10.96.0.0/16',
+    )
     .option('--service-node-port-range <from-to>', 'range from which node ports are allocated', '30000-32767')
     .option('--preferred-node-port-range <from-to>', 'part of that range that is allocated first')
     .option(
@@ -231,18 +235,15 @@ export function parseWatchCacheSizes(texts: readonly string[]): ReadonlyMap<stri
   );
 }
 
-/** Parses an IPv4 CIDR such as `10.96.0.0/16`. */
-function parseServiceRange(cidr: string): { readonly address: string; readonly prefixLength: number } {
-  if (/[,:]/.test(cidr))
+/** @returns the primary CIDR, which is IPv4 because the `kubernetes` Service leads to the API servers' IPv4 addresses */
+function parseServiceRange(text: string): Cidr {
+  const [primary, ...more] = text.split(',').map((one) => parseCidr(one.trim()));
+  const isSecondary = (cidr: Cidr | undefined, index: number) => index === 0 && cidr?.family === 6 && cidr.prefix <= 126;
+  if (primary?.family !== 4 || primary.prefix < 8 || primary.prefix > 30 || !more.every(isSecondary))
     throw new ConfigError(
-      `--service-cluster-ip-range: dual-stack and IPv6 Services are not supported; want one IPv4 CIDR, not "${cidr}"`,
+      `--service-cluster-ip-range: invalid CIDR "${text}": want an IPv4 range from /8 to /30, and optionally an IPv6 range after it`,
     );
-  const [address = '', length = ''] = cidr.split('/');
-  const prefixLength = Number(length);
-  if (!isIPv4(address) || !/^\d+$/.test(length) || prefixLength < 8 || prefixLength > 30) {
-    throw new ConfigError(`--service-cluster-ip-range: invalid CIDR "${cidr}": want an IPv4 range from /8 to /30`);
-  }
-  return { address, prefixLength };
+  return networkOf(primary);
 }
 
 /** @throws ConfigError for an invalid range */
@@ -268,9 +269,5 @@ function parsePortRange(range: string, flag: string): { readonly from: number; r
 
 /** The cluster IP of the `kubernetes` Service: the first address after the network address. */
 export function firstServiceIp(cidr: string): string {
-  const { address, prefixLength } = parseServiceRange(cidr);
-  const bits = address.split('.').reduce((value, part) => value * 256 + Number(part), 0);
-  const size = 2 ** (32 - prefixLength);
-  const first = Math.floor(bits / size) * size + 1;
-  return [24, 16, 8, 0].map((shift) => Math.floor(first / 2 ** shift) % 256).join('.');
+  return cidrAddress(parseServiceRange(cidr), 1);
 }

@@ -17,6 +17,7 @@ import type { RegistryContext } from './registry/registry-context.js';
 import { updateObject } from './registry/update.js';
 import { watchObjects } from './registry/watch.js';
 import type { Registry } from './requests/registry.js';
+import { isOfAllocator } from './services/ip-address-labels.js';
 import type { NodePortRange } from './services/node-ports.js';
 import { serviceHook } from './services/service-hook.js';
 import { Caches, type WindowSizes } from './storage/caches.js';
@@ -38,6 +39,7 @@ export interface RegistryOptions {
   /** Resolves kinds for admission plugins. Removing a definition drops its watch cache. */
   readonly catalogue: Catalogue;
   readonly plugins: readonly AdmissionPlugin[];
+  readonly readAggregated?: AdmissionReads['readAggregated'];
   /** If absent, no admission metrics are recorded. */
   readonly admissionMetrics?: AdmissionMetrics | undefined;
   readonly services: {
@@ -101,6 +103,8 @@ export function createRegistry(options: RegistryOptions): Registry {
     objectCount: (definition) =>
       caches.existing(definition)?.current.objects.size ?? counts.below(context.keys.resource(definition.storagePath)),
     cached: (definition) => context.readers.of(definition),
+    objectBytes: (definition) => caches.objectBytes(definition),
+    verifyCaches: (signal) => caches.verify(signal),
     close: () => caches.close(),
   };
 }
@@ -129,6 +133,7 @@ function contextOf(options: RegistryOptions): RegistryContext {
     return found;
   };
   const reads: AdmissionReads = {
+    readAggregated: options.readAggregated,
     cached: ({ group, plural, version }) => readers.of(find(group, plural, version)),
     async live({ group, plural, version }, namespace, name) {
       const definition = find(group, plural, version);
@@ -155,7 +160,11 @@ function contextOf(options: RegistryOptions): RegistryContext {
   };
   // The cast is safe, because the cache of this resource holds only ServiceCIDRs.
   const serviceCidrs = async () => [...(await reads.cached(resourceTypes.serviceCidrs)).list(undefined)] as ServiceCIDR[];
-  const hooks = new Map([['services/specs', serviceHook({ store, prefix, random, serviceCidrs, ...services })]]);
+  const isReserved = async (address: string) => {
+    const found = (await reads.cached(resourceTypes.ipAddresses)).get('', address);
+    return found !== undefined && !isOfAllocator(found);
+  };
+  const hooks = new Map([['services/specs', serviceHook({ store, prefix, random, serviceCidrs, isReserved, ...services })]]);
   const admission = new AdmissionChain(options.plugins, reads, clock, options.admissionMetrics);
   return {
     catalogue,

@@ -5,8 +5,8 @@ import type { KeyValueStore } from '@flotilla/store-client';
 import { Command } from 'commander';
 import { staticTokenAuthenticator } from './auth/authenticators/static-token/index.js';
 import { type ApiServerFlags, addFlags } from './config.js';
-import { type HttpServer, type HttpServerOptions, startHttpServer } from './http/server.js';
-import { startWireServer } from './http/wire-server.js';
+import { type HttpServer, type HttpServerOptions, startHttpServer } from './listener/server.js';
+import { startWireServer } from './listener/wire-server.js';
 import { runApiServer } from './run.js';
 
 export interface EmbeddedApiServerOptions {
@@ -57,6 +57,8 @@ export function runEmbeddedApiServer(options: EmbeddedApiServerOptions, context:
   };
   return runApiServer(flags, context, {
     store,
+    // A simulation must replay alike on every host.
+    hostname: flags.advertiseAddress ?? 'localhost',
     tokens: [staticTokenAuthenticator(tokens, 'tokens')],
     onReady,
     ...(onWire && { listen }),

@@ -99,11 +99,11 @@ export const storeProbeTimeoutMs = 8_000;
 
 /** Timeout of a ComponentStatus probe, and how much of its response is shown. */
 export const componentProbeTimeoutMs = 2_000;
-export const componentAnswerBytesMax = 10_240;
+export const componentResponseBytesMax = 10_240;
 
 /** Sync period of extension-apiserver-authentication, and how long an expired CA stays in it; as in Kubernetes. */
 export const authenticationInfoCheckMs = 60_000;
-export const expiredAuthorityGraceMs = 5 * 60_000;
+export const expiredCaGraceMs = 5 * 60_000;
 
 /**
  * The renewal period and TTL of the lease that keeps an API server in the endpoints of the kubernetes
@@ -134,7 +134,7 @@ export const kubeletHeadersTimeoutMs = 30_000;
  */
 export const listBlockObjectsMax = 128;
 /** Lists are written in chunks of about this size: each chunk costs a system call, and none should be buffered for long. */
-export const listPieceBytes = 128 * 1024;
+export const listChunkBytes = 128 * 1024;
 /** How much stored JSON a list or table decodes between two turns of the event loop: a few milliseconds of work. */
 export const listDecodedBytesMax = 512 * 1024;
 /** A protobuf list starts with its length, so it is encoded in advance. What exceeds this size is discarded, and encoded again when it is sent. */
@@ -144,7 +144,7 @@ export const largeObjectBytes = 16 * 1024;
 /** Label and field indexes per watch cache; the least recently used is evicted. */
 export const objectIndexesMax = 8;
 /**
- * The maximum number of admission policies and webhook configurations, including deleted ones, whose compiled
+ * The maximum number of deleted or unbound admission policies and webhook configurations whose compiled
  * CEL expressions are cached.
  */
 export const compiledObjectsMax = 1_024;
@@ -162,6 +162,8 @@ export const watchWindowEventsMin = 100;
  * over. Keeping more wastes memory under load; the store has them too.
  */
 export const watchWindowFreshMs = 10_000;
+/** How often watch caches are compared with the store, as in Kubernetes. */
+export const cacheCheckPeriodMs = 5 * 60_000;
 /** Events queued per watcher. A slower watcher gets 410 Expired and relists, so it blocks no other. */
 export const watchQueueEventsMax = 10_000;
 /** Objects of a watch's initial list that are encoded per batch. */
@@ -273,7 +275,7 @@ export const auditIdCharactersMax = 64;
  * The maximum size of an admission webhook response. Many webhooks echo the request, including `object` and
  * `oldObject`, in addition to their patch.
  */
-export const webhookAnswerBytesMax = 33_554_432;
+export const webhookResponseBytesMax = 33_554_432;
 /** Clients kept for webhooks, one for each host name and certificate bundle. */
 export const webhookClientsMax = 64;
 /** Objects and bytes in one ConversionReview. Kubernetes sends one object, so webhooks expect small requests. */
@@ -282,7 +284,7 @@ export const conversionBatchBytesMax = 64 * 1024;
 /** Concurrent conversion webhook calls for one list or one batch of watch events. */
 export const conversionCallsMax = 4;
 /** Largest conversion webhook response. */
-export const conversionAnswerBytesMax = 134_217_728;
+export const conversionResponseBytesMax = 134_217_728;
 /** Timeout of a conversion webhook, as in Kubernetes. */
 export const conversionTimeoutMs = 30_000;
 /** Default timeout of an admission webhook, as in Kubernetes. */
@@ -290,6 +292,8 @@ export const webhookTimeoutByDefaultMs = 10_000;
 
 /** Timeout of discovery requests to an extension API server, as in Kubernetes. */
 export const extensionTimeoutMs = 5_000;
+/** Timeout of a download of an extension API server's OpenAPI document, as in Kubernetes. */
+export const extensionDownloadTimeoutMs = 60_000;
 /** Idle time before TCP keepalive probes a connection to an extension API server. */
 export const extensionKeepAliveMs = 30_000;
 /** Largest discovery or OpenAPI document of an extension API server. */
@@ -316,12 +320,8 @@ export const queueWaitShare = 1 / 4;
 export const queueWaitMsMax = 60_000;
 /** How often seats are redistributed between priority levels, as in Kubernetes. */
 export const seatAdjustPeriodMs = 10_000;
-/**
- * A list request takes one API Priority and Fairness seat per `objectsPerSeat` objects, up to
- * `seatsPerRequestMax`.
- */
-export const objectsPerSeat = 100;
-export const seatsPerRequestMax = 10;
+/** The most API Priority and Fairness seats that one request takes, as in Kubernetes. */
+export const seatsPerRequestMax = 100;
 /** How many results of matching a request to a FlowSchema are cached per user. */
 export const classifiedPerUserMax = 256;
 

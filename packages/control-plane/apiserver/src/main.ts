@@ -1,7 +1,7 @@
 import { defineDaemon } from '@flotilla/process';
 import { type ApiServerFlags, addFlags } from './config.js';
+import { switchableGates } from './feature-gates.js';
 import { flagTable } from './flag-table.js';
-import { switchableGates } from './serving/switchable-gates.js';
 
 export const daemon = defineDaemon<ApiServerFlags>({
   name: 'apiserver',

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import type { Logger } from '@flotilla/base';
+import { hostname } from 'node:os';
+import { type Logger, sleepUnlessAborted } from '@flotilla/base';
 import {
   ConfigError,
   type DaemonContext,
@@ -26,14 +27,19 @@ import { advertisedAddress } from './bootstrap/advertised-address.js';
 import { keepAuthenticationInfo } from './bootstrap/authentication-info.js';
 import { compactPeriodically, expiredRevision } from './bootstrap/compaction.js';
 import { ensureDefaults } from './bootstrap/ensure.js';
+import { keepIdentityLease } from './bootstrap/identity-lease.js';
+import { ServiceIpAddresses } from './bootstrap/ip-addresses.js';
 import { keepKubernetesService, leaveKubernetesService } from './bootstrap/kubernetes-service.js';
 import { markLegacyBehaviors } from './bootstrap/mark-legacy-behaviors.js';
 import { liveApiServers, MasterLeases } from './bootstrap/master-leases.js';
+import { verifyCachesPeriodically } from './bootstrap/verify-caches.js';
 import { writeAtStartup } from './bootstrap/write-at-startup.js';
 import { type Catalogue, LiveCatalogue } from './catalogue/catalogue.js';
+import { RuntimeConfig } from './catalogue/runtime-config.js';
 import { componentStatuses } from './component-statuses/component-statuses.js';
 import { componentProbes } from './component-statuses/probes.js';
 import { type ApiServerFlags, checkFlags, firstServiceIp, http2Limits, nodePortRange, parseWatchCacheSizes } from './config.js';
+import { ConfigMistakes } from './config-mistakes.js';
 import { conversionMetrics } from './crd/conversion-metrics.js';
 import { CustomResources } from './crd/custom-resources.js';
 import { servedDefinitions } from './crd/served-definitions.js';
@@ -42,21 +48,21 @@ import { ensureFlowConfig, keepFlowConfig } from './flow-control/ensure-flow-con
 import { followFlowConfig } from './flow-control/follow-config.js';
 import { openFlowControl } from './flow-control/open.js';
 import type { SubresourceHandler } from './http/exchange.js';
-import { KubeletClient } from './http/nodes/kubelet-client.js';
-import { podLogHandler } from './http/nodes/pod-log.js';
-import { proxyHandlers } from './http/nodes/proxy.js';
-import { podStreamHandlers } from './http/streams/pod-streams.js';
+import { KubeletClient } from './kubelet-client/kubelet-client.js';
+import { ignoreProxyVariables, keepsLegacy, lenientConfiguration, unlimitedAuditLogs } from './legacy-behaviors.js';
 import { leaveTimeoutMs } from './limits.js';
-import { ignoreProxyVariables, keepsLegacy, unlimitedAuditLogs } from './requests/legacy-behaviors.js';
+import { servingTls } from './listener/serving-certificate.js';
+import { measuredStore } from './metrics/store-metrics.js';
 import type { Registry } from './requests/registry.js';
 import { type ApiServerOptions, startApiServer } from './server.js';
-import { RuntimeConfig } from './serving/runtime-config.js';
-import { servingTls } from './serving-certificate.js';
+import { keepCheckingRanges } from './services/out-of-range.js';
 import { encryptAtRest } from './storage/encryption/encrypt-at-rest.js';
 import type { StaleValues } from './storage/encryption/encrypted-store.js';
 import { refuseForeignData } from './storage/foreign-data.js';
 import { openStore, waitForStore } from './store-connection.js';
-import { measuredStore } from './store-metrics.js';
+import { podStreamHandlers } from './subresources/exec/pod-streams.js';
+import { podLogHandler } from './subresources/log/pod-log.js';
+import { proxyHandlers } from './subresources/proxy/proxy.js';
 import { tracedStore } from './tracing/traced-store.js';
 import { tracerOf } from './tracing/tracer-of.js';
 import { Egress } from './webhooks/egress.js';
@@ -65,6 +71,8 @@ import { WebhookClient } from './webhooks/webhook-client.js';
 /** Replacements for files and sockets, supplied by a program that embeds the API server. */
 interface Embedding {
   readonly store?: KeyValueStore;
+  /** Names the identity Lease instead of this host's name. */
+  readonly hostname?: string;
   readonly tls?: ReloadingTls;
   readonly listen?: ApiServerOptions['listen'];
   /** Additional token authenticators, tried before those that command-line flags configure. */
@@ -78,10 +86,11 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
   const { clock, random, log, signal, metrics } = context;
   const runtimeConfig = new RuntimeConfig(flags.runtimeConfig, context.featureGates);
   warnIgnored(log, runtimeConfig.unmatched([...servedDefinitions, ...reviews]));
-  const admissionConfig = readAdmissionConfig(flags.admissionControlConfigFile);
+  const mistakes = new ConfigMistakes(log);
+  const admissionConfig = readAdmissionConfig(flags.admissionControlConfigFile, mistakes.report);
   const tls = embedding.tls ?? (await servingTls(flags, log));
   const egress = new Egress(flags, process.env);
-  const authentication = readAuthentication(flags, { ...context, egress });
+  const authentication = readAuthentication(flags, { ...context, egress, reportMistake: mistakes.report });
   const kubeletTls = {
     cert: flags.kubeletClientCertificate,
     key: flags.kubeletClientKey,
@@ -99,9 +108,16 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
     log,
     signal,
     metrics,
+    mistakes.report,
   );
   const catalogue = new LiveCatalogue(servedDefinitions);
-  const { authorizer, load, complete } = reloadingAuthorization(flags, { clock, log, egress, signal });
+  const { authorizer, load, complete } = reloadingAuthorization(flags, {
+    clock,
+    log,
+    egress,
+    signal,
+    reportMistake: mistakes.report,
+  });
   const served = runtimeConfig.view(catalogue, servedDefinitions);
   const webhooks = new WebhookClient(clock, random, tracer, egress);
   const counted = admissionMetrics(metrics);
@@ -120,7 +136,15 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
     log,
   });
   warnIgnored(log, unusedAdmissionConfig(admissionConfig, plugins));
-  const registry = registryOf(flags, context, { store, staleValues, catalogue, plugins, admissionMetrics: counted });
+  const readAggregated = (path: string): Promise<unknown> => aggregation.read(path);
+  const registry = registryOf(flags, context, {
+    store,
+    readAggregated,
+    staleValues,
+    catalogue,
+    plugins,
+    admissionMetrics: counted,
+  });
   // Stops background work. It aborts later than the shutdown signal, so that requests in flight can finish.
   const work = new AbortController();
   // Remove the listener limit, because every request in flight adds an abort listener.
@@ -176,13 +200,13 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       zPages: zPages('apiserver', context, ['/version']),
     });
     log.info({ address: server.address, port: server.port }, 'serving');
-    await serveUntilStopped();
-    await server.close();
+    await serveUntilStopped().finally(() => server.close());
 
     async function serveUntilStopped(): Promise<void> {
       await waitForStore(store, flags.etcdServers, context);
       await refuseForeignData(connection.store, flags.etcdPrefix);
       const marked = await markLegacyBehaviors(store, flags.etcdPrefix, log);
+      if (!(await keepsLegacy(registry, lenientConfiguration, marked))) mistakes.enforce();
       egress.start(() => keepsLegacy(registry, ignoreProxyVariables, marked));
       keepsAuditLogs = () => keepsLegacy(registry, unlimitedAuditLogs, marked);
       await writeAtStartup(
@@ -217,6 +241,11 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
       if (flags.etcdCompactionInterval > 0) {
         tasks.push(compactPeriodically(store, flags.etcdCompactionInterval, { clock, log, signal }, flags.historyRetention));
       }
+      tasks.push(keepCheckingRanges({ ...service, nodePorts: nodePortRange(flags) }, log));
+      // Shutdown does not wait for these, whose requests may hang while the store is down.
+      void keepIdentityLease({ ...background, signal }, embedding.hostname ?? hostname());
+      void new ServiceIpAddresses({ ...background, signal }).start();
+      void verifyCachesPeriodically({ ...background, signal });
       await Promise.all(tasks);
       server.stopping();
       await Promise.race([
@@ -226,7 +255,7 @@ export async function runApiServer(flags: ApiServerFlags, context: DaemonContext
             'failed to remove this server from the endpoints of the kubernetes Service; its lease will expire',
           ),
         ),
-        new Promise<void>((resolve) => clock.after(leaveTimeoutMs, resolve)),
+        sleepUnlessAborted(clock, leaveTimeoutMs, work.signal),
       ]);
     }
   } finally {
@@ -264,6 +293,7 @@ function registryOf(
     catalogue: Catalogue;
     plugins: readonly AdmissionPlugin[];
     admissionMetrics: AdmissionMetrics;
+    readAggregated(path: string): Promise<unknown>;
   },
 ): Registry {
   const { clock, random, log } = context;

@@ -1,6 +1,6 @@
-import type { Documented } from '@flotilla/api/openapi';
+import type { DocumentedResource } from '@flotilla/api/openapi';
 import type { Clock, Logger, Random } from '@flotilla/base';
-import type { HealthCheck, Metrics, ReloadingTls, ZPages } from '@flotilla/process';
+import type { Metrics, ReloadingTls, ZPages } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import type { Tracer } from '@flotilla/tracing';
 import type { Aggregation } from './aggregation/aggregation.js';
@@ -11,35 +11,36 @@ import { authenticateToken, bearerTokenAuthenticator } from './auth/authenticato
 import { certificateExpiration } from './auth/authenticators/client-certificate/expiration.js';
 import { clientCertificateAuthenticator } from './auth/authenticators/client-certificate/index.js';
 import { type FrontProxyOptions, frontProxyAuthenticator } from './auth/authenticators/front-proxy/index.js';
-import { authoritiesOf } from './auth/authenticators/peer-certificate.js';
+import { caVerifierOf } from './auth/authenticators/peer-certificate.js';
 import type { Authorizer } from './auth/authorizers/authorizer.js';
 import type { IssuerDocuments } from './auth/issuer-documents.js';
 import { reviewVerbs } from './auth/reviews/review.js';
 import { reviews } from './auth/reviews/reviews.js';
 import type { Catalogue } from './catalogue/catalogue.js';
-import type { Discoverable } from './catalogue/discoverable.js';
+import type { DiscoverableResource } from './catalogue/discoverable.js';
+import type { RuntimeConfig } from './catalogue/runtime-config.js';
+import { Discovery } from './discovery/discovery.js';
+import { OpenApi } from './discovery/openapi.js';
+import { servedVersions } from './discovery/served-versions.js';
 import type { FlowControl } from './flow-control/flow-control.js';
 import { flowControlMetrics } from './flow-control/metrics.js';
+import { healthChecks } from './health/health-checks.js';
+import { Startup } from './health/startup.js';
 import type { Exchange, SubresourceHandler } from './http/exchange.js';
-import { storeCheck } from './http/health.js';
-import { InFlight } from './http/in-flight.js';
-import { requestMetrics } from './http/metrics.js';
-import { type HttpServer, type HttpServerOptions, startHttpServer } from './http/server.js';
-import { Startup } from './http/startup.js';
-import { WatchStreams } from './http/watch-stream.js';
+import { type HttpServer, type HttpServerOptions, startHttpServer } from './listener/server.js';
+import { requestMetrics } from './metrics/request-metrics.js';
+import { serverMetrics } from './metrics/server-metrics.js';
+import { InFlight } from './request-limits/in-flight.js';
 import type { Registry } from './requests/registry.js';
-import { Discovery } from './serving/discovery.js';
-import { OpenApi } from './serving/openapi.js';
 import { usePipeline } from './serving/pipeline.js';
 import { Router } from './serving/router.js';
 import { discoveryRoutes, respondNotFound } from './serving/routes/discovery.js';
+import { flowControlRoutes } from './serving/routes/flow-control.js';
 import { healthRoutes } from './serving/routes/health.js';
 import { openApiRoutes } from './serving/routes/openapi.js';
 import { resourceRoutes } from './serving/routes/resources.js';
 import { serverInfoRoutes } from './serving/routes/server-info.js';
-import type { RuntimeConfig } from './serving/runtime-config.js';
-import { servedVersions } from './serving/served-versions.js';
-import { serverMetrics } from './serving/server-metrics.js';
+import { WatchStreams } from './watch/watch-stream.js';
 
 export interface ApiServerOptions {
   readonly address: string;
@@ -165,6 +166,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<ApiServ
       app.register(serverInfoRoutes, { metrics, zPages, issuerDocuments: options.issuerDocuments });
       app.register(discoveryRoutes, { discovery, checks, zPages });
       app.register(openApiRoutes, { openApi: new OpenApi(catalogue, asked, aggregation) });
+      if (options.flowControl !== undefined) app.register(flowControlRoutes, { control: options.flowControl });
       app.register(resourceRoutes, { discovery });
     },
   });
@@ -193,7 +195,7 @@ function authenticatorsOf({ tokens, clock, tls, anonymous, frontProxy, metrics }
   return [
     ...(frontProxy === undefined ? [] : [frontProxyAuthenticator(frontProxy, clock)]),
     clientCertificateAuthenticator(
-      authoritiesOf(() => tls.current().ca),
+      caVerifierOf(() => tls.current().ca),
       clock,
       certificateExpiration(metrics),
     ),
@@ -202,30 +204,8 @@ function authenticatorsOf({ tokens, clock, tls, anonymous, frontProxy, metrics }
   ];
 }
 
-function healthChecks({ store, clock, storeCheckMs }: ApiServerOptions, startup: Startup) {
-  const etcd = storeCheck(store, clock, storeCheckMs.health);
-  const started: HealthCheck = () => {
-    if (!startup.ready) throw new Error('not finished');
-  };
-  const shutdown: HealthCheck = () => {
-    if (startup.stopping) throw new Error('process is shutting down');
-  };
-  return {
-    healthz: { log: () => {}, etcd, 'poststarthook/rbac/bootstrap-roles': started },
-    livez: { log: () => {} },
-    readyz: {
-      log: () => {},
-      etcd,
-      'etcd-readiness': storeCheck(store, clock, storeCheckMs.readiness),
-      'informer-sync': started,
-      'poststarthook/rbac/bootstrap-roles': started,
-      shutdown,
-    },
-  };
-}
-
 /** Builds the discovery and OpenAPI entries of the review kinds, such as TokenReview, which are never stored. */
-function reviewKinds(served: typeof reviews): readonly (Discoverable & Documented)[] {
+function reviewKinds(served: typeof reviews): readonly (DiscoverableResource & DocumentedResource)[] {
   return served.map((review) => ({
     ...review,
     singular: review.kind.toLowerCase(),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
+import { createMetrics, metricsText } from '@flotilla/process';
 import { testFile } from '../testing/files.js';
 import type { Loose } from '../testing/registries.js';
 import { AdmissionChain, type AdmissionPlugin } from './admission.js';
@@ -9,7 +10,10 @@ import { readAdmissionConfig } from './admission-config.js';
 import { alwaysPullImages } from './plugins/always-pull-images/index.js';
 import { podNodeSelector } from './plugins/pod-node-selector/index.js';
 import { podSecurity } from './plugins/pod-security/index.js';
+import { resourceQuota } from './plugins/resource-quota/index.js';
+import { missingQuota } from './plugins/resource-quota/limited-resources.js';
 import { unsupportedFeatures } from './plugins/unsupported-features/index.js';
+import { podSecurityMetrics } from './pod-security-metrics.js';
 
 const namespaces: Loose = {
   annotated: { annotations: { 'scheduler.alpha.kubernetes.io/node-selector': 'pool=b' } },
@@ -91,13 +95,54 @@ test('PodSecurity applies its defaults to namespaces without labels, and its exe
   await admit(plugin, 'default', { ...spec, runtimeClassName: 'kata' });
 });
 
+test('PodSecurity counts its decisions and exemptions', async () => {
+  const metrics = createMetrics();
+  const settings = podSecurityConfig({
+    defaults: { warn: 'baseline', 'warn-version': 'v1.999' },
+    exemptions: { namespaces: ['open'] },
+  });
+  const plugin = podSecurity(new ManualClock(), config(settings).PodSecurity, podSecurityMetrics(metrics.registry));
+  for (const namespace of ['default', 'open']) await admit(plugin, namespace, { hostPID: true });
+  const text = await metricsText(metrics);
+  assert.match(text, /^pod_security_evaluations_total\{decision="allow",mode="enforce".* 1$/m);
+  assert.match(text, /"deny",mode="warn",policy_level="baseline",policy_version="future".* 1$/m);
+  assert.match(text, /^pod_security_exemptions_total\{request_operation="create",resource="pod".* 1$/m);
+});
+
+test('limitedResources admits what it names only under a covering quota', async () => {
+  const limitsOf = (limit: object) => {
+    const type = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'ResourceQuotaConfiguration' };
+    const configuration = { ...type, limitedResources: [{ resource: 'pods', ...limit }] };
+    return config({ name: 'ResourceQuota', configuration }).ResourceQuota ?? [];
+  };
+  const scope = { scopeName: 'PriorityClass', operator: 'In', values: ['high'] };
+  const limits = limitsOf({ matchScopes: [scope], matchContains: ['example.com/'] });
+  const plugin = resourceQuota(new ManualClock(), limits);
+  const high = { priorityClassName: 'high' };
+  const gpu = { containers: [{ name: 'a', resources: { requests: { 'example.com/gpu': '1' } } }] };
+  await admit(plugin, 'default', { priorityClassName: 'low' });
+  await assert.rejects(admit(plugin, 'default', high), /match these scopes: \[\{PriorityClass In \[high\]\}\]$/);
+  await assert.rejects(admit(plugin, 'default', gpu), /quota to consume: requests.example.com\/gpu$/);
+
+  const isAdmitted = (spec: Loose, quota: Loose, old?: Loose) => {
+    const object: Loose = { spec };
+    return missingQuota(limits, [quota], { resource: { group: '', resource: 'pods' }, object, old }, 0) === undefined;
+  };
+  const scoped = (name: string) => ({ spec: { scopeSelector: { matchExpressions: [{ ...scope, values: [name] }] } } });
+  const status = { hard: { 'requests.example.com/gpu': '1' } };
+  assert.deepEqual([isAdmitted(high, scoped('high')), isAdmitted(high, scoped('low'))], [true, false]);
+  assert.deepEqual([isAdmitted(gpu, { status }), isAdmitted(gpu, { status, ...scoped('low') })], [true, false]);
+  assert.ok(isAdmitted(gpu, {}, { spec: gpu }), 'an update that consumes nothing more');
+  assert.throws(() => limitsOf({ matchScopes: [{ ...scope, scopeName: 'Priority' }] }), /scopeName: .*PriorityClass/);
+});
+
 test('rejects admission plugin settings that would not be enforced', () => {
   assert.throws(() => config(podSecurityConfig({ defaults: { enforce: 'strict' } })), /defaults\.enforce: .*must be one of/);
   assert.throws(() => config(podSecurityConfig({ defaults: { enforced: 'baseline' } })), /enforced: unknown field/);
-  assert.throws(() => config({ name: 'ResourceQuota', configuration: {} }), /settings for ResourceQuota are not supported/);
+  assert.throws(() => config({ name: 'EventRateLimit', configuration: {} }), /settings for EventRateLimit are not supported/);
 });
 
-test('warns that dynamic resource allocation, device plugins and dual-stack are unsupported', async () => {
+test('warns that dynamic resource allocation is unsupported', async () => {
   const warnings = async (spec: object, more: object = {}) =>
     (await admit(unsupportedFeatures(), 'default', spec, more)).warnings.join();
   assert.equal(await warnings({}), '');
@@ -106,14 +151,6 @@ test('warns that dynamic resource allocation, device plugins and dual-stack are 
     /^spec\.resourceClaims: dynamic resource allocation is not supported/,
   );
   assert.match(await warnings({}, { definition: kinds.resourceClaims }), /^dynamic resource allocation is not supported/);
-  assert.match(
-    await warnings({ volumes: [{ hostPath: { path: '/var/lib/kubelet/device-plugins' } }] }),
-    /device plugins are not supported/,
-  );
-  assert.match(
-    await warnings({ ipFamilyPolicy: 'PreferDualStack' }, { definition: kinds.services }),
-    /dual-stack is not supported/,
-  );
 });
 
 test('creating a CNI add-on pod returns a warning if a node uses the built-in runtime', async () => {

@@ -1,13 +1,19 @@
-import { dirname, resolve } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 import type { IgnoredSetting } from '@flotilla/process';
 import { type ConfigNode, readConfigDocument, readConfigMapping } from '../config-document.js';
+import { rejectMistake } from '../config-mistakes.js';
+import { WebhookCredentials } from '../webhooks/webhook-credentials.js';
 import { type NodeSelectorConfig, readNodeSelectorConfig } from './plugins/pod-node-selector/config.js';
 import { type PodSecurityConfig, readPodSecurityConfig } from './plugins/pod-security/config.js';
+import { type LimitedResource, readLimitedResources } from './plugins/resource-quota/limited-resources.js';
 
 /** The settings of the plugins that have any, by plugin name. */
 export interface AdmissionConfig {
   readonly PodSecurity?: PodSecurityConfig;
   readonly PodNodeSelector?: NodeSelectorConfig;
+  readonly ResourceQuota?: readonly LimitedResource[];
+  readonly MutatingAdmissionWebhook?: WebhookCredentials | undefined;
+  readonly ValidatingAdmissionWebhook?: WebhookCredentials | undefined;
 }
 
 /**
@@ -16,7 +22,7 @@ export interface AdmissionConfig {
  * @throws ConfigError if the file is invalid, or configures a plugin whose settings are not
  *   implemented (ignoring them would admit requests that they restrict)
  */
-export function readAdmissionConfig(path: string | undefined): AdmissionConfig {
+export function readAdmissionConfig(path: string | undefined, report = rejectMistake): AdmissionConfig {
   if (!path) return {};
   const document = readConfigDocument(path, 'AdmissionConfiguration', [
     'apiserver.config.k8s.io/v1',
@@ -28,11 +34,14 @@ export function readAdmissionConfig(path: string | undefined): AdmissionConfig {
     const settings = settingsOf(plugin, dirname(path));
     if (settings === undefined) continue;
     if (Object.hasOwn(config, name)) throw plugin.problem(`name: ${name} is configured twice`);
-    if (name === 'PodSecurity') config = { ...config, PodSecurity: readPodSecurityConfig(settings) };
+    if (name === 'PodSecurity') config = { ...config, PodSecurity: readPodSecurityConfig(settings, report) };
     else if (name === 'PodNodeSelector') config = { ...config, PodNodeSelector: readNodeSelectorConfig(settings) };
+    else if (name === 'ResourceQuota') config = { ...config, ResourceQuota: readLimitedResources(settings) };
+    else if (name === 'MutatingAdmissionWebhook' || name === 'ValidatingAdmissionWebhook')
+      config = { ...config, [name]: credentialsOf(settings) };
     else
       throw plugin.problem(
-        `name: settings for ${name} are not supported; only PodSecurity and PodNodeSelector can be configured`,
+        `name: settings for ${name} are not supported; only PodSecurity, PodNodeSelector, ResourceQuota and the webhook plugins have any`,
       );
     settings.end();
   }
@@ -53,4 +62,17 @@ export function unusedAdmissionConfig(
 function settingsOf(plugin: ConfigNode, directory: string): ConfigNode | undefined {
   const path = plugin.text('path');
   return plugin.node('configuration') ?? (path ? readConfigMapping(resolve(directory, path)) : undefined);
+}
+
+function credentialsOf(settings: ConfigNode): WebhookCredentials | undefined {
+  const type = `${settings.requiredText('apiVersion')} ${settings.requiredText('kind')}`;
+  if (
+    !['apiserver.config.k8s.io/v1 WebhookAdmissionConfiguration', 'apiserver.config.k8s.io/v1alpha1 WebhookAdmission'].includes(
+      type,
+    )
+  )
+    throw settings.problem('kind: want a WebhookAdmissionConfiguration of apiserver.config.k8s.io/v1');
+  const path = settings.text('kubeConfigFile');
+  if (path && !isAbsolute(path)) throw settings.problem('kubeConfigFile: must be an absolute path');
+  return path ? new WebhookCredentials(path) : undefined;
 }

@@ -1,11 +1,15 @@
 import { Buckets, type Metrics, readHistogram } from '@flotilla/process';
 import { Counter } from 'prom-client';
+import { type PodSecurityMetrics, podSecurityMetrics } from './pod-security-metrics.js';
+import { policyMetrics, type RecordFailedCheck } from './policy-metrics.js';
 
 /** Kubernetes' metric labels for the mutating (`admit`) and validating (`validate`) phases. */
 export type AdmissionPhase = 'admit' | 'validate';
 
 /** Admission metrics. All durations are in seconds. */
 export interface AdmissionMetrics {
+  readonly failedCheck: RecordFailedCheck;
+  readonly podSecurity: PodSecurityMetrics;
   /** Records one plugin's run on a request. */
   plugin(name: string, phase: AdmissionPhase, operation: string, seconds: number, rejected: boolean): void;
   /** Records one phase, across all its plugins. */
@@ -100,6 +104,8 @@ export function admissionMetrics({ registry }: Metrics): AdmissionMetrics {
     ['name', 'type'],
   );
   return {
+    failedCheck: policyMetrics(registry),
+    podSecurity: podSecurityMetrics(registry),
     plugin: (name, phase, operation, seconds, rejected) => plugins.observe(seconds, name, phase, operation, rejected),
     step: (phase, operation, seconds, rejected) => steps.observe(seconds, '', phase, operation, rejected),
     webhook({ name, phase, operation, seconds, code, refusal }) {

@@ -61,6 +61,8 @@ export interface AdmissionReads {
    * @returns the written objects, or undefined on a conflict, in which case nothing is written
    */
   replace(resource: Resource, changes: readonly Replacement[]): Promise<readonly KubernetesObject[] | undefined>;
+  /** Gets JSON from an extension API server, or undefined if none serves the path. */
+  readonly readAggregated?: ((path: string) => Promise<unknown>) | undefined;
   /** The resources that are currently served. */
   readonly catalogue: Catalogue;
 }

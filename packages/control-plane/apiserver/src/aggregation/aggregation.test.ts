@@ -47,6 +47,9 @@ async function startExtension(): Promise<Server> {
   const list = { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: 'wardle.example.com/v1alpha1', resources };
   const answers: Record<string, object> = {
     [flunders]: list,
+    [`${flunders}/namespaces/params/flunders`]: {
+      items: ['a', 'b'].map((name) => ({ metadata: { name }, note: `from ${name}` })),
+    },
     '/openapi/v3': { paths: { 'apis/wardle.example.com/v1alpha1': { serverRelativeURL: '/openapi/v3/apis/x?hash=ABC' } } },
     [`/openapi/v3${flunders}`]: { openapi: '3.0.0', info: { title: 'sample', version: '1' } },
     '/openapi/v2': {
@@ -82,7 +85,9 @@ async function startExtension(): Promise<Server> {
       response.end(JSON.stringify(answers[path] ?? { kind: 'Flunder', path }));
     });
   });
-  started.on('upgrade', (_request, socket) => {
+  started.on('upgrade', ({ url = '' }, socket) => {
+    const [, code] = /declined-(\d+)$/.exec(url) ?? [];
+    if (code !== undefined) return void socket.end(`HTTP/1.1 ${code} No\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
     socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n');
     socket.on('data', (chunk: Buffer) => socket.write(`you said ${chunk.toString()}`));
     socket.on('error', () => socket.destroy());
@@ -174,6 +179,28 @@ test('an APIService with a ready endpoint becomes available and appears in disco
   const { serverRelativeURL } = index.paths['apis/wardle.example.com/v1alpha1'];
   assert.equal(serverRelativeURL, '/openapi/v3/apis/wardle.example.com/v1alpha1?hash=ABC');
   assert.equal((await server.call(serverRelativeURL)).json.info.title, 'sample');
+});
+
+test('an admission policy reads its params from an extension API server', async () => {
+  const create = async (plural: string, spec: object) => {
+    const path = `/apis/admissionregistration.k8s.io/v1/${plural}`;
+    assert.equal((await server.call(path, { method: 'POST', body: { metadata: { name: 'p' }, spec } })).code, 201);
+    await server.call(path);
+  };
+  await create('validatingadmissionpolicies', {
+    paramKind: { apiVersion: 'wardle.example.com/v1alpha1', kind: 'Flunder' },
+    matchConstraints: {
+      resourceRules: [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['limitranges'] }],
+    },
+    validations: [{ expression: 'false', messageExpression: 'string(params.note)' }],
+  });
+  const paramRef = { namespace: 'params', name: 'b', parameterNotFoundAction: 'Allow' };
+  await create('validatingadmissionpolicybindings', { policyName: 'p', validationActions: ['Deny'], paramRef });
+  const { json } = await server.call('/api/v1/namespaces/default/limitranges', {
+    method: 'POST',
+    body: { metadata: { name: 'x' } },
+  });
+  assert.match(json.message, /denied request: from b$/);
 });
 
 test("merges an extension's OpenAPI v2 document, and refetches it with If-None-Match", async () => {
@@ -401,6 +428,13 @@ test('tunnels an upgraded connection to the extension', async () => {
     request.end();
   });
   assert.equal(echoed, 'you said hello');
+});
+
+test('an upgrade that the extension answers with 200 gets 503, and an error is forwarded', async () => {
+  const headers = { connection: 'Upgrade', upgrade: 'echo' };
+  const codeFor = async (code: number) =>
+    (await server.call(`${flunders}/namespaces/default/flunders/declined-${code}`, { headers })).code;
+  assert.deepEqual([await codeFor(200), await codeFor(403)], [503, 403]);
 });
 
 test('rejects a serving certificate from an untrusted CA unless insecureSkipTLSVerify is set', async () => {

@@ -1,10 +1,10 @@
-import type { APIService, GroupVersion, KubernetesObject } from '@flotilla/api';
+import { type APIService, equalJson, type GroupVersion, type KubernetesObject, localAvailability } from '@flotilla/api';
 import { backoffMs, type Cancel, type Clock, type Logger, type Random } from '@flotilla/base';
-import { follow, type GoneObject } from '../auth/followed-resource.js';
+import { followResource, type Tombstone } from '../auth/followed-resource.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
+import { jsonType } from '../encoding/negotiation.js';
+import { respondText, sendBytes } from '../encoding/respond.js';
 import type { Exchange } from '../http/exchange.js';
-import { jsonType } from '../http/negotiation.js';
-import { respondText, sendBytes } from '../http/respond.js';
 import { extensionCheckPeriodMs, extensionRetryMaxMs, extensionRetryMinMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import { apiServiceDefinition, isReportedAvailable, writeAvailability } from './api-service-status.js';
@@ -13,8 +13,8 @@ import { ExtensionClient, type ProxyClient } from './extension-client.js';
 import { type ExtensionDocuments, sameDocuments } from './extension-documents.js';
 import { followEndpoints } from './follow-endpoints.js';
 import { forward } from './forward.js';
-import { alwaysAvailable, isManaged, reconcileLocalServices } from './local-services.js';
-import { inOrder, type Priority } from './priorities.js';
+import { isManaged, reconcileLocalServices } from './local-services.js';
+import { localPriority, type Priority, sortByPriority } from './priorities.js';
 import { resolveService, servicePortOf } from './resolve-service.js';
 
 export interface AggregationOptions {
@@ -95,14 +95,20 @@ export class Aggregation {
     return this.#versions;
   }
 
+  /** The discovery priority of a locally served group version. An edit of its APIService replaces `versions`. */
+  priorityOf(gv: GroupVersion): Priority {
+    const spec = this.#known.get(`${gv.version}.${gv.group}`)?.spec;
+    return spec === undefined ? localPriority(gv) : { group: spec.groupPriorityMinimum, version: spec.versionPriority };
+  }
+
   /** Resolves once all APIServices are loaded and the local ones have been created. */
   async load(): Promise<void> {
     const { signal, registry, catalogue, clock, random, log } = this.#options;
     const follower = {
       set: (object: KubernetesObject) => this.#onUpdate(object as unknown as APIService), // the watched resource determines the type
-      delete: (gone: GoneObject) => this.#onDelete(gone),
+      delete: (gone: Tombstone) => this.#onDelete(gone),
     };
-    await follow({ registry, definition: apiServiceDefinition, follower, signal, clock, random, log });
+    await followResource({ registry, definition: apiServiceDefinition, follower, signal, clock, random, log });
     for (const service of this.#known.values()) {
       if (!isManaged(service) || service.spec.service === undefined) continue;
       this.#redirected.add(service.metadata.uid);
@@ -119,6 +125,19 @@ export class Aggregation {
   /** Whether an extension API server serves the path. */
   serves(path: string): boolean {
     return this.#extensionFor(path) !== undefined;
+  }
+
+  /**
+   * Gets JSON from an extension API server, as the aggregator's own user.
+   * @returns undefined if none serves the path
+   */
+  async read(path: string): Promise<unknown> {
+    const extension = this.#extensionFor(path);
+    if (extension === undefined) return undefined;
+    const endpoint = await resolveService(this.#options.registry, servicePortOf(extension.service), this.#options.random);
+    if (!extension.available || 'reason' in endpoint)
+      throw new Error(`the APIService ${extension.service.metadata.name} is unavailable`);
+    return extension.client.fetchJson(endpoint, path);
   }
 
   async forward(exchange: Exchange): Promise<void> {
@@ -144,11 +163,14 @@ export class Aggregation {
   #onUpdate(service: APIService): void {
     const name = service.metadata.name ?? '';
     const before = this.#known.get(name);
+    const gv = { group: service.spec.group ?? '', version: service.spec.version ?? '' };
+    const priority = this.priorityOf(gv);
     this.#known.set(name, service);
+    if (!equalJson(priority, this.priorityOf(gv))) this.#changed();
     if (before !== undefined && this.#hasSyncedLocals && isManaged(service)) void this.#registerLocals();
     if (service.spec.service === undefined) {
       this.#drop(name);
-      this.#report(service, alwaysAvailable);
+      this.#report(service, localAvailability);
     } else if (neverProxied.has(name)) {
       this.#report(service, notProxied);
     } else if (before === undefined || JSON.stringify(before.spec) !== JSON.stringify(service.spec)) {
@@ -181,9 +203,10 @@ export class Aggregation {
     extension.cancel = clock.after(extensionRetryMinMs, () => this.#check(name, extension));
   }
 
-  #onDelete(gone: GoneObject): void {
+  #onDelete(gone: Tombstone): void {
     const name = gone.metadata.name ?? '';
     this.#known.delete(name);
+    this.#changed();
     this.#drop(name);
     // Recreate the APIService if it belongs to a local group version.
     this.#registerLocals().catch(() => undefined); // #registerLocals logs its errors
@@ -254,7 +277,7 @@ export class Aggregation {
       available,
       documents,
     }));
-    this.#versions = inOrder(versions);
+    this.#versions = sortByPriority(versions);
   }
 
   /** Syncs the local APIServices. Syncs are serialized, so each sees the previous one's writes. */

@@ -8,7 +8,7 @@ import { serviceEndpoints, servicePortOf } from './resolve-service.js';
 
 export type Availability = Omit<APIServiceCondition, 'lastTransitionTime'>;
 
-export interface Checked {
+export interface AvailabilityResult {
   readonly condition: Availability;
   /** Discovery and OpenAPI of the extension API server; undefined if they could not be read. */
   readonly documents: ExtensionDocuments | undefined;
@@ -24,7 +24,7 @@ export async function checkAvailability(
   registry: Registry,
   random: Random,
   before: ExtensionDocuments | undefined,
-): Promise<Checked> {
+): Promise<AvailabilityResult> {
   const { spec } = service;
   const endpoints = await serviceEndpoints(registry, servicePortOf(service));
   if ('reason' in endpoints) return { condition: { type: 'Available', status: 'False', ...endpoints }, documents: undefined };

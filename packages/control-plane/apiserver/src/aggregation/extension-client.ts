@@ -1,10 +1,13 @@
 import type { IncomingMessage } from 'node:http';
-import { Agent, type RequestOptions, request } from 'node:https';
+import { type Agent, request } from 'node:https';
 import type { Readable } from 'node:stream';
 import type { APIService } from '@flotilla/api';
-import { isUpgraded, type Upgraded } from '../http/streams/join.js';
-import { extensionDocumentBytesMax, extensionKeepAliveMs, extensionTimeoutMs } from '../limits.js';
+import { joinHostPort } from '@flotilla/base';
+import { unlessAborted } from '@flotilla/http';
+import { isUpgraded, type UpgradeResponse } from '../forwarding/join.js';
+import { extensionDocumentBytesMax, extensionDownloadTimeoutMs, extensionKeepAliveMs, extensionTimeoutMs } from '../limits.js';
 import type { Endpoint } from '../services/ready-endpoints.js';
+import { extensionAgent } from './extension-agent.js';
 
 /**
  * The current front proxy client certificate (`--proxy-client-cert-file`) and key. Extension API
@@ -45,28 +48,21 @@ const safeMethods: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 /** The HTTPS client for the extension API server of one APIService. Connections are kept alive. */
 export class ExtensionClient {
   readonly #agent: Agent;
-  readonly #options: RequestOptions;
+  /** Downloads that are running, or whose result has not been returned yet, by path. */
+  readonly #downloads = new Map<string, Promise<ExtensionDocument | undefined>>();
   readonly #proxyClient: ProxyClient | undefined;
 
   constructor({ spec }: APIService, proxyClient: ProxyClient | undefined) {
-    const { service, caBundle, insecureSkipTLSVerify = false } = spec;
-    this.#agent = new Agent({ keepAlive: true });
-    this.#options = {
-      agent: this.#agent,
-      servername: `${service?.name ?? ''}.${service?.namespace ?? ''}.svc`,
-      rejectUnauthorized: !insecureSkipTLSVerify,
-      ...(caBundle === undefined || caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64'), allowPartialTrustChain: true }),
-    };
+    this.#agent = extensionAgent(spec);
     this.#proxyClient = proxyClient;
   }
 
   /** Sends a request to an endpoint of the extension API server. Resolves when the response headers arrive. */
-  send({ address, port }: Endpoint, wanted: ExtensionRequest): Promise<IncomingMessage | Upgraded> {
+  send({ address, port }: Endpoint, wanted: ExtensionRequest): Promise<IncomingMessage | UpgradeResponse> {
     const { method, path, headers, body, signal, timeoutMs: timeout } = wanted;
     return new Promise((resolve, reject) => {
-      // The agent pools connections by client certificate, so a rotation opens new ones.
       const identity = this.#proxyClient?.current();
-      const outgoing = request({ ...this.#options, ...identity, host: address, port, method, path, headers, signal, timeout });
+      const outgoing = request({ agent: this.#agent, ...identity, host: address, port, method, path, headers, signal, timeout });
       // Detects a host that fails during a watch. The agent enables keepalive only after a connection's first response.
       outgoing.setSocketKeepAlive(true, extensionKeepAliveMs);
       outgoing.on('timeout', () => outgoing.destroy(new Error(`no response within ${timeout} ms`)));
@@ -94,8 +90,13 @@ export class ExtensionClient {
    * @returns undefined if the document is not modified
    * @throws if the request fails or times out
    */
-  async fetch(endpoint: Endpoint, path: string, known?: string): Promise<ExtensionDocument | undefined> {
-    const signal = AbortSignal.timeout(extensionTimeoutMs);
+  async fetch(
+    endpoint: Endpoint,
+    path: string,
+    known?: string,
+    timeoutMs = extensionTimeoutMs,
+  ): Promise<ExtensionDocument | undefined> {
+    const signal = AbortSignal.timeout(timeoutMs);
     const condition = known === undefined ? {} : { 'if-none-match': known };
     const headers = {
       accept: 'application/json',
@@ -103,10 +104,10 @@ export class ExtensionClient {
       'x-remote-group': 'system:masters',
       ...condition,
     };
-    const url = `https://${endpoint.address}:${endpoint.port}${path}`;
-    let answer: IncomingMessage | Upgraded;
+    const url = `https://${joinHostPort(endpoint.address, endpoint.port)}${path}`;
+    let answer: IncomingMessage | UpgradeResponse;
     try {
-      answer = await this.send(endpoint, { method: 'GET', path, headers, signal });
+      answer = await this.send(endpoint, { method: 'GET', path, headers, signal, timeoutMs });
     } catch (error) {
       throw new Error(`failing or missing response from ${url}: Get ${JSON.stringify(url)}: ${String(error)}`, { cause: error });
     }
@@ -121,6 +122,27 @@ export class ExtensionClient {
       throw new BadStatusError(url, statusCode);
     }
     return { text, etag: answer.headers.etag };
+  }
+
+  /**
+   * Like `fetch`, for an OpenAPI document, which may take long to generate. Throws after `waitMs`, so that the availability
+   * check can finish. The download continues, and the next call gets its result. Kubernetes backs off for up to an hour after a
+   * failure; here every check tries again.
+   */
+  async download(
+    endpoint: Endpoint,
+    path: string,
+    known?: string,
+    waitMs = extensionTimeoutMs,
+  ): Promise<ExtensionDocument | undefined> {
+    const download = this.#downloads.get(path) ?? this.fetch(endpoint, path, known, extensionDownloadTimeoutMs);
+    this.#downloads.set(path, download);
+    const deadline = AbortSignal.timeout(waitMs);
+    try {
+      return await unlessAborted(download, deadline);
+    } finally {
+      if (!deadline.aborted) this.#downloads.delete(path);
+    }
   }
 
   /** @throws if the request fails or times out, or the response is not JSON */

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { equalJson, type GroupVersion, isRecord, jsonText, parseJson, type Verb } from '@flotilla/api';
-import type { Discoverable } from '../catalogue/discoverable.js';
+import type { DiscoverableResource } from '../catalogue/discoverable.js';
 import type { Endpoint } from '../services/ready-endpoints.js';
 import { BadStatusError, type ExtensionClient } from './extension-client.js';
 import { openApiV3Of } from './openapi-v3-of.js';
 
 /** An extension API server's discovery and OpenAPI data for one group version. */
 export interface ExtensionDocuments {
-  readonly resources: readonly Discoverable[];
+  readonly resources: readonly DiscoverableResource[];
   /** Hash of the OpenAPI v3 document from the `/openapi/v3` index; undefined if there is none. */
   readonly openApiHash: string | undefined;
   /** The OpenAPI v2 document converted to v3, if the extension API server publishes only v2. */
@@ -44,7 +44,8 @@ export async function readDocuments(
   const openApiV2 = await readOpenApiV2(client, endpoint, before?.openApiV2).catch(() => before?.openApiV2);
   const common = { resources: resourcesOf(list, gv), openApiV2 };
   try {
-    return { ...common, openApiHash: hashOf(await client.fetchJson(endpoint, '/openapi/v3'), path) };
+    const index = await client.download(endpoint, '/openapi/v3');
+    return { ...common, openApiHash: hashOf(JSON.parse(index?.text ?? ''), path) };
   } catch (error) {
     const hasNoV3 = error instanceof BadStatusError && error.statusCode === 404;
     if (!hasNoV3 || openApiV2?.digest === before?.openApiHash) return { openApiHash: undefined, ...before, ...common };
@@ -59,7 +60,7 @@ async function readOpenApiV2(
   endpoint: Endpoint,
   known: ExtensionOpenApi | undefined,
 ): Promise<ExtensionOpenApi | undefined> {
-  const fetched = await client.fetch(endpoint, '/openapi/v2', known?.etag);
+  const fetched = await client.download(endpoint, '/openapi/v2', known?.etag);
   if (fetched === undefined) return known;
   const digest = createHash('sha256').update(fetched.text).digest('hex');
   return digest === known?.digest ? known : { etag: fetched.etag, digest, document: parseJson(fetched.text) };
@@ -90,7 +91,7 @@ interface Entry {
 }
 
 /** Parses an APIResourceList, which lists subresources (`pods/log`) alongside resources. */
-function resourcesOf(list: unknown, gv: GroupVersion): readonly Discoverable[] {
+function resourcesOf(list: unknown, gv: GroupVersion): readonly DiscoverableResource[] {
   const entries = (isRecord(list) && Array.isArray(list['resources']) ? list['resources'] : []).flatMap((one) =>
     entryOf(one, gv),
   );

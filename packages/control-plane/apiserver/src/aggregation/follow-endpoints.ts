@@ -1,5 +1,5 @@
 import { type Definition, fieldSelectorText, kinds } from '@flotilla/api';
-import { type FollowOptions, follow } from '../auth/followed-resource.js';
+import { type FollowOptions, followResource } from '../auth/followed-resource.js';
 import { type ServicePort, serviceEndpoints } from './resolve-service.js';
 
 // The casts widen the kind-specific definitions to the generic type.
@@ -28,8 +28,8 @@ export function followEndpoints(
   };
   const follower = { set: compare, delete: compare };
   const fieldSelector = fieldSelectorText([{ field: 'metadata.name', operator: '=', value: name }]);
-  void follow({ ...options, definition: services, follower, selection: { namespace, fieldSelector } });
+  void followResource({ ...options, definition: services, follower, selection: { namespace, fieldSelector } });
   // Watch all EndpointSlices in the namespace. A label selector cannot be used, because the Service name in
   // an APIService may not be a valid label value.
-  void follow({ ...options, definition: endpointSlices, follower, selection: { namespace } });
+  void followResource({ ...options, definition: endpointSlices, follower, selection: { namespace } });
 }

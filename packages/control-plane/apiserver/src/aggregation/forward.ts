@@ -1,11 +1,11 @@
-import { errorMessage } from '@flotilla/base';
+import { errorMessage, joinHostPort } from '@flotilla/base';
+import { respondText } from '../encoding/respond.js';
+import { forwardResponse, withoutCors } from '../forwarding/forward-response.js';
+import { forwardedHeaders } from '../forwarding/forwarded-headers.js';
+import { isUpgraded, join } from '../forwarding/join.js';
 import type { Exchange } from '../http/exchange.js';
 import { toHeader } from '../http/header-text.js';
 import { hasBody } from '../http/message.js';
-import { respondText } from '../http/respond.js';
-import { passBack, withoutCors } from '../http/streams/forward-response.js';
-import { forwardedHeaders } from '../http/streams/forwarded-headers.js';
-import { isUpgraded, join } from '../http/streams/join.js';
 import { extensionTimeoutMs } from '../limits.js';
 import type { UserInfo } from '../requests/user-info.js';
 import type { Endpoint } from '../services/ready-endpoints.js';
@@ -21,7 +21,7 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
   }
   const path = request.url ?? '/';
   headers['x-forwarded-proto'] = 'https';
-  headers['x-forwarded-host'] = `${endpoint.address}:${endpoint.port}`;
+  headers['x-forwarded-host'] = joinHostPort(endpoint.address, endpoint.port);
   headers['x-forwarded-uri'] = path.split('?')[0] ?? '';
   // Only discovery requests get a timeout. Clients wait for the discovery of every group, so one hanging
   // extension API server would stall them.
@@ -48,7 +48,11 @@ export async function forward(exchange: Exchange, client: ExtensionClient, endpo
     answer.destroy(); // Reject redirects, because the client would follow them with its credentials.
     return respondText(exchange, 502, 'the backend attempted to redirect this request, which is not permitted');
   }
-  await passBack(exchange, {
+  if (upgrade !== undefined && (answer.statusCode ?? 0) < 400) {
+    answer.destroy();
+    return respondText(exchange, 503, `invalid upgrade response: status code ${answer.statusCode}\n`);
+  }
+  await forwardResponse(exchange, {
     statusCode: answer.statusCode,
     headers: withoutCors(withoutIdentity(answer.headers)),
     body: answer,

@@ -4,18 +4,10 @@ import type { Catalogue } from '../catalogue/catalogue.js';
 import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import { apiServiceDefinition, writeOptions } from './api-service-status.js';
-import type { Availability } from './check-availability.js';
 import { localPriority } from './priorities.js';
 
 const managedLabel = 'kube-aggregator.kubernetes.io/automanaged';
 const aggregatorGroup = 'apiregistration.k8s.io';
-
-export const alwaysAvailable: Availability = {
-  type: 'Available',
-  status: 'True',
-  reason: 'Local',
-  message: 'Local APIServices are always available',
-};
 
 export interface LocalServicesDeps {
   readonly registry: Registry;

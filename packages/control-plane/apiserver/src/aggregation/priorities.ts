@@ -52,7 +52,7 @@ export function localPriority({ group, version }: GroupVersion): Priority {
 }
 
 /** Sorts by group priority (the highest among the group's versions), then by version priority. */
-export function inOrder<T extends GroupVersion & { readonly priority: Priority }>(versions: readonly T[]): readonly T[] {
+export function sortByPriority<T extends GroupVersion & { readonly priority: Priority }>(versions: readonly T[]): readonly T[] {
   const groupPriority = new Map<string, number>();
   for (const { group, priority } of versions) {
     groupPriority.set(group, Math.max(priority.group, groupPriority.get(group) ?? 0));

@@ -1,7 +1,7 @@
 import { type APIService, type Definition, kinds, type Service } from '@flotilla/api';
 import { pick, type Random } from '@flotilla/base';
 import type { Registry } from '../requests/registry.js';
-import { type Endpoint, readyEndpoints } from '../services/ready-endpoints.js';
+import { type Endpoint, ofPrimaryFamily, readyEndpoints } from '../services/ready-endpoints.js';
 
 export interface ServicePort {
   readonly namespace: string;
@@ -10,7 +10,7 @@ export interface ServicePort {
 }
 
 /** Why a Service is unreachable: the reason and message of the Available condition. */
-export interface Unreachable {
+export interface UnreachableService {
   readonly reason: string;
   readonly message: string;
 }
@@ -23,13 +23,20 @@ export function servicePortOf({ spec }: APIService): ServicePort {
 }
 
 /** Picks a random ready endpoint of a Service port, so no route to cluster IPs is needed. */
-export async function resolveService(registry: Registry, target: ServicePort, random: Random): Promise<Endpoint | Unreachable> {
+export async function resolveService(
+  registry: Registry,
+  target: ServicePort,
+  random: Random,
+): Promise<Endpoint | UnreachableService> {
   const endpoints = await serviceEndpoints(registry, target);
   return 'reason' in endpoints ? endpoints : pick(random, endpoints);
 }
 
 /** Returns the ready endpoints of a Service port, or the reason why there are none. */
-export async function serviceEndpoints(registry: Registry, target: ServicePort): Promise<readonly Endpoint[] | Unreachable> {
+export async function serviceEndpoints(
+  registry: Registry,
+  target: ServicePort,
+): Promise<readonly Endpoint[] | UnreachableService> {
   const { namespace, name, port } = target;
   // The cast is safe, because the object is read from the Service cache.
   const service = (await registry.cached(definition)).get(namespace, name) as Service | undefined;
@@ -43,10 +50,7 @@ export async function serviceEndpoints(registry: Registry, target: ServicePort):
   if (endpoints === undefined) {
     return { reason: 'EndpointsNotFound', message: `cannot find endpointslices for ${called}` };
   }
-  // The extension API server may listen only on the Service's primary IP family.
-  const primary = endpoints.filter(({ address }) => (address.includes(':') ? 'IPv6' : 'IPv4') === service.spec?.ipFamilies?.[0]);
-  if (primary.length > 0) return primary;
-  if (endpoints.length > 0) return endpoints;
+  if (endpoints.length > 0) return ofPrimaryFamily(endpoints, service);
   const message = `endpointslices for ${called} have no addresses with port name ${JSON.stringify(found.name ?? '')}`;
   return { reason: 'MissingEndpoints', message };
 }

@@ -4,7 +4,7 @@ import type { Clock } from '@flotilla/base';
 import type { Decision } from '../auth/authorizers/authorizer.js';
 import type { Exchange } from '../http/exchange.js';
 import type { UserInfo } from '../requests/user-info.js';
-import { type AuditEvent, auditUser, microTime, type ObjectRef, presentTexts } from './event.js';
+import { type AuditEvent, auditUser, microTime, type ObjectRef, omitEmptyStrings } from './event.js';
 import type { AuditDecision, Stage } from './policy.js';
 
 /**
@@ -19,6 +19,9 @@ export type AuditSink = (event: AuditEvent) => boolean | Promise<boolean>;
  */
 const userAgentLengthMax = 1_024;
 
+/** As in Kubernetes, only a slower request gets latency annotations. */
+const slowRequestMs = 500;
+
 /** The audit context of one request. Emits an event at each stage that the policy does not omit. */
 export class AuditTrail {
   readonly #exchange: Exchange;
@@ -28,6 +31,7 @@ export class AuditTrail {
   readonly #receivedMs: number;
   readonly #user: UserInfo;
   readonly #annotations: Record<string, string> = {};
+  readonly #latenciesMs = new Map<string, number>();
   #impersonated: UserInfo | undefined;
   #constraint: string | undefined;
   #requestObject: unknown;
@@ -47,6 +51,11 @@ export class AuditTrail {
     Object.assign(this.#annotations, exchange.credentialAnnotations);
     // Converts the request's start time from the monotonic clock to the wall clock.
     this.#receivedMs = clock.wallMs() - (clock.monotonicMs() - exchange.startMs);
+    this.timed('authentication', exchange.startMs);
+  }
+
+  timed(step: string, startMs: number): void {
+    this.#latenciesMs.set(step, (this.#latenciesMs.get(step) ?? 0) + this.#clock.monotonicMs() - startMs);
   }
 
   /** Whether the response body is recorded. If not, callers can skip encoding it. */
@@ -126,10 +135,14 @@ export class AuditTrail {
   /** Emits the request's final event. */
   completed(isLongRunning: boolean): void {
     if (isLongRunning) this.started();
+    else if (this.#clock.monotonicMs() - this.#exchange.startMs > slowRequestMs) {
+      this.timed('total', this.#exchange.startMs);
+      for (const [step, ms] of this.#latenciesMs) this.annotate(`apiserver.latency.k8s.io/${step}`, `${Number(ms.toFixed(3))}ms`);
+    }
     void this.#emit(this.#panicked ? 'Panic' : 'ResponseComplete');
   }
 
-  /** Emits the only event of a request that failed authentication. */
+  /** Emits the only event of a request that was rejected before it had a user. */
   refused(error: StatusError): void {
     this.#status = error;
     void this.#emit('ResponseStarted');
@@ -172,7 +185,7 @@ export class AuditTrail {
     const { resource, namespace, name, apiGroup, apiVersion, subresource } = this.#exchange.info;
     const { uid, resourceVersion } = this.#objectMeta;
     const named = { namespace: namespace || this.#objectMeta.namespace, name: name || this.#objectMeta.name };
-    return presentTexts({ resource, ...named, uid, apiGroup, apiVersion, resourceVersion, subresource });
+    return omitEmptyStrings({ resource, ...named, uid, apiGroup, apiVersion, resourceVersion, subresource });
   }
 
   #responseStatus(code: number): Readonly<Record<string, unknown>> {

@@ -5,6 +5,7 @@ import { request as httpsRequest } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { ManualClock } from '@flotilla/base';
 import { decodeJwt, SignJWT } from 'jose';
 import { configMap, TestServer, tlsOf } from '../testing/api-servers.js';
@@ -225,4 +226,35 @@ test('shortens the User-Agent, drops malformed source IPs, and omits the managed
   assert.deepEqual(sourceIPs, ['10.1.1.1', '127.0.0.1']);
   assert.equal(responseObject.kind, 'Table');
   assert.doesNotMatch(JSON.stringify(responseObject), /managedFields/);
+});
+
+test('a request with an invalid timeout is audited', async () => {
+  await server.call(`${configMaps}?timeout=soon`, { headers: { 'audit-id': 'bad-timeout' } });
+  assert.equal((await events('bad-timeout', 1))[0].responseStatus.code, 400);
+});
+
+test("a slow request has latency annotations, and only a webhook's valid annotation keys", async (t) => {
+  const hook = await WebhookServer.start();
+  t.after(() => hook.close());
+  hook.reset(() => delay(550, { allowed: true, auditAnnotations: { good: '1', 'not/good': '2' } }));
+  const configurations = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
+  const rules = [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['limitranges'] }];
+  const webhook = {
+    name: 'slow.example.com',
+    rules,
+    clientConfig: hook.client(),
+    sideEffects: 'None',
+    admissionReviewVersions: ['v1'],
+  };
+  await server.call(configurations, { method: 'POST', body: { metadata: { name: 'slow' }, webhooks: [webhook] } });
+  await server.call(configurations);
+  const headers = { 'audit-id': 'slow', 'content-type': 'application/json' };
+  await server.call('/api/v1/namespaces/default/limitranges', { method: 'POST', body: { metadata: { name: 'a' } }, headers });
+  const [{ annotations }] = await events('slow', 1);
+  for (const step of ['total', 'authentication', 'authorization', 'validating-webhook'])
+    assert.match(annotations[`apiserver.latency.k8s.io/${step}`], /^[\d.]+ms$/);
+  assert.deepEqual(
+    Object.keys(annotations).filter((key) => key.startsWith('slow.')),
+    ['slow.example.com/good'],
+  );
 });

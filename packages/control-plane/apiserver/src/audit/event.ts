@@ -47,7 +47,7 @@ export function auditUser({ username, uid, groups, extra }: UserInfo): AuditUser
 }
 
 /** Omits the fields that are undefined or empty. */
-export function presentTexts<T extends Readonly<Record<string, string | undefined>>>(texts: T): Partial<T> {
+export function omitEmptyStrings<T extends Readonly<Record<string, string | undefined>>>(texts: T): Partial<T> {
   // The cast is safe, because the result has a subset of the input's keys.
   return Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== undefined && text !== '')) as Partial<T>;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseRequestInfo } from '../http/request-info.js';
+import { parseRequestInfo } from '../requests/request-info.js';
 import { anonymousUser, type UserInfo } from '../requests/user-info.js';
 import { testFile } from '../testing/files.js';
 import { decideAudit } from './policy.js';

@@ -1,4 +1,4 @@
-import type { RequestInfo } from '../http/request-info.js';
+import type { RequestInfo } from '../requests/request-info.js';
 import type { UserInfo } from '../requests/user-info.js';
 
 /**

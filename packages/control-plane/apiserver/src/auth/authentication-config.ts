@@ -1,7 +1,8 @@
 import { type ConfigNode, readConfigDocument } from '../config-document.js';
+import { type ReportMistake, rejectMistake } from '../config-mistakes.js';
 import type { AnonymousAccess } from './authenticators/anonymous/index.js';
-import type { ClaimMapping } from './authenticators/oidc/claims.js';
 import type { OidcOptions } from './authenticators/oidc/index.js';
+import { readClaimMapping } from './claim-mapping-config.js';
 import { signingAlgorithms } from './oidc-flags.js';
 
 export interface AuthenticationConfig {
@@ -13,13 +14,12 @@ export interface AuthenticationConfig {
 const versions = ['apiserver.config.k8s.io/v1', 'apiserver.config.k8s.io/v1beta1', 'apiserver.config.k8s.io/v1alpha1'];
 
 /**
- * Reads `--authentication-config`: the JWT issuers and the paths that allow anonymous access. CEL
- * claim mappings are rejected.
+ * Reads `--authentication-config`: the JWT issuers and the paths that allow anonymous access.
  * @throws ConfigError
  */
-export function readAuthenticationConfig(path: string): AuthenticationConfig {
+export function readAuthenticationConfig(path: string, report = rejectMistake): AuthenticationConfig {
   const document = readConfigDocument(path, 'AuthenticationConfiguration', versions);
-  const jwt = document.nodes('jwt').map(issuerOf);
+  const jwt = document.nodes('jwt').map((node) => issuerOf(node, report));
   const anonymous = document.node('anonymous');
   const config = { jwt, anonymous: anonymous === undefined ? undefined : anonymousOf(anonymous) };
   document.end();
@@ -36,7 +36,7 @@ function anonymousOf(node: ConfigNode): AnonymousAccess {
   return paths.length === 0 ? 'everywhere' : paths;
 }
 
-function issuerOf(node: ConfigNode): OidcOptions {
+function issuerOf(node: ConfigNode, report: ReportMistake): OidcOptions {
   const issuer = node.node('issuer');
   if (issuer === undefined) throw node.problem('issuer: Required value');
   const issuerUrl = issuer.requiredText('url');
@@ -46,39 +46,18 @@ function issuerOf(node: ConfigNode): OidcOptions {
   if (audiences.length > 1 && issuer.text('audienceMatchPolicy') !== 'MatchAny') {
     throw issuer.problem('audienceMatchPolicy: Invalid value: must be MatchAny for multiple audiences');
   }
-  issuer.text('audienceMatchPolicy');
+  if (issuer.text('egressSelectorType'))
+    throw issuer.problem(
+      'egressSelectorType: egress selectors are not supported; set HTTPS_PROXY to reach the issuer through a proxy',
+    );
+  if ((issuer.text('audienceMatchPolicy') || 'MatchAny') !== 'MatchAny')
+    report(`${issuer.where}.audienceMatchPolicy: want MatchAny`);
   return {
     issuerUrl,
     discoveryUrl: issuer.text('discoveryURL') || undefined,
     audiences,
-    authority: issuer.text('certificateAuthority'),
+    authority: issuer.text('certificateAuthority') || undefined,
     algorithms: signingAlgorithms,
-    mapping: mappingOf(node),
+    mapping: readClaimMapping(node, report),
   };
-}
-
-function mappingOf(node: ConfigNode): ClaimMapping {
-  const mappings = node.node('claimMappings');
-  const username = mappings?.node('username');
-  if (mappings === undefined || username === undefined)
-    throw node.problem('claimMappings.username: Required value: claim is required');
-  const groups = mappings.node('groups');
-  return {
-    username: claimOf(username),
-    groups: groups?.text('claim') || groups?.text('prefix') ? claimOf(groups) : undefined,
-    uidClaim: mappings.node('uid')?.text('claim') || undefined,
-    required: Object.fromEntries(
-      node.nodes('claimValidationRules').map((rule) => [rule.requiredText('claim'), rule.text('requiredValue') ?? '']),
-    ),
-  };
-}
-
-function claimOf(node: ConfigNode) {
-  const claim = node.requiredText('claim');
-  const prefix = node.text('prefix');
-  if (prefix === undefined)
-    throw node.problem(
-      'prefix: Required value: prefix is required when claim is set. It can be set to an empty string to disable prefixing',
-    );
-  return { claim, prefix };
 }

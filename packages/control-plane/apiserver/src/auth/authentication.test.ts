@@ -486,7 +486,7 @@ jwt:
   const bad = testFile('bad.yaml', config('{ claim: email, prefix: "", expression: claims.sub }'));
   await assert.rejects(
     TestServer.start(`--authentication-config=${bad}`),
-    /bad.yaml: jwt\[0\].claimMappings.username.expression: unknown field/,
+    /bad.yaml: jwt\[0\].claimMappings.username.claim: may not be specified when expression is set/,
   );
 });
 

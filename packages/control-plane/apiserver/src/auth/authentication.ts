@@ -3,13 +3,14 @@ import { type Clock, defined, type Logger } from '@flotilla/base';
 import { ConfigError, type Metrics, type ReloadingFile, reloadingCaBundle } from '@flotilla/process';
 import { Counter } from 'prom-client';
 import { readConfigText } from '../config-document.js';
-import { certificateBlocks } from '../http/certificate-blocks.js';
+import { type ReportMistake, rejectMistake } from '../config-mistakes.js';
 import { reviewTimeoutMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import type { Egress } from '../webhooks/egress.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
 import { ReviewClient } from '../webhooks/review-client.js';
 import { readAuthenticationConfig } from './authentication-config.js';
+import { checkAccountIssuers, checkClientCas, checkIssuers } from './authentication-mistakes.js';
 import { type AnonymousAccess, publicPaths } from './authenticators/anonymous/index.js';
 import { audienceAgnostic } from './authenticators/audience-agnostic.js';
 import type { TokenAuthenticator } from './authenticators/authenticator.js';
@@ -55,6 +56,7 @@ interface Tools {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly egress?: Egress | undefined;
+  readonly reportMistake?: ReportMistake;
 }
 
 /**
@@ -64,7 +66,13 @@ interface Tools {
  */
 export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   const { tokenAuthFile, authenticationConfig, anonymousAuth } = flags;
-  const config = authenticationConfig ? readAuthenticationConfig(authenticationConfig) : undefined;
+  const { reportMistake = rejectMistake } = tools;
+  const readConfig = (path: string) => {
+    const read = readAuthenticationConfig(path, reportMistake);
+    checkIssuers(read.jwt, flags.serviceAccountIssuer, reportMistake);
+    return read;
+  };
+  const config = authenticationConfig ? readConfig(authenticationConfig) : undefined;
   if (config?.anonymous !== undefined && anonymousAuth !== undefined) {
     throw new ConfigError(
       '--anonymous-auth flag cannot be set when anonymous field is configured in authentication configuration file',
@@ -72,20 +80,16 @@ export function readAuthentication(flags: Flags, tools: Tools): Authentication {
   }
   const fixed = tokenAuthFile ? [staticTokenAuthenticator(readConfigText(tokenAuthFile), tokenAuthFile, tools.log)] : [];
   const issuers = oidcFlags(flags);
+  checkIssuers(issuers, flags.serviceAccountIssuer, reportMistake);
+  checkAccountIssuers(flags.serviceAccountIssuer, reportMistake);
+  checkClientCas(flags, reportMistake);
   const accountKeys = reloadingAccountKeys(flags.serviceAccountKeyFile, flags.serviceAccountSigningKeyFile, tools.log);
   const keys = () => accountKeys.current().verifying;
   const proxyAuthority = proxyAuthorityOf(flags, tools.log);
   const frontProxy = proxyAuthority === undefined ? undefined : frontProxyOf(flags, proxyAuthority);
   const webhook = tokenWebhookOf(flags, tools);
-  warnOfSharedAuthority(flags, tools.log);
   warnOfUnusedOidcFlags(flags, tools.log);
-  for (const { issuerUrl } of [...issuers, ...(config?.jwt ?? [])]) {
-    if (!flags.serviceAccountIssuer.includes(issuerUrl)) continue;
-    const problem =
-      'an OIDC issuer is also a --service-account-issuer, so its service account tokens are not accepted as ID tokens';
-    tools.log.warn({ issuer: issuerUrl }, `${problem}; use different issuers`);
-  }
-  const configured = authenticationConfig && config ? [reloadingIssuers(authenticationConfig, config, tools)] : [];
+  const configured = authenticationConfig && config ? [reloadingIssuers(authenticationConfig, config, tools, readConfig)] : [];
   return {
     anonymous: config?.anonymous ?? anonymousOf(flags, tools.log),
     frontProxy,
@@ -162,16 +166,6 @@ function anonymousOf({ anonymousAuth, authorizationMode }: Flags, log: Logger): 
   if (!authorizationMode.includes('AlwaysAllow')) return 'everywhere';
   log.warn({}, 'ignoring --anonymous-auth=true: with AlwaysAllow it would give everyone full access; use another authorizer');
   return publicPaths;
-}
-
-function warnOfSharedAuthority(flags: AuthenticationFlags, log: Logger): void {
-  const { clientCaFile, requestheaderClientCaFile, requestheaderAllowedNames } = flags;
-  if (!clientCaFile || !requestheaderClientCaFile || requestheaderAllowedNames.length > 0) return;
-  const read = (path: string) => certificateBlocks(readConfigText(path)).map((block) => block.replace(/\s/g, ''));
-  const ofClients = read(clientCaFile);
-  if (!read(requestheaderClientCaFile).some((block) => ofClients.includes(block))) return;
-  const problem = '--client-ca-file and --requestheader-client-ca-file share a CA, so any of its clients can act as any user';
-  log.warn({}, `${problem}; set --requestheader-allowed-names`);
 }
 
 function accountTokens(

@@ -1,8 +1,10 @@
 import { dirname, resolve } from 'node:path';
+import { dns1123SubdomainProblems } from '@flotilla/api';
 import { errorMessage, type Logger } from '@flotilla/base';
 import { ConfigError, durationFlag, listFlag, parseDuration } from '@flotilla/process';
 import type { Command } from 'commander';
 import { type ConfigNode, readConfigDocument } from '../config-document.js';
+import { type ReportMistake, rejectMistake, reportDuplicates } from '../config-mistakes.js';
 import { reviewTimeoutMs } from '../limits.js';
 import { readRemoteServer } from '../webhooks/kubeconfig.js';
 import type { AuthorizationMode } from './authorization.js';
@@ -61,7 +63,11 @@ export function checkAuthorizationFlags(flags: AuthorizationFlags): void {
  * name.
  * @throws ConfigError
  */
-export function readAuthorizationModes(flags: AuthorizationFlags, log?: Pick<Logger, 'warn'>): readonly AuthorizationMode[] {
+export function readAuthorizationModes(
+  flags: AuthorizationFlags,
+  log?: Pick<Logger, 'warn'>,
+  report = rejectMistake,
+): readonly AuthorizationMode[] {
   const hasWebhookSettings =
     flags.authorizationWebhookVersion !== 'v1beta1' ||
     flags.authorizationWebhookCacheAuthorizedTtl !== defaultTtlMs.authorized ||
@@ -72,7 +78,8 @@ export function readAuthorizationModes(flags: AuthorizationFlags, log?: Pick<Log
       '--authorization-webhook-* flags are ignored; set them in --authorization-config',
     );
   }
-  if (flags.authorizationConfig) return readAuthorizationConfig(flags.authorizationConfig, log);
+  if (flags.authorizationConfig) return readAuthorizationConfig(flags.authorizationConfig, report, log);
+  reportDuplicates(report, '--authorization-mode', flags.authorizationMode);
   if (flags.authorizationMode.length === 0) return ['Node', 'RBAC'];
   return flags.authorizationMode.map((mode) =>
     mode === 'Webhook'
@@ -89,33 +96,45 @@ export function readAuthorizationModes(flags: AuthorizationFlags, log?: Pick<Log
 }
 
 function builtInMode(name: string, where: string): AuthorizationMode {
+  if (name === 'ABAC') throw new ConfigError(`${where}: ABAC is not implemented; use RBAC`);
   const mode = builtInModes.find((known) => known === name);
   if (mode === undefined)
     throw new ConfigError(`${where}: "${name}" is not a valid mode: want Node, RBAC, Webhook, AlwaysAllow or AlwaysDeny`);
   return mode;
 }
 
-function readAuthorizationConfig(path: string, log?: Pick<Logger, 'warn'>): readonly AuthorizationMode[] {
+function readAuthorizationConfig(path: string, report: ReportMistake, log?: Pick<Logger, 'warn'>): readonly AuthorizationMode[] {
   const versions = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `apiserver.config.k8s.io/${version}`);
   const config = readConfigDocument(path, 'AuthorizationConfiguration', versions);
-  const modes = config.nodes('authorizers').map((authorizer) => {
-    authorizer.requiredText('name');
+  const authorizers = config.nodes('authorizers');
+  const modes = authorizers.map((authorizer) => {
+    for (const problem of dns1123SubdomainProblems(authorizer.requiredText('name')))
+      report(`${authorizer.where}.name: ${problem}`);
     const type = authorizer.requiredText('type');
     if (type !== 'Webhook') return builtInMode(type, `${authorizer.where}.type`);
     const webhook = authorizer.node('webhook');
     if (webhook === undefined) throw authorizer.problem('webhook: Required value');
-    return webhookOf(webhook, dirname(path), log);
+    const settings = webhookOf(webhook, dirname(path), log);
+    if (!webhook.has('timeout') || settings.timeoutMs > reviewTimeoutMs)
+      report(`${webhook.where}.timeout: is required, and must be at most ${reviewTimeoutMs / 1_000}s`);
+    return settings;
   });
   if (modes.length === 0) throw config.problem('authorizers: Required value');
   config.end();
+  reportDuplicates(
+    report,
+    `${path}: names of authorizers`,
+    authorizers.map((node) => node.requiredText('name')),
+  );
+  reportDuplicates(
+    report,
+    `${path}: types of authorizers`,
+    modes.filter((mode) => typeof mode === 'string'),
+  );
   return modes;
 }
 
 function webhookOf(webhook: ConfigNode, directory: string, log?: Pick<Logger, 'warn'>): AuthorizationWebhook {
-  const oneOf = (node: ConfigNode, name: string, values: readonly string[]) => {
-    if (!values.includes(node.requiredText(name))) throw node.problem(`${name}: want ${values.join(' or ')}`);
-    return node.requiredText(name);
-  };
   const duration = (name: string, byDefaultMs: number) => {
     const text = webhook.text(name) ?? '0';
     try {
@@ -132,20 +151,21 @@ function webhookOf(webhook: ConfigNode, directory: string, log?: Pick<Logger, 'w
       throw condition.problem(`expression: ${errorMessage(error)}`);
     }
   });
-  if (matchConditions.length > 0) oneOf(webhook, 'matchConditionSubjectAccessReviewVersion', ['v1']);
+  if (matchConditions.length > 0) webhook.oneOf('matchConditionSubjectAccessReviewVersion', ['v1']);
   else webhook.text('matchConditionSubjectAccessReviewVersion');
   const connection = webhook.node('connectionInfo');
   if (connection === undefined) throw webhook.problem('connectionInfo: Required value');
-  oneOf(connection, 'type', ['KubeConfigFile']);
+  // Kubernetes also has `InClusterConfig`, for API servers that run in a pod of another cluster.
+  connection.oneOf('type', ['KubeConfigFile']);
   const authorizedTtlMs = duration('authorizedTTL', defaultTtlMs.authorized);
   const unauthorizedTtlMs = duration('unauthorizedTTL', defaultTtlMs.unauthorized);
   return {
     server: readRemoteServer(resolve(directory, connection.requiredText('kubeConfigFile')), log),
-    version: oneOf(webhook, 'subjectAccessReviewVersion', reviewVersions),
+    version: webhook.oneOf('subjectAccessReviewVersion', reviewVersions),
     authorizedTtlMs: webhook.flag('cacheAuthorizedRequests') === false ? 0 : authorizedTtlMs,
     unauthorizedTtlMs: webhook.flag('cacheUnauthorizedRequests') === false ? 0 : unauthorizedTtlMs,
     timeoutMs: duration('timeout', reviewTimeoutMs),
-    denyOnFailure: oneOf(webhook, 'failurePolicy', ['NoOpinion', 'Deny']) === 'Deny',
+    denyOnFailure: webhook.oneOf('failurePolicy', ['NoOpinion', 'Deny']) === 'Deny',
     matchConditions,
   };
 }

@@ -9,19 +9,19 @@ import {
   type VolumeAttachment,
 } from '@flotilla/api';
 import { type Clock, type Logger, silentLogger, unreachable } from '@flotilla/base';
-import { Startup } from '../http/startup.js';
+import { Startup } from '../health/startup.js';
 import { retryAfterSeconds, startupWaitMs } from '../limits.js';
 import type { Egress } from '../webhooks/egress.js';
 import type { Attributes, Authorizer, Decision } from './authorizers/authorizer.js';
 import { authorizerChain } from './authorizers/chain.js';
 import { fixedAuthorizer } from './authorizers/fixed/index.js';
 import { nodeAuthorizer } from './authorizers/node/index.js';
-import { type NodeBound, NodeGraph } from './authorizers/node/node-graph.js';
+import { type NodeBoundResource, NodeGraph } from './authorizers/node/node-graph.js';
 import { followPolicy } from './authorizers/rbac/follow-policy.js';
 import { rbacAuthorizer } from './authorizers/rbac/index.js';
 import { PolicyIndex } from './authorizers/rbac/policy-index.js';
 import { type AuthorizationWebhook, webhookAuthorizer } from './authorizers/webhook/index.js';
-import { type FollowOptions, follow, type GoneObject } from './followed-resource.js';
+import { type FollowOptions, followResource, type Tombstone } from './followed-resource.js';
 
 export type AuthorizationMode = 'Node' | 'RBAC' | 'AlwaysAllow' | 'AlwaysDeny' | AuthorizationWebhook;
 
@@ -106,16 +106,16 @@ async function followGraph(graph: NodeGraph, options: Followed): Promise<void> {
   // The casts are safe: the registry returns decoded and validated objects of each kind.
   const pods = {
     set: (object: KubernetesObject) => graph.setPod(object as Pod),
-    delete: (gone: GoneObject) => graph.deletePod(gone),
+    delete: (gone: Tombstone) => graph.deletePod(gone),
   };
   const volumes = {
     set: (object: KubernetesObject) => graph.setVolume(object as PersistentVolume),
-    delete: (gone: GoneObject) => graph.deleteVolume(gone),
+    delete: (gone: Tombstone) => graph.deleteVolume(gone),
   };
-  const bound = (resource: NodeBound) => ({
+  const bound = (resource: NodeBoundResource) => ({
     set: (object: KubernetesObject) =>
       graph.setBound(resource, object, (object as ResourceSlice | VolumeAttachment).spec.nodeName),
-    delete: (gone: GoneObject) => graph.setBound(resource, gone, undefined),
+    delete: (gone: Tombstone) => graph.setBound(resource, gone, undefined),
   });
   const followed = [
     { definition: kinds.volumeAttachments, follower: bound('volumeattachments') },
@@ -124,6 +124,8 @@ async function followGraph(graph: NodeGraph, options: Followed): Promise<void> {
     { definition: kinds.persistentVolumes, follower: volumes },
   ];
   await Promise.all(
-    followed.map(({ definition, follower }) => follow({ ...options, follower, definition: definition as unknown as Definition })), // the cast widens the kinds' types
+    followed.map(({ definition, follower }) =>
+      followResource({ ...options, follower, definition: definition as unknown as Definition }),
+    ), // the cast widens the kinds' types
   );
 }

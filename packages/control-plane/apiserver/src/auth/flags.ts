@@ -96,7 +96,13 @@ function addOidcFlags(command: Command): void {
     .option('--oidc-groups-claim <claim>', 'claim to use as the groups')
     .option('--oidc-groups-prefix <prefix>', 'prefix of group names');
   listFlag(command, 'oidc-signing-algs', 'accepted signing algorithms', ['RS256']);
-  listFlag(command, 'oidc-required-claim', 'required claim, as key=value; may be repeated');
+  command.option(
+    '--oidc-required-claim <list>',
+    'required claim, as key=value; may be repeated',
+    // A comma separates claims only if another `key=` follows it.
+    (text, before: readonly string[]) => [...before, ...text.split(/,+(?=[^,=]+=|$)/).filter(Boolean)],
+    [],
+  );
 }
 
 /** @throws ConfigError that names the invalid flag */

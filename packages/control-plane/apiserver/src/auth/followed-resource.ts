@@ -1,20 +1,20 @@
 import type { Definition, KubernetesObject } from '@flotilla/api';
 import { backoffMs, type Clock, type Logger, type Random, sleep, sleepUnlessAborted } from '@flotilla/base';
-import { type ListRequest, type Registry, wholeResource } from '../requests/registry.js';
+import { type ListRequest, listAllOptions, type Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import type { WatchEvent } from '../storage/watch-event.js';
 
 interface Follower {
   /** An object was added or changed. */
   set(object: KubernetesObject): void;
-  delete(gone: GoneObject): void;
+  delete(gone: Tombstone): void;
 }
 
 /**
  * The identity of an object, kept to report its deletion. Whole decoded objects would take too much
  * memory.
  */
-export interface GoneObject {
+export interface Tombstone {
   readonly metadata: {
     readonly namespace?: string | undefined;
     readonly name?: string | undefined;
@@ -43,7 +43,7 @@ const retryLimits = { baseMs: 50, maxMs: 5_000 };
  * Lists and watches a resource like an informer, notifying the follower until the signal aborts.
  * @returns a promise that resolves once the follower has received the initial list
  */
-export function follow(options: FollowOptions): Promise<void> {
+export function followResource(options: FollowOptions): Promise<void> {
   return new Promise((resolve) => {
     void run(options, resolve);
   });
@@ -51,7 +51,7 @@ export function follow(options: FollowOptions): Promise<void> {
 
 async function run(options: FollowOptions, synced: () => void): Promise<void> {
   const { signal, clock, random, log, definition } = options;
-  const known = new Map<string, GoneObject>();
+  const known = new Map<string, Tombstone>();
   for (let failures = 1; !signal.aborted; failures++) {
     try {
       await listAndWatch(options, known, () => {
@@ -66,9 +66,9 @@ async function run(options: FollowOptions, synced: () => void): Promise<void> {
   }
 }
 
-async function listAndWatch(options: FollowOptions, known: Map<string, GoneObject>, synced: () => void): Promise<void> {
+async function listAndWatch(options: FollowOptions, known: Map<string, Tombstone>, synced: () => void): Promise<void> {
   const { registry, definition, follower, selection, signal, clock } = options;
-  const request = { ...wholeResource, ...selection, user: apiServerUser, signal };
+  const request = { ...listAllOptions, ...selection, user: apiServerUser, signal };
   const list = await registry.list(definition, request);
   const gone = new Map(known);
   for (const [i, { object }] of list.items.entries()) {
@@ -97,7 +97,7 @@ async function listAndWatch(options: FollowOptions, known: Map<string, GoneObjec
   }
 }
 
-function applyEvent(event: WatchEvent, known: Map<string, GoneObject>, follower: Follower): void {
+function applyEvent(event: WatchEvent, known: Map<string, Tombstone>, follower: Follower): void {
   const object = event.object as KubernetesObject; // safe cast: only ERROR events carry a Status instead
   if (event.type === 'DELETED') {
     known.delete(keyOf(object));
@@ -108,7 +108,7 @@ function applyEvent(event: WatchEvent, known: Map<string, GoneObject>, follower:
   }
 }
 
-function remembered({ metadata: { namespace, name, uid } }: KubernetesObject): GoneObject {
+function remembered({ metadata: { namespace, name, uid } }: KubernetesObject): Tombstone {
   return { metadata: { namespace, name, uid } };
 }
 

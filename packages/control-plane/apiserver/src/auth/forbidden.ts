@@ -6,7 +6,9 @@ import type { Attributes, Decision } from './authorizers/authorizer.js';
  * cannot list resource "pods" in API group "" in the namespace "default"`.
  */
 export function forbiddenError(attributes: Attributes, reason: string): StatusError {
-  const message = reason === '' ? forbiddenText(attributes) : `${forbiddenText(attributes)}: ${reason}`;
+  // The text repeats parts of the URL, and a client may show it as HTML.
+  const text = forbiddenText(attributes).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+  const message = reason === '' ? text : `${text}: ${reason}`;
   const resource = attributes.isResourceRequest ? { group: attributes.apiGroup, resource: attributes.resource } : undefined;
   return statusErrors.forbidden(resource, attributes.name, message);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Exchange } from '../http/exchange.js';
-import { noResource } from '../http/request-info.js';
+import { noResource } from '../requests/request-info.js';
 import type { UserInfo } from '../requests/user-info.js';
 import { type Authorizer, noOpinion, noRules } from './authorizers/authorizer.js';
 import { impersonate } from './impersonation.js';

@@ -29,7 +29,6 @@ export function oidcFlags(flags: AuthenticationFlags): readonly OidcOptions[] {
       mapping: {
         username: { claim, prefix: usernamePrefix(flags, issuerUrl) },
         groups: oidcGroupsClaim === undefined ? undefined : { claim: oidcGroupsClaim, prefix: flags.oidcGroupsPrefix ?? '' },
-        uidClaim: undefined,
         required: Object.fromEntries(flags.oidcRequiredClaim.map(requiredClaim)),
       },
     },

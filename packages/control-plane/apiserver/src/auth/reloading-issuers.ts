@@ -17,6 +17,7 @@ export function reloadingIssuers(
   path: string,
   initial: AuthenticationConfig,
   tools: OidcTools,
+  read: (path: string) => AuthenticationConfig = readAuthenticationConfig,
 ): TokenAuthenticator & { close(): void } {
   let current = new Map<string, OidcAuthenticator>();
   let pending: AbortController | undefined;
@@ -43,7 +44,7 @@ export function reloadingIssuers(
   current = authenticatorsOf(initial.jwt);
   const file = reloadingFile(path, tools.log);
   file.onChange(() => {
-    const { jwt, anonymous } = readAuthenticationConfig(path);
+    const { jwt, anonymous } = read(path);
     if (!isDeepStrictEqual(anonymous, initial.anonymous)) {
       throw new ConfigError(`${path}: anonymous cannot change while the API server runs; restart it`);
     }

@@ -7,6 +7,7 @@ import { createMetrics, metricsText, systemClock } from '@flotilla/process';
 import { until } from '@flotilla/testing';
 import { Command } from 'commander';
 import { type ApiServerFlags, addFlags } from '../config.js';
+import { ConfigMistakes } from '../config-mistakes.js';
 import type { Registry } from '../requests/registry.js';
 import { testCaFile } from '../testing/certificates.js';
 import { testFile } from '../testing/files.js';
@@ -48,20 +49,31 @@ test('treats empty fields of an AuthenticationConfiguration as unset', () => {
   };
   const config = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthenticationConfiguration', jwt: [jwt] };
   const [issuer] = readAuthenticationConfig(testFile('empty.yaml', JSON.stringify(config))).jwt;
-  assert.deepEqual([issuer?.discoveryUrl, issuer?.mapping.groups, issuer?.mapping.uidClaim], [undefined, undefined, undefined]);
+  assert.deepEqual([issuer?.discoveryUrl, issuer?.mapping.groups, issuer?.mapping.uid], [undefined, undefined, undefined]);
 });
 
-test('warns if the client CA would let any client act as a front proxy, or OIDC flags are unused', () => {
+test('reports shared or empty CAs, invalid issuers and unused OIDC flags', () => {
   const warningsOf = (...more: readonly string[]) => {
     const command = new Command();
     addFlags(command);
     command.parse([`--client-ca-file=${testCaFile}`, `--requestheader-client-ca-file=${testCaFile}`, ...more], { from: 'user' });
     const warnings: unknown[] = [];
     const log = { ...silentLogger, warn: (_fields: unknown, message?: string) => void warnings.push(message) };
-    readAuthentication(command.opts<ApiServerFlags>(), { clock: systemClock, log, metrics: createMetrics() }).close();
+    readAuthentication(command.opts<ApiServerFlags>(), {
+      clock: systemClock,
+      log,
+      metrics: createMetrics(),
+      reportMistake: new ConfigMistakes(log).report,
+    }).close();
     return warnings.join();
   };
   assert.match(warningsOf(), /share a CA/);
+  assert.match(warningsOf(`--client-ca-file=${testFile('empty.crt', '')}`), /empty.crt is empty or malformed/);
+  assert.match(
+    warningsOf('--oidc-issuer-url=https://id.example.com?a', '--oidc-client-id='),
+    /a query or a fragment.*empty audience/,
+  );
+  assert.match(warningsOf('--service-account-issuer=:a'), /must be a URL/);
   const shared = ['--oidc-issuer-url', '--service-account-issuer'].map((flag) => `${flag}=https://id.example.com`);
   assert.match(warningsOf(...shared, '--oidc-client-id=a'), /is also a --service-account-issuer/);
   assert.match(warningsOf('--oidc-required-claim=team=a'), /ignored without --oidc-issuer-url/);
@@ -105,7 +117,7 @@ test('OIDC flags', async (t) => {
     addFlags(command);
     const oidc = [`--oidc-issuer-url=${provider.url}`, `--oidc-ca-file=${provider.caFile}`, '--oidc-client-id=flotilla'];
     command.parse([...oidc, ...more], { from: 'user' });
-    const tools = { clock: systemClock, log: silentLogger, metrics: createMetrics() };
+    const tools = { clock: systemClock, reportMistake() {}, log: silentLogger, metrics: createMetrics() };
     const tokens = readAuthentication(command.opts<ApiServerFlags>(), tools).tokens({} as Registry);
     return authenticateWith(tokens, await provider.sign(claims), audiences);
   };
@@ -118,6 +130,11 @@ test('OIDC flags', async (t) => {
   await t.test('empty flags are unset, and required claims are trimmed', async () => {
     const empty = ['--token-auth-file=', '--authentication-config=', '--requestheader-client-ca-file=', '--oidc-signing-algs='];
     assert.ok(await identify({ team: 'a' }, [...empty, '--oidc-required-claim=team = a']));
+  });
+  await t.test('a comma in a required claim separates claims only before another key', async () => {
+    const flag = ['--oidc-required-claim=org=Acme, Inc.,team=a'];
+    assert.ok(await identify({ org: 'Acme, Inc.', team: 'a' }, flag));
+    await assert.rejects(identify({ org: 'Acme, Inc.' }, flag), /required claim team/);
   });
   await t.test('audiences keep the requested order', async () => {
     assert.deepEqual((await identify({}, ['--api-audiences=a,b'], ['b', 'c', 'a']))?.audiences, ['b', 'a']);

@@ -1,9 +1,9 @@
 import { type Draft, invalid, type KubernetesObject, statusErrors, type TokenRequestSpec } from '@flotilla/api';
-import { decodeBody } from '../http/decode.js';
+import { decodeBody } from '../encoding/decode.js';
+import { decodeBody as decodeObject, matchBodyToUrl } from '../field-validation/decode-body.js';
 import type { Exchange } from '../http/exchange.js';
-import { writeOptions } from '../http/write-options.js';
 import { tokenLifetimeByDefaultSeconds, tokenLifetimeMaxSeconds, tokenLifetimeMinSeconds } from '../limits.js';
-import { decodeBody as decodeObject, fitToTarget } from '../requests/decode-body.js';
+import { writeOptions } from '../request-options/write-options.js';
 
 export const tokenRequestKind = { group: 'authentication.k8s.io', version: 'v1', kind: 'TokenRequest' };
 
@@ -25,7 +25,7 @@ export async function readTokenRequest(exchange: Exchange): Promise<SubmittedTok
     throw statusErrors.invalid(tokenRequestKind, name, [problem]);
   }
   draft.metadata = { ...draft.metadata, name };
-  fitToTarget(draft, { namespaced: true }, { namespace, name });
+  matchBodyToUrl(draft, { namespaced: true }, { namespace, name });
   // The cast is safe, because the body was decoded as a TokenRequest and its metadata is set above.
   const { spec, metadata } = draft as SubmittedTokenRequest;
   const typed = { apiVersion: 'authentication.k8s.io/v1', kind: tokenRequestKind.kind, metadata };

@@ -11,14 +11,14 @@ import {
   statusErrors,
 } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import { negotiateObject } from '../encoding/negotiation.js';
+import { respondValue } from '../encoding/respond.js';
 import type { SubresourceHandler } from '../http/exchange.js';
-import { negotiateObject } from '../http/negotiation.js';
-import { respondValue } from '../http/respond.js';
-import { writeOptions } from '../http/write-options.js';
 import { extendableTokenSeconds, extendedTokenSeconds } from '../limits.js';
+import { writeOptions } from '../request-options/write-options.js';
 import type { Registry, RequestContext } from '../requests/registry.js';
 import { serviceAccountUserPrefix } from '../requests/user-info.js';
-import type { Bound } from './authenticators/service-account/claims.js';
+import type { BoundObjectRef } from './authenticators/service-account/claims.js';
 import { boundObject } from './bound-objects.js';
 import type { TokenKey } from './service-account-keys.js';
 import {
@@ -101,7 +101,7 @@ async function boundClaims(
   account: string,
   reference: Draft<BoundObjectReference>,
   context: Context,
-): Promise<Readonly<Record<string, Bound>>> {
+): Promise<Readonly<Record<string, BoundObjectRef>>> {
   const { apiVersion = '', kind = '', name = '', uid = '' } = reference;
   if (parseApiVersion(apiVersion).group !== '' || !Object.hasOwn(boundKinds, kind)) {
     const type = groupVersionKindText({ ...parseApiVersion(apiVersion), kind });
@@ -127,12 +127,12 @@ async function boundClaims(
 }
 
 /** A node that has not registered yet has no UID, so the token carries only its name. */
-async function nodeOf(registry: Registry, name: string): Promise<Bound> {
+async function nodeOf(registry: Registry, name: string): Promise<BoundObjectRef> {
   const node = await boundObject(registry, 'nodes', '', name);
   return { name, uid: node?.metadata.uid ?? '' };
 }
 
-function boundTo({ metadata }: KubernetesObject): Bound {
+function boundTo({ metadata }: KubernetesObject): BoundObjectRef {
   return { name: metadata.name ?? '', uid: metadata.uid ?? '' };
 }
 
@@ -151,7 +151,7 @@ interface Terms {
 async function sign(
   { key, issuer, extend, audiences: own }: TokenIssuer,
   account: KubernetesObject,
-  bound: Readonly<Record<string, Bound>>,
+  bound: Readonly<Record<string, BoundObjectRef>>,
   { id, audiences, nowSeconds, seconds }: Terms,
 ): Promise<string> {
   const { SignJWT } = await import('jose'); // imported lazily, because many clusters never issue a token

@@ -44,7 +44,7 @@ test('a token webhook authenticates only for matching audiences, and a failed ca
   hook.reset(() => '403 refused');
   assert.equal((await authenticateToken('t', []))?.user.username, 'ann', 'cached');
   clock.advance(1_001);
-  assert.equal(await authenticateToken('t', []), undefined);
+  await assert.rejects(async () => authenticateToken('t', []), /status code 403/);
   respond({ authenticated: true, user: { username: 'ann' }, audiences: ['other'] });
   assert.equal(await authenticateToken('t', []), undefined);
   assert.equal(hook.reviews.length, 1, 'the failure was not cached');
@@ -112,7 +112,7 @@ test('rejects a token if the webhook response has a field of the wrong type, and
     { user: { ...user, extra: { scope: 'read' } } },
   ]) {
     respond({ authenticated: true, ...status });
-    assert.equal(await authenticateToken('t', []), undefined, JSON.stringify(status));
+    await assert.rejects(async () => authenticateToken('t', []), /has the wrong type/, JSON.stringify(status));
   }
   respond({ authenticated: false, error: 'the session has ended' });
   await assert.rejects(async () => authenticateToken('t', []), /the session has ended/);
@@ -284,7 +284,7 @@ test('an edit of the AuthorizationConfiguration can add and remove a webhook, bu
   const connectionInfo = { type: 'KubeConfigFile', kubeConfigFile: kubeconfig };
   const webhook = { timeout: '30s', subjectAccessReviewVersion: 'v1', failurePolicy: 'Deny', connectionInfo };
   const edit = (...types: string[]) => {
-    const authorizers = types.map((type) => ({ type, name: type, ...(type === 'Webhook' && { webhook }) }));
+    const authorizers = types.map((type) => ({ type, name: type.toLowerCase(), ...(type === 'Webhook' && { webhook }) }));
     const document = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AuthorizationConfiguration', authorizers };
     return testFile('reloaded-authorization.yaml', JSON.stringify(document));
   };

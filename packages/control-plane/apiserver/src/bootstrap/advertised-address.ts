@@ -1,4 +1,4 @@
-import { type NetworkFacts, ownAddress, readNetworkFacts } from '@flotilla/system';
+import { type NetworkInfo, primaryAddress, readNetworkInfo } from '@flotilla/system';
 
 /**
  * As in kube-apiserver, returns the advertise address, the bind address or the default route's
@@ -7,9 +7,9 @@ import { type NetworkFacts, ownAddress, readNetworkFacts } from '@flotilla/syste
 export function advertisedAddress(
   advertise: string | undefined,
   bound: string,
-  facts: () => NetworkFacts = readNetworkFacts,
+  facts: () => NetworkInfo = readNetworkInfo,
 ): string {
   return (
-    [advertise ?? '', bound].find((address) => !['', '0.0.0.0', '::'].includes(address)) ?? ownAddress(facts()) ?? '127.0.0.1'
+    [advertise ?? '', bound].find((address) => !['', '0.0.0.0', '::'].includes(address)) ?? primaryAddress(facts()) ?? '127.0.0.1'
   );
 }

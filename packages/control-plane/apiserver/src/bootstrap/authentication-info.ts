@@ -2,7 +2,7 @@ import { type Definition, kinds } from '@flotilla/api';
 import { type Clock, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
 import type { ReloadingTls } from '@flotilla/process';
 import type { Authentication } from '../auth/authentication.js';
-import { follow } from '../auth/followed-resource.js';
+import { followResource } from '../auth/followed-resource.js';
 import { authenticationInfoCheckMs } from '../limits.js';
 import type { Registry } from '../requests/registry.js';
 import { authenticationInfoName, ensureAuthenticationInfo } from './ensure.js';
@@ -38,7 +38,7 @@ export async function keepAuthenticationInfo(options: AuthenticationInfoOptions)
   const definition = kinds.configMaps as unknown as Definition; // widens the ConfigMap definition to the generic type
   const { namespace, name } = authenticationInfoName;
   const selection = { namespace, fieldSelector: `metadata.name=${name}` };
-  await follow({ ...options, definition, selection, follower: { set: again, delete: again } });
+  await followResource({ ...options, definition, selection, follower: { set: again, delete: again } });
   void checkAgain(again, clock, signal);
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
 import { TestAuthority } from '@flotilla/process/testing';
-import { expiredAuthorityGraceMs } from '../limits.js';
+import { expiredCaGraceMs } from '../limits.js';
 import { combineAuthenticationInfo } from './combine-authentication-info.js';
 
 const one = new TestAuthority('one').pair.cert;
@@ -32,7 +32,7 @@ test('merges the CAs and header lists of two servers without duplicates', () => 
 test('drops an expired CA after the grace period, and the front proxy headers with it', () => {
   const { validTo } = new X509Certificate(one);
   const existing = { 'client-ca-file': one, ...proxy(one, 'a') };
-  const goneMs = Date.parse(validTo) + expiredAuthorityGraceMs;
+  const goneMs = Date.parse(validTo) + expiredCaGraceMs;
   assert.deepEqual(combineAuthenticationInfo(existing, {}, goneMs - 1), existing);
   assert.deepEqual(combineAuthenticationInfo(existing, {}, goneMs), {});
 });

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { certificateBlocks } from '../http/certificate-blocks.js';
-import { expiredAuthorityGraceMs } from '../limits.js';
+import { certificateBlocks } from '../certificate-blocks.js';
+import { expiredCaGraceMs } from '../limits.js';
 
 /** The data of the ConfigMap extension-apiserver-authentication. */
 type AuthenticationInfo = Readonly<Record<string, string>>;
@@ -19,7 +19,7 @@ const proxyLists = [
 /**
  * Merges this server's settings into the existing ones, like Kubernetes' cluster authentication
  * trust controller. During a rolling CA rotation, extension API servers must trust both the old and
- * the new CA. A CA is removed `expiredAuthorityGraceMs` after it expires.
+ * the new CA. A CA is removed `expiredCaGraceMs` after it expires.
  */
 export function combineAuthenticationInfo(
   existing: AuthenticationInfo,
@@ -38,7 +38,7 @@ export function combineAuthenticationInfo(
 
 function combineCertificates(bundles: readonly (string | undefined)[], nowMs: number): string {
   const certificates = bundles.flatMap((bundle = '') => certificateBlocks(bundle)).flatMap((pem) => certificateOf(pem) ?? []);
-  const valid = certificates.filter(({ validTo }) => Date.parse(validTo) > nowMs - expiredAuthorityGraceMs);
+  const valid = certificates.filter(({ validTo }) => Date.parse(validTo) > nowMs - expiredCaGraceMs);
   return [...new Set(valid.map(String))].join('');
 }
 

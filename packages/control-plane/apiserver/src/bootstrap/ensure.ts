@@ -11,7 +11,7 @@ import {
 import type { Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import { combineAuthenticationInfo } from './combine-authentication-info.js';
-import { defaultPolicy, type Wanted } from './policy/policy.js';
+import { type BootstrapObject, defaultPolicy } from './policy/policy.js';
 import { autoupdate, type Reconciled, reconcilePolicy } from './policy/reconcile.js';
 
 export type { Reconciled };
@@ -26,8 +26,6 @@ const batchSize = 16;
 
 /** The attempts to write one object while other writers change it. */
 const attemptsMax = 5;
-
-const options = { dryRun: false, fieldValidation: 'Strict', fieldManager: 'kube-apiserver' } as const;
 
 /** Decides how to reconcile a default object that already exists. */
 type Reconcile = (existing: KubernetesObject, wanted: object) => Reconciled;
@@ -55,7 +53,7 @@ export async function ensureDefaults(registry: Registry, signal: AbortSignal, st
  * The default policy. If an administrator manages the `system:discovery` binding, a missing
  * `system:public-info-viewer` binding takes its subjects, so that anonymous access does not return.
  */
-async function wantedPolicy(registry: Registry): Promise<readonly Wanted[]> {
+async function wantedPolicy(registry: Registry): Promise<readonly BootstrapObject[]> {
   const definition = kinds.clusterRoleBindings as unknown as Definition; // widens the definition to the generic type
   const bindings = await registry.cached(definition);
   const name = 'system:public-info-viewer';
@@ -75,7 +73,7 @@ const criticalFor: Readonly<Record<string, string>> = {
   'system-node-critical': 'For pods that are critical to their node.',
 };
 
-function priorityClasses(): readonly Wanted[] {
+function priorityClasses(): readonly BootstrapObject[] {
   // The cast only widens the PriorityClass definition to the generic type that the registry takes.
   const definition = kinds.priorityClasses as unknown as Definition;
   return [...systemPriorityClasses].map(([name, value]) => ({
@@ -119,9 +117,10 @@ export async function ensureAuthenticationInfo(
  */
 export async function ensureObjects(
   registry: Registry,
-  wanted: readonly Wanted[],
+  wanted: readonly BootstrapObject[],
   reconcile: Reconcile,
   signal: AbortSignal,
+  fieldManager = 'kube-apiserver',
 ): Promise<void> {
   const errors: unknown[] = [];
   const batch: Promise<unknown>[] = [];
@@ -131,7 +130,9 @@ export async function ensureObjects(
     const existing = (await registry.cached(item.definition)).get(namespace, name);
     if (existing !== undefined && reconcile(existing, item.object) === 'keep') continue;
     signal.throwIfAborted();
-    batch.push(ensureObject(registry, item, existing, reconcile, signal).catch((error: unknown) => errors.push(error)));
+    batch.push(
+      ensureObject(registry, item, existing, reconcile, { signal, fieldManager }).catch((error: unknown) => errors.push(error)),
+    );
     if (batch.length === batchSize) await Promise.all(batch.splice(0));
   }
   await Promise.all(batch);
@@ -141,11 +142,12 @@ export async function ensureObjects(
 /** After a conflict, reads the object again, because the other writer may not have made the same change. */
 async function ensureObject(
   registry: Registry,
-  { definition, object }: Wanted,
+  { definition, object }: BootstrapObject,
   cached: KubernetesObject | undefined,
   reconcile: Reconcile,
-  signal: AbortSignal,
+  { signal, fieldManager }: { readonly signal: AbortSignal; readonly fieldManager: string },
 ): Promise<void> {
+  const options = { dryRun: false, fieldValidation: 'Strict', fieldManager } as const;
   const { namespace, name } = object.metadata;
   const request = { user: apiServerUser, signal, namespace };
   for (let attempt = 1; ; attempt++) {

@@ -1,5 +1,5 @@
 import { type Definition, type EndpointSlice, equalJson, hasReason, isRecord, kinds } from '@flotilla/api';
-import { type Cancel, type Clock, type Logger, sleep, sleepUnlessAborted, Wakeup } from '@flotilla/base';
+import { type Cancel, type Clock, type Logger, sleep, sleepUnlessAborted, splitCidrs, Wakeup } from '@flotilla/base';
 import {
   apiServerLeaseRenewMs,
   apiServerLeaseRetryMs,
@@ -104,7 +104,7 @@ async function reconcile(options: KubernetesServiceOptions, addresses: readonly 
     apiVersion: 'networking.k8s.io/v1',
     kind: 'ServiceCIDR',
     metadata: { name },
-    spec: { cidrs: [options.serviceCidr] },
+    spec: { cidrs: splitCidrs(options.serviceCidr) },
   });
   await ensure(options, kinds.services, {
     apiVersion: 'v1',
@@ -142,7 +142,7 @@ interface WantedObject {
 }
 
 /**
- * Creates the object, or updates its endpoints if they differ. Losing a race with another API
+ * Creates the object, or updates its endpoints or IP families. Losing a race with another API
  * server is not an error.
  */
 async function ensure({ registry, signal }: KubernetesServiceOptions, kind: unknown, wanted: WantedObject): Promise<void> {
@@ -156,7 +156,7 @@ async function ensure({ registry, signal }: KubernetesServiceOptions, kind: unkn
       await registry.create(definition, { ...context, body: wanted });
       return;
     }
-    if (wanted.kind === 'Service' || sameEndpoints(current, wanted)) return;
+    if (wanted.kind === 'Service' || (sameEndpoints(current, wanted) && !addsFamily(current, wanted))) return;
     await registry.update(definition, { ...context, name, body: { ...current, ...wanted, metadata: current.metadata } });
   } catch (error) {
     // If another API server has just created the Service, this create fails as Invalid because the cluster IP
@@ -171,6 +171,12 @@ function exists(registry: Registry, definition: Definition, signal: AbortSignal)
     () => true,
     () => false,
   );
+}
+
+/** Whether `wanted` is the ServiceCIDR `current` with a second family, the only change that its spec allows. */
+function addsFamily(current: WantedObject, { spec }: WantedObject): boolean {
+  const cidrs = isRecord(spec) ? spec['cidrs'] : undefined;
+  return Array.isArray(cidrs) && cidrs.length > 1 && contains(current['spec'], { cidrs: cidrs.slice(0, 1) });
 }
 
 function sameEndpoints(current: WantedObject, wanted: WantedObject): boolean {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type Definition, kinds } from '@flotilla/api';
 import { silentLogger } from '@flotilla/base';
-import { execWithGet, type LegacyBehavior, legacyAnnotation } from '../requests/legacy-behaviors.js';
+import { execWithGet, type LegacyBehavior, legacyAnnotation } from '../legacy-behaviors.js';
 import { apiServerUser } from '../requests/user-info.js';
 import { Registries } from '../testing/registries.js';
 import { ensureDefaults } from './ensure.js';

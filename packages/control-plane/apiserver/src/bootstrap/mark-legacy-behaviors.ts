@@ -1,13 +1,7 @@
 import { type ObjectMeta, resourceTypes } from '@flotilla/api';
 import type { Logger } from '@flotilla/base';
 import type { KeyValueStore } from '@flotilla/store-client';
-import {
-  type LegacyBehavior,
-  legacyAnnotation,
-  legacyBehaviors,
-  legacyNamespace,
-  legacyWarning,
-} from '../requests/legacy-behaviors.js';
+import { type LegacyBehavior, legacyAnnotation, legacyBehaviors, legacyNamespace, legacyWarning } from '../legacy-behaviors.js';
 import { Keys, keyBytes } from '../storage/keys.js';
 import { ObjectStore } from '../storage/object-store.js';
 import { RecentWrites } from '../storage/recent-writes.js';

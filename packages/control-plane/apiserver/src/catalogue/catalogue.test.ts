@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Definition, definitions, kinds } from '@flotilla/api';
 import { pick, seededRandom } from '@flotilla/base';
-import { Discovery } from '../serving/discovery.js';
-import { servedVersions } from '../serving/served-versions.js';
+import { localPriority } from '../aggregation/priorities.js';
+import { Discovery } from '../discovery/discovery.js';
+import { servedVersions } from '../discovery/served-versions.js';
 import { LiveCatalogue } from './catalogue.js';
 
 const widgets = { ...(kinds.configMaps as unknown as Definition), group: 'example.com', plural: 'widgets', kind: 'Widget' };
@@ -44,7 +45,8 @@ test('a catalogue and its discovery that follow changes equal ones built from sc
   const random = seededRandom(1);
   const groups = ['a.example.com', 'b.example.com', 'apps'];
   const plurals = ['widgets', 'gadgets', 'deployments'];
-  const discoveryOf = (catalogue: LiveCatalogue) => new Discovery(servedVersions(catalogue, [], { versions: [] }));
+  const discoveryOf = (catalogue: LiveCatalogue) =>
+    new Discovery(servedVersions(catalogue, [], { versions: [], priorityOf: localPriority }));
   const lookups = (catalogue: LiveCatalogue, discovery: Discovery) =>
     groups.flatMap((group) => [
       ...['/apis', `/apis/${group}`, `/apis/${group}/v1`, `/apis/${group}/v2`].map(

@@ -17,10 +17,10 @@ export async function toStorage({ conversion }: Definition, object: KubernetesOb
  */
 export async function convertObject(object: KubernetesObject, from: Definition, to: Definition): Promise<KubernetesObject> {
   if (from === to) return object;
+  // A webhook converts between any two versions. The storage version might lack fields that both of them have.
+  if (to.conversion !== undefined && 'remote' in to.conversion) return only(await to.conversion.fromStorage([object]));
   const stored = await toStorage(from, object);
-  if (to.conversion === undefined) return stored;
-  if (!('remote' in to.conversion)) return to.conversion.fromStorage(stored);
-  return only(await to.conversion.fromStorage([stored]));
+  return to.conversion?.fromStorage(stored) ?? stored;
 }
 
 /**

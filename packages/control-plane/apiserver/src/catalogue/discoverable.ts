@@ -4,7 +4,7 @@ import type { Definition, GroupVersion, GroupVersionKind } from '@flotilla/api';
  * The discovery information of one resource. Satisfied by a Definition and by the reviews, which
  * are never stored.
  */
-export type Discoverable = Pick<
+export type DiscoverableResource = Pick<
   Definition,
   'group' | 'version' | 'kind' | 'plural' | 'singular' | 'shortNames' | 'categories' | 'namespaced' | 'verbs' | 'subresources'
 > & {

@@ -7,7 +7,7 @@ import { seededRandom } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { openLocal } from '@flotilla/store-client';
 import { getComputed, listComputed } from '../registry/computed-resource.js';
-import { wholeResource } from '../requests/registry.js';
+import { listAllOptions } from '../requests/registry.js';
 import { serverPair } from '../testing/certificates.js';
 import { failure } from '../testing/registries.js';
 import { type ComponentProbe, componentStatuses } from './component-statuses.js';
@@ -89,7 +89,7 @@ const user = { username: 'admin', uid: '', groups: [], extra: {} };
 
 test('lists one status per component and applies field selectors', async () => {
   const list = async (fieldSelector: string) => {
-    const request = { user, signal, ...wholeResource, fieldSelector };
+    const request = { user, signal, ...listAllOptions, fieldSelector };
     const answer = await listComputed(statuses, kinds.componentStatuses, request);
     return JSON.parse(Buffer.concat([...answer.chunks()]).toString());
   };

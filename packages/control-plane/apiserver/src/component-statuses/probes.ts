@@ -4,7 +4,7 @@ import { errorMessage, networkErrorText } from '@flotilla/base';
 import type { DaemonContext } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
 import type { ApiServerFlags } from '../config.js';
-import { componentAnswerBytesMax, componentProbeTimeoutMs } from '../limits.js';
+import { componentProbeTimeoutMs, componentResponseBytesMax } from '../limits.js';
 import { openStore } from '../store-connection.js';
 import type { ComponentProbe, ProbeResult } from './component-statuses.js';
 import { memberLister, quotaAnnotations, type StoreTarget, storeTargets } from './store-members.js';
@@ -77,14 +77,14 @@ export function healthProbe(address: string, port: number): ComponentProbe {
         let bytes = 0;
         const done = () => {
           const { statusCode: code = 0 } = response;
-          const text = Buffer.concat(chunks).toString('utf8', 0, componentAnswerBytesMax);
+          const text = Buffer.concat(chunks).toString('utf8', 0, componentResponseBytesMax);
           if (code >= 200 && code < 400) resolve({ healthy: true, message: text });
           else resolve({ healthy: false, message: `HTTP probe failed with statuscode: ${code}` });
         };
         response.on('data', (chunk: Buffer) => {
           chunks.push(chunk);
           bytes += chunk.length;
-          if (bytes < componentAnswerBytesMax) return;
+          if (bytes < componentResponseBytesMax) return;
           done();
           request.destroy();
         });

@@ -17,17 +17,21 @@ import { errorMessage } from '@flotilla/base';
 import { adapt, CelCostError, CelOptional, type CelType, type Program, runtimeCostBudget, type Value } from '@flotilla/cel';
 import { ruleMessageBytesMax } from '../limits.js';
 import type { CompiledRule, Rule } from './rule.js';
-import { type RuleNode, ruleTree } from './rule-node.js';
+import { type BrokenRule, type RuleNode, ruleTree } from './rule-node.js';
+import { uncompiledRuleErrors } from './uncompiled-rules.js';
 
 /** Compiles a schema's `x-kubernetes-validations` once and returns the function that runs them. */
 export function ruleCheck(schema: StructuralSchema): RuleCheck {
-  const root = ruleTree(schema, '', []);
+  const broken: BrokenRule[] = [];
+  const root = ruleTree(schema, '', broken);
   if (root === undefined) return () => ({ errors: [], forgiven: [] });
-  return (object, old) => {
+  const check: RuleCheck = (object, old) => {
     const run = new Run();
     run.visit(root, { value: object, old, path: '', unchanged: () => false });
     return run;
   };
+  if (broken.length > 0) check.uncompiled = (object) => uncompiledRuleErrors(root, { ...object, metadata: null });
+  return check;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { type CustomResourceDefinition, type FieldError, invalid } from '@flotilla/api';
-import { certificateBlocks, isCertificate } from '../http/certificate-blocks.js';
+import { certificateBlocks, isCertificate } from '../certificate-blocks.js';
 import { isConditionTrue } from './conditions.js';
 
 /** Whether the conversion webhook has a `caBundle` without any valid certificate. */

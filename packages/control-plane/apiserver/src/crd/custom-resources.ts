@@ -12,10 +12,10 @@ import {
   timeText,
 } from '@flotilla/api';
 import { backoffMs, type Cancel, type Clock, defined, type Logger, type Random } from '@flotilla/base';
-import { follow, type GoneObject } from '../auth/followed-resource.js';
+import { followResource, type Tombstone } from '../auth/followed-resource.js';
 import type { LiveCatalogue } from '../catalogue/catalogue.js';
 import { crdRetryMaxMs, crdRetryMinMs } from '../limits.js';
-import { type Registry, wholeResource } from '../requests/registry.js';
+import { listAllOptions, type Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import type { ServiceReads, WebhookClient } from '../webhooks/webhook-client.js';
 import { ruleCheck } from './check-rules.js';
@@ -69,15 +69,15 @@ export class CustomResources {
     const follower = {
       // safe cast: only CRDs are watched
       set: (object: KubernetesObject) => this.#onUpdate(object as unknown as CustomResourceDefinition),
-      delete: (gone: GoneObject) => this.#onDelete(gone),
+      delete: (gone: Tombstone) => this.#onDelete(gone),
     };
-    this.#loaded = follow({ registry, definition, follower, signal, clock, random, log });
+    this.#loaded = followResource({ registry, definition, follower, signal, clock, random, log });
     return this.#loaded;
   }
 
   /** Loads every CRD written so far through any API server, without waiting for the watch. */
   async catchUp(signal: AbortSignal): Promise<void> {
-    const { items } = await this.#options.registry.list(definition, { ...wholeResource, user: apiServerUser, signal });
+    const { items } = await this.#options.registry.list(definition, { ...listAllOptions, user: apiServerUser, signal });
     for (const item of items) {
       if (!this.#listed.has(item)) this.#onUpdate(item.object as unknown as CustomResourceDefinition); // safe cast: the list holds CRDs
       this.#listed.add(item);
@@ -98,7 +98,7 @@ export class CustomResources {
       this.#retryNameConflicts(crd.spec.group);
   }
 
-  #onDelete(gone: GoneObject): void {
+  #onDelete(gone: Tombstone): void {
     const name = gone.metadata.name ?? '';
     const before = this.#known.get(name);
     if (before === undefined || before.metadata.uid !== gone.metadata.uid) return;

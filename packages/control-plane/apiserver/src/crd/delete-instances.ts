@@ -9,7 +9,7 @@ import {
 import { type Clock, errorMessage, sleep } from '@flotilla/base';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import { instancesGonePollMs, instancesGoneWaitMs } from '../limits.js';
-import { type Registry, wholeResource } from '../requests/registry.js';
+import { listAllOptions, type Registry } from '../requests/registry.js';
 import { apiServerUser } from '../requests/user-info.js';
 import { type Condition, isConditionTrue, withCondition } from './conditions.js';
 
@@ -88,7 +88,7 @@ function sharesBuiltInStorage({ catalogue, instances }: DeletionDeps): boolean {
  * @returns the Terminating condition that describes a failure, or undefined on success
  */
 async function deleteInstances({ registry, instances, clock, signal, isDeleted }: DeletionDeps): Promise<Condition | undefined> {
-  const request = { ...wholeResource, user: apiServerUser, signal };
+  const request = { ...listAllOptions, user: apiServerUser, signal };
   try {
     // No admission, as in Kubernetes: the operator's webhook is often uninstalled before its CRD.
     await registry.deleteCollection(instances, { ...request, options: { dryRun: false }, admitted: true });

@@ -1,7 +1,7 @@
 import type { CustomResourceDefinition, CustomResourceDefinitionNames } from '@flotilla/api';
 import type { Condition } from './conditions.js';
 
-export interface Naming {
+export interface NamingResult {
   readonly acceptedNames: CustomResourceDefinitionNames;
   readonly condition: Condition;
 }
@@ -10,7 +10,7 @@ export interface Naming {
  * Computes `status.acceptedNames`. A requested name is accepted unless another CRD of the group
  * already has it; on a conflict the previously accepted name is kept.
  */
-export function acceptNames(crd: CustomResourceDefinition, others: readonly CustomResourceDefinition[]): Naming {
+export function acceptNames(crd: CustomResourceDefinition, others: readonly CustomResourceDefinition[]): NamingResult {
   const taken = namesTaken(crd, others);
   const wanted = crd.spec.names;
   const accepted: Partial<CustomResourceDefinitionNames> = crd.status?.acceptedNames ?? {};

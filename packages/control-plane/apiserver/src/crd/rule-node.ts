@@ -7,6 +7,8 @@ export interface RuleNode {
   readonly schema: StructuralSchema;
   readonly type: CelType;
   readonly rules: readonly CompiledRule[];
+  /** Why the other rules of this node do not compile. */
+  readonly failures: readonly string[];
   readonly properties: ReadonlyMap<string, RuleNode>;
   readonly additional: RuleNode | undefined;
   readonly items: RuleNode | undefined;
@@ -55,13 +57,16 @@ function nodeOf(schema: StructuralSchema | undefined, position: Position, broken
   const hasRules = given.length > 0 || properties.size > 0 || additional !== undefined || items !== undefined;
   if (!hasRules) return undefined;
   const self = structuralType({ ...schema }, position.root) ?? dynamic;
+  const failures: string[] = [];
   const rules = given.flatMap((rule, index) => {
     const compiled = compileAt(rule, self, position);
     if ('program' in compiled) return [compiled];
+    // A rule with a misplaced `oldSelf`, or with a broken message, is not a compile error in Kubernetes.
+    if (compiled.path === 'rule' && compiled.value !== rule.rule) failures.push(compiled.detail);
     broken.push({ ...compiled, path: `${path}.x-kubernetes-validations[${index}].${compiled.path}` });
     return [];
   });
-  return { schema, type: self, rules, properties, additional, items };
+  return { schema, type: self, rules, failures, properties, additional, items };
 }
 
 const dynamic: CelType = { kind: 'primitive', name: 'dyn' };

@@ -102,6 +102,19 @@ async function having(url: string, body: Loose, run: () => Promise<void>): Promi
   }
 }
 
+test('label selectors of lists and watches see the labels that the webhook sets', async (t) => {
+  hook.reset((review: Loose) => {
+    const response = answer(review);
+    for (const object of response.convertedObjects) object.metadata = { ...object.metadata, labels: { converted: 'yes' } };
+    return response;
+  });
+  await create('labelled');
+  t.after(() => server.call(path('v1', 'labelled'), { method: 'DELETE' }));
+  for (const query of ['', '&watch=1&timeoutSeconds=1'])
+    assert.match((await server.call(`${path('v1beta1')}?labelSelector=converted%3Dyes${query}`)).text, /"labelled"/);
+  assert.deepEqual((await server.call(`${path('v1')}?labelSelector=converted`)).json.items, []);
+});
+
 test('an admission webhook with matchPolicy Equivalent receives objects converted to its version', async () => {
   const webhook = (matchPolicy: string, name: string) => ({
     name: `${name}.example.com`,

@@ -11,7 +11,7 @@ import {
   schemaOf,
 } from '@flotilla/api';
 import { type Clock, defined, errorMessage, type Random } from '@flotilla/base';
-import { conversionAnswerBytesMax, conversionTimeoutMs } from '../limits.js';
+import { conversionResponseBytesMax, conversionTimeoutMs } from '../limits.js';
 import { newUid } from '../storage/identity.js';
 import type { ServiceReads, WebhookClient } from '../webhooks/webhook-client.js';
 import type { ConversionFailure, CountConversion } from './conversion-metrics.js';
@@ -61,6 +61,7 @@ export function webhookConversion(
   };
   return {
     remote: true,
+    isOnlyStoredVersion: [storage, ...(crd.status?.storedVersions ?? [])].every((name) => name === version),
     toStorage: (objects) => convert(objects, storage),
     fromStorage: (objects) => convert(objects.map(defaulted), version),
     async fromPartial({ apiVersion: from, kind, metadata = {}, ...fields }) {
@@ -132,7 +133,7 @@ async function review(
   const response = { uid: '', convertedObjects: null, result: { metadata: {} } };
   const body = { ...kinds, request: { uid, desiredAPIVersion: apiVersion, objects }, response };
   const answer = await webhooks
-    .call(clientConfig, body, conversionTimeoutMs, reads, signal, conversionAnswerBytesMax)
+    .call(clientConfig, body, conversionTimeoutMs, reads, signal, conversionResponseBytesMax)
     .catch((error: unknown) => {
       if (signal.aborted) throw error;
       throw new ConversionError('conversion_webhook_call_failure', `${what} failed: ${errorMessage(error)}`);

@@ -1,11 +1,11 @@
 import type { FlowSchema } from '@flotilla/api';
-import type { RequestInfo } from '../http/request-info.js';
+import type { RequestInfo } from '../requests/request-info.js';
 import { serviceAccountUserPrefix, type UserInfo } from '../requests/user-info.js';
 
 type Rule = NonNullable<FlowSchema['spec']['rules']>[number];
 
 /** Sorts FlowSchemas into matching order: by `matchingPrecedence`, then by name. */
-export function inPrecedence(schemas: Iterable<FlowSchema>): readonly FlowSchema[] {
+export function sortByPrecedence(schemas: Iterable<FlowSchema>): readonly FlowSchema[] {
   const precedence = ({ spec }: FlowSchema) => spec.matchingPrecedence ?? 0;
   const name = ({ metadata }: FlowSchema) => metadata.name ?? '';
   return [...schemas].sort((a, b) => precedence(a) - precedence(b) || (name(a) < name(b) ? -1 : 1));

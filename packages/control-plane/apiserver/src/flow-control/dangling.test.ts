@@ -14,3 +14,17 @@ test('a stuck status update of one FlowSchema does not block the others', async 
   await setImmediate();
   assert.deepEqual(names, ['exempt', 'catch-all']);
 });
+
+test('a condition that another writer keeps changing is corrected six times a minute', async (t) => {
+  const update = t.mock.fn(async () => {});
+  const context: Loose = { registry: { update }, clock: new ManualClock(), signal: new AbortController().signal };
+  const conditions = new DanglingConditions(context, new Map());
+  for (let i = 0; i < 10; i++) {
+    conditions.sync(mandatorySchemas.slice(0, 1));
+    await setImmediate();
+  }
+  assert.equal(update.mock.callCount(), 6);
+  context.clock.advance(60_000);
+  await setImmediate();
+  assert.equal(update.mock.callCount(), 7);
+});

@@ -77,3 +77,20 @@ test('keeps edited shares of the exempt priority level', async (t) => {
   await ensureFlowConfig(client.registry, client.signal);
   assert.deepEqual((await client.get(kinds.priorityLevelConfigurations, 'exempt')).spec.exempt, exempt);
 });
+
+test("the mandatory objects cannot be taken over, and have Kubernetes' field manager", async (t) => {
+  const registries = new Registries();
+  t.after(() => registries.close());
+  const client = registries.at();
+  await ensureFlowConfig(client.registry, client.signal);
+  for (const name of ['exempt', 'catch-all']) {
+    await client.patch(kinds.flowSchemas, name, { metadata: { annotations: { [autoupdateSpec]: 'false' } } });
+    await client.list(kinds.flowSchemas); // waits for the cache
+    await ensureFlowConfig(client.registry, client.signal);
+    const { annotations, managedFields } = (await client.get(kinds.flowSchemas, name)).metadata;
+    assert.deepEqual(
+      [annotations[autoupdateSpec], managedFields[0].manager],
+      ['true', 'api-priority-and-fairness-config-producer-v1'],
+    );
+  }
+});

@@ -32,6 +32,7 @@ export async function ensureFlowConfig(registry: Registry, signal: AbortSignal):
     [...wanted(kinds.priorityLevelConfigurations, defaultPriorityLevels), ...wanted(kinds.flowSchemas, defaultFlowSchemas)],
     reconcile,
     signal,
+    'api-priority-and-fairness-config-producer-v1',
   );
   // Delete schemas first, so that none is left referencing a deleted level.
   for (const [definition, shipped] of [
@@ -92,16 +93,16 @@ function autoupdates(annotations: KubernetesObject['metadata']['annotations']): 
 
 function reconcile(existing: KubernetesObject, wanted: object): Reconciled {
   const { name, annotations, generation } = existing.metadata;
-  // Administrators own the shares of the exempt level. Validation fixes the rest of both objects.
-  if (name === 'exempt') return 'keep';
+  const isMandatory = name === 'exempt' || name === 'catch-all';
   // Without the autoupdate annotation, as after `kubectl replace`, keep a spec that was ever
   // modified.
-  const isManaged = autoupdates(annotations) ?? generation === 1;
+  const isManaged = isMandatory || (autoupdates(annotations) ?? generation === 1);
   const metadata =
-    autoupdates(annotations) === undefined
+    autoupdates(annotations) !== isManaged
       ? { ...existing.metadata, annotations: { ...annotations, [autoupdateSpec]: String(isManaged) } }
       : existing.metadata;
   const { spec } = wanted as { readonly spec: object }; // safe cast: FlowSchemas and priority levels have a spec
-  const update = { ...existing, metadata, ...(isManaged && { spec }) };
+  // Administrators own the shares of the exempt level. Validation fixes the rest of both exempt objects.
+  const update = { ...existing, metadata, ...(isManaged && name !== 'exempt' && { spec }) };
   return equalJson(update, existing) ? 'keep' : { update };
 }

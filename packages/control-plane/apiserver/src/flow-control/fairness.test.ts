@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseRequestInfo } from '../http/request-info.js';
+import { parseRequestInfo } from '../requests/request-info.js';
 import type { UserInfo } from '../requests/user-info.js';
-import { inPrecedence, schemaMatches } from './classify.js';
+import { schemaMatches, sortByPrecedence } from './classify.js';
 import { allocateSeats, seatBounds } from './concurrency.js';
 import { defaultFlowSchemas } from './ensure-flow-config.js';
 import { QueueSet } from './queue-set.js';
@@ -45,7 +45,7 @@ const classifyTable: readonly (readonly [UserInfo, string, string, string])[] = 
 for (const [who, method, path, expected] of classifyTable) {
   test(`${who.username} ${method} ${path} matches FlowSchema ${expected}`, () => {
     const info = parseRequestInfo(method, path, new URLSearchParams());
-    const found = inPrecedence(defaultFlowSchemas).find((schema) => schemaMatches(schema, who, info));
+    const found = sortByPrecedence(defaultFlowSchemas).find((schema) => schemaMatches(schema, who, info));
     assert.equal(found?.metadata.name ?? 'none', expected);
   });
 }

@@ -105,6 +105,8 @@ test('a noisy client gets 429 and starves neither kubelets nor other users of it
     1,
   );
 
+  assert.equal(await metric('apiserver_request_terminations_total', 'code="429"'), 1);
+
   const node = await server.call('/api/v1/nodes/node-1', { as: nodePair });
   assert.equal(node.code, 200, 'a kubelet has seats of its own');
   assert.equal((await server.call(`${inDefault}/configmaps`)).code, 200, 'an administrator needs none');
@@ -133,6 +135,24 @@ test('a request leaves its queue when the client disconnects', async () => {
   await metricIs('apiserver_flowcontrol_current_inqueue_requests', schemaLabel, 0);
   for (const { request } of running) request.end('{}');
   await Promise.all(running.map(({ response }) => response));
+});
+
+test('the metrics and the debug pages show executing and queued requests', async (t) => {
+  const waits = () => metric('apiserver_flowcontrol_request_wait_duration_seconds_count', schemaLabel);
+  const before = await waits();
+  const writes = [1, 2, 3, 4].map(() => slowWrite({ authorization: 'Bearer secret-of-bob' }));
+  t.after(() => Promise.all(writes.map(({ request, response }) => request.end('{}') && response)));
+  await metricIs('apiserver_current_inqueue_requests', 'mutating', 1);
+  assert.equal(await metric('apiserver_flowcontrol_current_executing_seats', schemaLabel), 3);
+  assert.equal(await waits(), before + 3);
+  const pages = '/debug/api_priority_and_fairness/dump_';
+  const dump = async (name: string) => (await server.call(pages + name)).text.replaceAll(' ', '');
+  assert.match(await dump('priority_levels'), /^people,1,false,false,1,3,/m);
+  assert.match(await dump('queues'), /^people,\d,1,0,0,/m);
+  const requests = await dump('requests?includeRequestDetails=1');
+  assert.match(requests, /^people,people,\d,0,bob,.*,bob,create,.*,default,,v1,configmaps,$/m);
+  assert.equal(requests.match(/^people,people,-1,-1,bob,/gm)?.length, 3);
+  assert.equal((await server.call(`${pages}requests`, bob)).code, 403);
 });
 
 test('response headers carry the UIDs of the FlowSchema and the priority level', async () => {

@@ -1,32 +1,21 @@
 import { type FlowSchema, type PriorityLevelConfiguration, type StatusError, statusErrors } from '@flotilla/api';
 import type { Cancel, Clock } from '@flotilla/base';
 import type { Exchange } from '../http/exchange.js';
-import { booleanParameter } from '../http/query-parameters.js';
-import { timeoutOf } from '../http/request-deadline.js';
-import type { RequestInfo } from '../http/request-info.js';
-import { classifiedPerUserMax, objectsPerSeat, queueWaitMsMax, queueWaitShare, seatAdjustPeriodMs } from '../limits.js';
+import { classifiedPerUserMax, queueWaitMsMax, queueWaitShare, seatAdjustPeriodMs } from '../limits.js';
+import { timeoutOf } from '../request-limits/request-deadline.js';
+import type { RequestInfo } from '../requests/request-info.js';
 import type { UserInfo } from '../requests/user-info.js';
-import { distinguisher, inPrecedence, schemaMatches } from './classify.js';
+import { distinguisher, schemaMatches, sortByPrecedence } from './classify.js';
 import { allocateSeats, seatBounds } from './concurrency.js';
+import { estimateSeats, type ResourceSizes } from './estimate-seats.js';
+import { Flows } from './flows.js';
 import { PriorityLevel, type Rejection, type Seat } from './priority-level.js';
 import { mandatoryLevels, mandatorySchemas } from './suggested.js';
 
-export interface FlowControlOptions {
+export interface FlowControlOptions extends ResourceSizes {
   /** The server's total concurrency limit. */
   readonly seats: number;
   readonly clock: Clock;
-  /** Estimates how many objects a list of the resource must scan. */
-  objectCount(info: RequestInfo): number;
-}
-
-/** A FlowSchema with its priority level and request counters. */
-export interface Flows {
-  schema: FlowSchema;
-  readonly level: PriorityLevel;
-  dispatched: number;
-  readonly rejected: Map<Rejection, number>;
-  inQueue: number;
-  executing: number;
 }
 
 /** The seats of an admitted request. */
@@ -35,9 +24,6 @@ interface Admitted extends Seat {
   readonly schema: string;
   readonly seats: number;
 }
-
-/** Called for metrics when a request leaves its queue. */
-export type OnWaited = (flows: Flows, seconds: number, executed: boolean) => void;
 
 /**
  * API Priority and Fairness (KEP-1040). A FlowSchema assigns each request to a flow and to a
@@ -50,7 +36,6 @@ export class FlowControl {
   #flows: readonly Flows[] = [];
   #classified = new WeakMap<UserInfo, Map<string, Flows>>();
   #cancelAdjust: Cancel | undefined;
-  onWaited: OnWaited = () => {};
 
   constructor(options: FlowControlOptions) {
     this.#options = options;
@@ -67,7 +52,9 @@ export class FlowControl {
 
   /**
    * Applies a new configuration. Levels keep their executing and queued requests, and a deleted
-   * level drains. The mandatory objects apply even if they have been deleted.
+   * level drains. The mandatory objects apply even if they have been deleted. Borrowing restarts at the next
+   * adjustment, and a deleted level's shares are free at once; Kubernetes recomputes it now, and frees them after the drain.
+   * It also skips the FlowSchemas of a deleted mandatory level until it has recreated the level.
    */
   configure(schemas: Iterable<FlowSchema>, configs: Iterable<PriorityLevelConfiguration>): void {
     const wanted = byName([...mandatoryLevels, ...configs]);
@@ -84,12 +71,12 @@ export class FlowControl {
     );
     for (const [i, level] of levels.entries()) level.configure(bounds[i] ?? level.bounds);
     const before = new Map(this.#flows.map((flows) => [flows.schema.metadata.name, flows]));
-    this.#flows = inPrecedence(byName([...mandatorySchemas, ...schemas]).values()).flatMap((schema) => {
+    this.#flows = sortByPrecedence(byName([...mandatorySchemas, ...schemas]).values()).flatMap((schema) => {
       const level = this.#levels.get(schema.spec.priorityLevelConfiguration.name);
       // Skip a FlowSchema whose priority level does not exist, so that its requests go to the next matching FlowSchema.
       if (level === undefined) return [];
       const known = before.get(schema.metadata.name);
-      if (known?.level !== level) return [{ schema, level, dispatched: 0, rejected: new Map(), inQueue: 0, executing: 0 }];
+      if (known?.level !== level) return [new Flows(schema, level)];
       known.schema = schema;
       return [known];
     });
@@ -108,10 +95,14 @@ export class FlowControl {
     const { schema, level } = flows;
     setUid(response, 'x-kubernetes-pf-flowschema-uid', schema);
     setUid(response, 'x-kubernetes-pf-prioritylevel-uid', level.config);
-    const seats = Math.min(level.seatsMax, this.#seatsFor(exchange));
+    const seats = Math.min(level.seatsMax, estimateSeats(exchange, this.#options));
     const seat = level.tryEnter(seats);
-    if (seat !== undefined) return counted(flows, seat, seats);
-    return this.#wait(exchange, flows, seats, Math.min(queueWaitMsMax, timeoutOf(exchange, timeoutMsMax) * queueWaitShare));
+    if (seat !== undefined) {
+      flows.waitSeconds.true.observe(0);
+      return this.#admit(exchange, flows, seat, seats, -1);
+    }
+    const untilMs = exchange.startMs + Math.min(queueWaitMsMax, timeoutOf(exchange, timeoutMsMax) * queueWaitShare);
+    return this.#wait(exchange, flows, seats, Math.max(0, untilMs - this.#options.clock.monotonicMs()));
   }
 
   close(): void {
@@ -126,21 +117,21 @@ export class FlowControl {
       seats,
     );
     if (typeof waiting === 'string') throw reject(flows, waiting, clock);
-    flows.inQueue += 1;
-    const sinceMs = clock.monotonicMs();
+    const request = { exchange, seats, queue: waiting.queue, sinceMs: clock.monotonicMs() };
+    flows.queued.add(request);
     let executed = false;
     try {
       const seat = await this.#waitForSeat(waiting.seat, exchange, flows, waitMsMax);
       executed = true;
-      return counted(flows, seat, seats);
+      return this.#admit(exchange, flows, seat, seats, waiting.queue);
     } catch (error) {
       waiting.cancel();
       // Release the seats in case the request was dispatched just before its wait was canceled.
       void waiting.seat.then((seat) => seat.release());
       throw error;
     } finally {
-      flows.inQueue -= 1;
-      this.onWaited(flows, (clock.monotonicMs() - sinceMs) / 1_000, executed);
+      flows.queued.delete(request);
+      flows.waitSeconds[`${executed}`].observe((clock.monotonicMs() - request.sinceMs) / 1_000);
     }
   }
 
@@ -188,14 +179,22 @@ export class FlowControl {
     return flows;
   }
 
-  /** Estimates a request's seats. The cost of a list, or of a watch's initial events, grows with the number of objects. */
-  #seatsFor({ info, query }: Exchange): number {
-    const readsAll = info.verb === 'list' || (info.verb === 'watch' && sendsInitialEvents(query));
-    if (!readsAll || info.name !== '') return 1;
-    const limit = Number(query.get('limit') ?? 0);
-    const count = this.#options.objectCount(info);
-    const objects = limit > 0 ? Math.min(limit, count) : count;
-    return Math.max(1, Math.ceil(objects / objectsPerSeat));
+  /** Wraps a seat to update the counters and make `release` idempotent. */
+  #admit(exchange: Exchange, flows: Flows, seat: Seat, seats: number, queue: number): Admitted {
+    const { clock } = this.#options;
+    const request = { exchange, seats, queue, sinceMs: clock.monotonicMs() };
+    flows.dispatched += 1;
+    flows.executing.add(request);
+    return {
+      schema: flows.schema.metadata.name ?? '',
+      seats,
+      release() {
+        if (!flows.executing.delete(request)) return;
+        const type = exchange.info.verb === 'watch' ? 'watch' : 'regular';
+        flows.executionSeconds[type].observe((clock.monotonicMs() - request.sinceMs) / 1_000);
+        seat.release();
+      },
+    };
   }
 
   #scheduleAdjust(): void {
@@ -217,10 +216,6 @@ export class FlowControl {
   }
 }
 
-function sendsInitialEvents(query: URLSearchParams): boolean {
-  return booleanParameter(query, 'sendInitialEvents') ?? ['', '0'].includes(query.get('resourceVersion') ?? '');
-}
-
 /** Indexes objects by name. If two have the same name, the later one wins. */
 function byName<T extends FlowSchema | PriorityLevelConfiguration>(objects: readonly T[]): ReadonlyMap<string, T> {
   return new Map(objects.map((object) => [object.metadata.name ?? '', object]));
@@ -228,23 +223,6 @@ function byName<T extends FlowSchema | PriorityLevelConfiguration>(objects: read
 
 /** A placeholder seat for requests that arrive before flow control is configured. They are admitted without a limit. */
 const noSeat: Admitted = { schema: '', seats: 1, release() {} };
-
-/** Wraps a seat to update the counters and make `release` idempotent. */
-function counted(flows: Flows, seat: Seat, seats: number): Admitted {
-  flows.dispatched += 1;
-  flows.executing += 1;
-  let held = true;
-  return {
-    schema: flows.schema.metadata.name ?? '',
-    seats,
-    release() {
-      if (!held) return;
-      held = false;
-      flows.executing -= 1;
-      seat.release();
-    },
-  };
-}
 
 function reject(flows: Flows, reason: Rejection, clock: Clock): StatusError {
   flows.rejected.set(reason, (flows.rejected.get(reason) ?? 0) + 1);

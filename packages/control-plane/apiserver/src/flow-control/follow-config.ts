@@ -1,5 +1,5 @@
 import { type Definition, type FlowSchema, type KubernetesObject, kinds, type PriorityLevelConfiguration } from '@flotilla/api';
-import { type FollowOptions, follow, type GoneObject } from '../auth/followed-resource.js';
+import { type FollowOptions, followResource, type Tombstone } from '../auth/followed-resource.js';
 import { DanglingConditions } from './dangling.js';
 import type { FlowControl } from './flow-control.js';
 
@@ -42,10 +42,10 @@ function followInto<T extends KubernetesObject>(
       objects.set(name, object as T); // safe cast: `definition` describes objects of type T
       changed(before?.uid !== object.metadata.uid || before?.generation !== object.metadata.generation);
     },
-    delete(gone: GoneObject) {
+    delete(gone: Tombstone) {
       objects.delete(gone.metadata.name ?? '');
       changed(true);
     },
   };
-  return follow({ ...options, definition, follower });
+  return followResource({ ...options, definition, follower });
 }

@@ -1,9 +1,9 @@
-import type { Metrics } from '@flotilla/process';
-import { Counter, Gauge, Histogram } from 'prom-client';
-import type { FlowControl, Flows } from './flow-control.js';
+import { type Metrics, readHistogram } from '@flotilla/process';
+import { Counter, Gauge } from 'prom-client';
+import { isMutating } from '../request-limits/in-flight.js';
+import type { FlowControl } from './flow-control.js';
+import { type Flows, seatsOf, secondsBuckets } from './flows.js';
 import type { PriorityLevel } from './priority-level.js';
-
-const waitSecondsBuckets = [0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30];
 
 const labelsOf = ({ schema, level }: Flows) => ({
   flow_schema: schema.metadata.name ?? '',
@@ -12,7 +12,7 @@ const labelsOf = ({ schema, level }: Flows) => ({
 
 /**
  * Registers the APF metrics under Kubernetes' names. Counters are read at scrape time, so a request
- * costs only an increment. The wait histogram covers only requests that were queued.
+ * costs only an increment.
  */
 export function flowControlMetrics(metrics: Metrics, control: FlowControl): void {
   const registers = [metrics.registry];
@@ -53,22 +53,42 @@ export function flowControlMetrics(metrics: Metrics, control: FlowControl): void
   ofFlows(
     'apiserver_flowcontrol_current_inqueue_requests',
     'Number of requests currently pending in queues.',
-    (flows) => flows.inQueue,
+    (flows) => flows.queued.size,
   );
   ofFlows(
     'apiserver_flowcontrol_current_executing_requests',
     'Number of requests in execution stage.',
-    (flows) => flows.executing,
+    (flows) => flows.executing.size,
   );
-  levelMetrics(metrics, control);
-  const waits = new Histogram({
-    name: 'apiserver_flowcontrol_request_wait_duration_seconds',
-    help: 'Length of time a request spent waiting in its queue.',
-    labelNames: [...labelNames, 'execute'],
-    buckets: waitSecondsBuckets,
+  ofFlows('apiserver_flowcontrol_current_inqueue_seats', 'Seats that queued requests need.', (flows) => seatsOf(flows.queued));
+  ofFlows('apiserver_flowcontrol_current_executing_seats', 'Seats of executing requests.', (flows) => seatsOf(flows.executing));
+  new Gauge({
+    name: 'apiserver_current_inqueue_requests',
+    help: 'Number of queued requests, by kind of request.',
+    labelNames: ['request_kind'],
     registers,
+    collect() {
+      const queued = control.flows.flatMap((flows) => [...flows.queued]);
+      const writes = queued.filter(({ exchange }) => isMutating(exchange.info)).length;
+      this.set({ request_kind: 'mutating' }, writes);
+      this.set({ request_kind: 'readOnly' }, queued.length - writes);
+    },
   });
-  control.onWaited = (flows, seconds, executed) => waits.observe({ ...labelsOf(flows), execute: String(executed) }, seconds);
+  levelMetrics(metrics, control);
+  timeMetrics(metrics, control);
+}
+
+function timeMetrics({ registry }: Metrics, control: FlowControl): void {
+  const histogram = (name: string, help: string, label: string, field: 'waitSeconds' | 'executionSeconds') =>
+    readHistogram({ name: `apiserver_flowcontrol_${name}`, help, buckets: secondsBuckets, registry }, () =>
+      control.flows.flatMap((flows) =>
+        Object.entries(flows[field])
+          .filter(([, { count }]) => count > 0)
+          .map(([value, buckets]) => [{ ...labelsOf(flows), [label]: value }, buckets] as const),
+      ),
+    );
+  histogram('request_wait_duration_seconds', 'Length of time a request spent waiting in its queue.', 'execute', 'waitSeconds');
+  histogram('request_execution_seconds', 'How long requests held their seats.', 'type', 'executionSeconds');
 }
 
 function levelMetrics(metrics: Metrics, control: FlowControl): void {
@@ -89,11 +109,7 @@ function levelMetrics(metrics: Metrics, control: FlowControl): void {
       ({ bounds }) => bounds.max,
     ],
     ['current_limit_seats', 'current derived number of execution seats available to each priority level.', ({ limit }) => limit],
-    [
-      'current_executing_seats',
-      'Concurrency (number of seats) occupied by the currently executing requests.',
-      ({ executing }) => executing,
-    ],
+    ['request_concurrency_limit', 'The earlier name of nominal_limit_seats.', ({ bounds }) => bounds.nominal],
   ];
   for (const [name, help, read] of gauges) {
     new Gauge({

@@ -1,6 +1,8 @@
+import type { Definition } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { Catalogue } from '../catalogue/catalogue.js';
 import type { Registry } from '../requests/registry.js';
+import type { RequestInfo } from '../requests/request-info.js';
 import { defaultFlowSchemas, defaultPriorityLevels } from './ensure-flow-config.js';
 import { FlowControl } from './flow-control.js';
 
@@ -19,13 +21,18 @@ export function openFlowControl(
   clock: Clock,
 ): FlowControl | undefined {
   if (!flags.enablePriorityAndFairness) return undefined;
+  const ofResource =
+    <T>(read: (definition: Definition) => T, otherwise: T) =>
+    ({ apiGroup, apiVersion, resource }: RequestInfo) => {
+      const definition = catalogue.find(apiGroup, apiVersion, resource);
+      return definition === undefined ? otherwise : read(definition);
+    };
   const control = new FlowControl({
     seats: flags.maxRequestsInflight + flags.maxMutatingRequestsInflight,
     clock,
-    objectCount({ apiGroup, apiVersion, resource }) {
-      const definition = catalogue.find(apiGroup, apiVersion, resource);
-      return definition === undefined ? 0 : registry.objectCount(definition);
-    },
+    objectCount: ofResource((definition) => registry.objectCount(definition), 0),
+    objectBytes: ofResource((definition) => registry.objectBytes(definition), undefined),
+    isCached: ofResource((definition) => (registry.cacheCounts(definition)?.capacity ?? 0) > 0, true),
   });
   control.configure(defaultFlowSchemas, defaultPriorityLevels);
   return control;

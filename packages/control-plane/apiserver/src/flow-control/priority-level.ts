@@ -70,6 +70,11 @@ export class PriorityLevel {
     return { nominalConcurrencyShares, lendablePercent, borrowingLimitPercent: this.config.spec.limited?.borrowingLimitPercent };
   }
 
+  /** The virtual start time of a queue's next request, in seats × milliseconds. */
+  dueOf(queue: number): number {
+    return this.#queues?.dueOf(queue) ?? 0;
+  }
+
   get waiting(): number {
     return this.#queues?.waiting ?? 0;
   }
@@ -80,7 +85,8 @@ export class PriorityLevel {
    */
   tryEnter(seats: number): Seat | undefined {
     if (!this.isExempt) {
-      if (this.waiting > 0) return undefined;
+      if (this.waiting > 0 || this.#isBlocked) return undefined;
+      // A level that has lent all its seats runs one request at a time. In Kubernetes it waits up to 10 s for them.
       if (this.executing + seats > this.limit && this.executing > 0) return undefined;
     }
     return this.#occupy(seats, undefined);
@@ -90,7 +96,7 @@ export class PriorityLevel {
    * Queues a request in one of its flow's queues.
    * @returns a promise of the seats and a function to cancel the wait, or the reason for rejection
    */
-  wait(flow: string, seats: number): { readonly seat: Promise<Seat>; cancel(): void } | Rejection {
+  wait(flow: string, seats: number): { readonly seat: Promise<Seat>; readonly queue: number; cancel(): void } | Rejection {
     const queues = this.#queues;
     if (queues === undefined || !this.#isQueuing) return 'concurrency-limit';
     const queue = queues.queueFor(flow);
@@ -102,13 +108,13 @@ export class PriorityLevel {
     if (!queues.enqueue(queue, waiter)) return 'queue-full';
     this.#noteDemand();
     this.dispatch();
-    return { seat, cancel: () => queues.remove(queue, waiter) };
+    return { seat, queue, cancel: () => queues.remove(queue, waiter) };
   }
 
   /** Dispatches queued requests in fair order while seats are free. */
   dispatch(): void {
     const queues = this.#queues;
-    if (queues === undefined) return;
+    if (queues === undefined || this.#isBlocked) return;
     while (queues.waiting > 0) {
       const free = this.executing === 0 || this.isExempt ? Number.POSITIVE_INFINITY : this.limit - this.executing;
       const next = queues.dequeue(free);
@@ -120,7 +126,7 @@ export class PriorityLevel {
   /**
    * Returns the priority level's smoothed seat demand and its bounds for the next allocation, and starts a
    * new measurement period. The lower bound includes the nominal seats that it needed in this period, so
-   * other levels cannot borrow them.
+   * other levels cannot borrow them. Demand is the period's peak; Kubernetes takes its mean plus one standard deviation.
    */
   takeDemand(): SeatBounds & { readonly demand: number } {
     const min = Math.max(this.bounds.min, Math.min(this.bounds.nominal, this.#demandMax));
@@ -129,6 +135,12 @@ export class PriorityLevel {
     return { ...this.bounds, min, demand: this.#demand };
   }
 
+  /** A queuing level that has no seats and may borrow none, with which an administrator shuts out a client. */
+  get #isBlocked(): boolean {
+    return this.#isQueuing && this.bounds.max === 0;
+  }
+
+  /** Only a request that had to wait is charged to a queue. Kubernetes charges all, but the order matters only while some wait. */
   #occupy(seats: number, queue: number | undefined): Seat {
     this.executing += seats;
     this.#noteDemand();

@@ -22,7 +22,7 @@ interface Queue {
 }
 
 /** The estimated duration of a request, corrected when it finishes. Comparable to KEP-1040's G. */
-const estimatedMs = 3;
+export const estimatedMs = 3;
 
 /**
  * The queues of one priority level. Flows are assigned by shuffle sharding, and queues are served
@@ -63,7 +63,11 @@ export class QueueSet {
     return others.reduce((best, other) => (this.#load(other) < this.#load(best) ? other : best), first);
   }
 
-  /** @returns false when the queue is full */
+  dueOf(index: number): number {
+    return this.#queues.get(index)?.due ?? this.#virtualTime;
+  }
+
+  /** @returns false when the queue is full. Kubernetes exceeds the limit in the moments when a seat is free. */
   enqueue(index: number, waiter: Waiter): boolean {
     const queue = this.#queue(index);
     if (queue.waiting.length >= this.#limits.queueLengthLimit) return false;

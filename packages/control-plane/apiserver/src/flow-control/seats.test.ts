@@ -3,9 +3,10 @@ import { test } from 'node:test';
 import type { LimitedPriorityLevelConfiguration, PriorityLevelConfiguration } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import type { Exchange } from '../http/exchange.js';
-import { parseRequestInfo } from '../http/request-info.js';
 import { seatAdjustPeriodMs } from '../limits.js';
+import { parseRequestInfo } from '../requests/request-info.js';
 import { defaultFlowSchemas, defaultPriorityLevels } from './ensure-flow-config.js';
+import { estimateSeats } from './estimate-seats.js';
 import { FlowControl } from './flow-control.js';
 import { QueueSet } from './queue-set.js';
 import { RetryAfter } from './retry-after.js';
@@ -21,6 +22,7 @@ function start(seats: number, levels = defaultPriorityLevels) {
       query,
       user: { username: 'ann', uid: '', groups: [group], extra: {} },
       signal,
+      startMs: 0,
     };
     return control.enter(exchange as unknown as Exchange, 60_000);
   };
@@ -152,4 +154,38 @@ test('a request is not assigned to a full queue while another queue of its flow 
   queues.enqueue(0, { seats: 1, dispatch() {} });
   queues.started(1, 5);
   assert.equal(queues.queueFor('flow'), 1);
+});
+
+test("the queue wait limit counts from the request's arrival", { timeout: 30_000 }, async () => {
+  const { clock, enter } = start(1);
+  await enter(users);
+  clock.advance(900);
+  const queued = enter(users, '/version?timeout=4s');
+  clock.advance(100);
+  await assert.rejects(async () => queued, /Too many requests/);
+});
+
+test('a queuing level without seats or borrowing runs nothing, until it gets seats', async () => {
+  const limitResponse = { type: 'Queue', queuing: {} } as const;
+  const { clock, control, enter, level } = start(
+    600,
+    withDefaultLevel({ nominalConcurrencyShares: 0, borrowingLimitPercent: 0, limitResponse }),
+  );
+  const queued = enter(users);
+  clock.advance(seatAdjustPeriodMs);
+  assert.deepEqual([level().executing, level().waiting], [0, 1]);
+  control.configure(defaultFlowSchemas, defaultPriorityLevels);
+  await queued;
+});
+
+test('a list takes a seat per 100 kB, and at most 10 from a watch cache', () => {
+  const seats = (count: number, bytes: number, search = '') => {
+    const query = new URLSearchParams(search);
+    const exchange = { info: parseRequestInfo('GET', '/api/v1/secrets', query), query } as Exchange;
+    return estimateSeats(exchange, { objectCount: () => count, objectBytes: () => bytes });
+  };
+  assert.deepEqual(
+    [seats(300, 300), seats(2, 250_000), seats(90, 250_000), seats(90, 250_000, 'limit=20&continue=x')],
+    [1, 5, 10, 50],
+  );
 });

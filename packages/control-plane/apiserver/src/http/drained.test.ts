@@ -4,11 +4,11 @@ import { Socket } from 'node:net';
 import { test } from 'node:test';
 import { ManualClock } from '@flotilla/base';
 import { readerStallMs } from '../limits.js';
-import { drained } from './drained.js';
+import { waitForDrain } from './drained.js';
 
 test('the wait for a pipelined response that never gets a socket ends at the stall timeout', async () => {
   const clock = new ManualClock();
-  const waiting = drained(new ServerResponse(new IncomingMessage(new Socket())), clock);
+  const waiting = waitForDrain(new ServerResponse(new IncomingMessage(new Socket())), clock);
   clock.advance(readerStallMs);
   await assert.rejects(waiting, /the client stopped reading/);
 });

@@ -7,7 +7,7 @@ import { ClientGoneError } from './exchange.js';
  * Waits for a stream's `drain` event. Destroys the stream if its reader stalls for `readerStallMs`.
  * @throws ClientGoneError
  */
-export function drained(stream: Writable, clock: Clock): Promise<void> {
+export function waitForDrain(stream: Writable, clock: Clock): Promise<void> {
   return new Promise((resolve, reject) => {
     const settle = () => {
       cancel();

@@ -2,9 +2,9 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Draft, KubernetesObject } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import { parseRequestInfo, type RequestInfo } from '../requests/request-info.js';
 import { anonymousUser, type UserInfo } from '../requests/user-info.js';
 import type { Request, Response } from './message.js';
-import { parseRequestInfo, type RequestInfo } from './request-info.js';
 
 export interface Upgrade {
   readonly request: IncomingMessage;
@@ -23,6 +23,8 @@ export interface RequestRecord {
   requestObject(value: unknown): void;
   responseText(text: string): void;
   succeeded(answer: object): void;
+  /** Adds the time since `startMs` to the latency of a step, which the event of a slow request shows. */
+  timed(step: string, startMs: number): void;
   started(): void;
   failed(error: unknown): void;
   completed(isLongRunning: boolean): void;
@@ -66,10 +68,14 @@ export class Exchange {
   onStarted: (() => void) | undefined;
   /** True once routing has found that the API server serves the requested resource. */
   known = false;
+  /** The status code with which the server ended the request to protect itself: 429 at capacity, or 504 at the deadline. */
+  termination: number | undefined;
   /** Size of the response body before compression. Not counted for proxied responses. */
   sentBytes = 0;
   /** Time spent in the flow control queue and in webhooks. */
   externalWaitMs = 0;
+  /** When the request times out, on the monotonic clock. */
+  deadlineMs: number | undefined;
   /** Messages for the client, sent as Warning headers of the response. */
   readonly warnings = new Set<string>();
   /** Callbacks that run when the request is complete. */
@@ -118,13 +124,14 @@ export class Exchange {
     if (this.#isClientGone()) throw clientGone();
   }
 
-  /** Awaits `work` and adds the wait to `externalWaitMs`. */
-  async elsewhere<T>(work: Promise<T>): Promise<T> {
+  /** Awaits `work` and adds the wait to `externalWaitMs`, and to the audited latency of `step`. */
+  async elsewhere<T>(work: Promise<T>, step?: string): Promise<T> {
     const startMs = this.clock.monotonicMs();
     try {
       return await work;
     } finally {
       this.externalWaitMs += this.clock.monotonicMs() - startMs;
+      if (step !== undefined) this.audit?.timed(step, startMs);
     }
   }
 

@@ -1,11 +1,11 @@
 import type { Definition, KubernetesObject } from '@flotilla/api';
-import type { ObjectAnswer } from '../requests/registry.js';
+import type { ObjectResponse } from '../requests/registry.js';
 import { encodedOnce } from '../storage/encoded-once.js';
 import type { StoredObject } from '../storage/stored-object.js';
 import type { View } from '../storage/view.js';
 import type { EncodedObject } from '../storage/watch-event.js';
 
-export function answer(code: number, encoded: EncodedObject): ObjectAnswer {
+export function objectResponse(code: number, encoded: EncodedObject): ObjectResponse {
   return {
     code,
     get object() {
@@ -21,26 +21,26 @@ export function answer(code: number, encoded: EncodedObject): ObjectAnswer {
  * Builds the response for a stored object in the requested API version.
  * @throws StatusError if the object cannot be converted to that version
  */
-export async function shownAnswer(code: number, view: View, stored: StoredObject): Promise<ObjectAnswer> {
+export async function storedObjectResponse(code: number, view: View, stored: StoredObject): Promise<ObjectResponse> {
   if (view.prepare !== undefined) await view.prepare([stored]);
-  return answer(code, view.of(stored));
+  return objectResponse(code, view.of(stored));
 }
 
 /** Builds the response for an object that is not stored, such as a Scale or a dry run's result. */
-export function plainAnswer(code: number, object: KubernetesObject): ObjectAnswer {
-  return answer(code, encodedOnce(object));
+export function unstoredObjectResponse(code: number, object: KubernetesObject): ObjectResponse {
+  return objectResponse(code, encodedOnce(object));
 }
 
 /** The Status response of a completed delete. */
-export function successStatus(definition: Definition, object: KubernetesObject, code = 200): ObjectAnswer {
+export function successStatus(definition: Definition, object: KubernetesObject, code = 200): ObjectResponse {
   const { name = '', uid = '' } = object.metadata;
   const details = { name, ...(definition.group === '' ? {} : { group: definition.group }), kind: definition.plural, uid };
-  return plainAnswer(code, status('Success', details));
+  return unstoredObjectResponse(code, status('Success', details));
 }
 
 /** The Status response of an action subresource, such as a binding. */
-export function createdStatus(): ObjectAnswer {
-  return plainAnswer(201, status('Success', undefined, 201));
+export function createdStatus(): ObjectResponse {
+  return unstoredObjectResponse(201, status('Success', undefined, 201));
 }
 
 function status(outcome: string, details?: object, code?: number): KubernetesObject {

@@ -1,5 +1,5 @@
 import {
-  type Applied,
+  type ApplyResult,
   apiVersionOf,
   applyConfig,
   applySchemaOf,
@@ -15,13 +15,13 @@ import {
   parseApiVersion,
   statusErrors,
 } from '@flotilla/api';
+import { decodeBody, matchBodyToUrl } from '../field-validation/decode-body.js';
 import { updateAttemptsMax } from '../limits.js';
-import { decodeBody, fitToTarget } from '../requests/decode-body.js';
-import type { ObjectAnswer, PatchRequest } from '../requests/registry.js';
-import { answer } from './answers.js';
+import type { ObjectResponse, PatchRequest } from '../requests/registry.js';
+import { objectResponse } from './answers.js';
 import { createObject } from './create.js';
 import { isMissing } from './is-missing.js';
-import { owning, setOwners } from './ownership.js';
+import { computeManagedFields, setOwners } from './ownership.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { updateStep } from './update.js';
 import { writeLoop } from './write-loop.js';
@@ -34,7 +34,7 @@ export async function applyObject(
   context: RegistryContext,
   definition: Definition,
   request: PatchRequest,
-): Promise<ObjectAnswer> {
+): Promise<ObjectResponse> {
   const config = checkedConfig(definition, applySchemaOf(definition), request.body);
   for (let attempt = 1; attempt <= updateAttemptsMax; attempt++) {
     try {
@@ -56,13 +56,13 @@ async function applyAsUpdate(
   definition: Definition,
   request: PatchRequest,
   config: Record<string, unknown>,
-): Promise<ObjectAnswer> {
+): Promise<ObjectResponse> {
   const { options } = request;
   const written = await writeLoop(context, definition, request, options.dryRun, async (old) => {
     const draft = await appliedDraft(context, definition, request, old, config);
     return updateStep(context, definition, request, draft, old, 'decided');
   });
-  return answer(200, written);
+  return objectResponse(200, written);
 }
 
 /**
@@ -80,7 +80,7 @@ export async function appliedDraft(
 ): Promise<Draft<KubernetesObject>> {
   const applied = await apply(context, definition, request, old, config);
   const draft = decodeBody(definition, applied.object, request);
-  fitToTarget(draft, definition, request);
+  matchBodyToUrl(draft, definition, request);
   setOwners(draft, applied.managedFields);
   return draft;
 }
@@ -90,7 +90,7 @@ async function applyAsCreate(
   definition: Definition,
   request: PatchRequest,
   config: Record<string, unknown>,
-): Promise<ObjectAnswer> {
+): Promise<ObjectResponse> {
   const uid = isRecord(config['metadata']) ? config['metadata']['uid'] : undefined;
   if (typeof uid === 'string' && uid !== '') {
     const why = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
@@ -111,9 +111,9 @@ function apply(
   { options, force, subresource = '', owners = subresource }: PatchRequest & { readonly owners?: string },
   live: KubernetesObject,
   config: unknown,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const how = { manager: options.fieldManager, force: force === true };
-  return owning(context, definition, owners, (ownership) => applyConfig(ownership, live, config, how));
+  return computeManagedFields(context, definition, owners, (ownership) => applyConfig(ownership, live, config, how));
 }
 
 /** @throws StatusError BadRequest if the body is not a valid apply configuration for the kind */

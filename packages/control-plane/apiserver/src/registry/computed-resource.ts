@@ -1,8 +1,8 @@
 import { type Definition, type KubernetesObject, statusErrors } from '@flotilla/api';
-import type { GetRequest, ListAnswer, ListRequest, ObjectAnswer } from '../requests/registry.js';
+import type { GetRequest, ListRequest, ListResponse, ObjectResponse } from '../requests/registry.js';
 import { encodedOnce } from '../storage/encoded-once.js';
 import { selectorsOf } from '../storage/selection.js';
-import { plainAnswer } from './answers.js';
+import { unstoredObjectResponse } from './answers.js';
 import { encodedList } from './encoded-list.js';
 
 /** A resource whose objects are computed on request and never stored. */
@@ -15,10 +15,10 @@ export async function getComputed(
   resource: ComputedResource,
   definition: Definition,
   { name, signal }: GetRequest,
-): Promise<ObjectAnswer> {
+): Promise<ObjectResponse> {
   const object = await resource.get(name, signal);
   if (object === undefined) throw statusErrors.notFound({ group: definition.group, resource: definition.plural }, name);
-  return plainAnswer(200, object);
+  return unstoredObjectResponse(200, object);
 }
 
 /** Ignores `limit`: there are few objects, and a later page would not be consistent. */
@@ -26,7 +26,7 @@ export async function listComputed(
   resource: ComputedResource,
   definition: Definition,
   request: ListRequest,
-): Promise<ListAnswer> {
+): Promise<ListResponse> {
   const { matches } = selectorsOf(definition, request);
   const items = (await resource.list(request.signal)).filter((object) => matches(object)).map(encodedOnce);
   const metadata = { resourceVersion: '' };

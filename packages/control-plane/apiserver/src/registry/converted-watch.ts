@@ -1,19 +1,19 @@
 import { type KubernetesObject, StatusError } from '@flotilla/api';
 import { errorEvent } from '../storage/cache-event.js';
 import type { RemoteView } from '../storage/remote-view.js';
-import type { WatchAnswer, WatchEvent } from '../storage/watch-event.js';
+import type { WatchEvent, WatchEventStream } from '../storage/watch-event.js';
 
 /**
  * A watch whose objects a conversion webhook converts. A failed conversion ends it with an ERROR
  * event.
  */
-export class ConvertedWatch implements WatchAnswer {
-  readonly #stored: WatchAnswer;
+export class ConvertedWatch implements WatchEventStream {
+  readonly #stored: WatchEventStream;
   readonly #view: RemoteView;
   readonly #matches: ((object: KubernetesObject) => boolean) | undefined;
 
   /** @param matches an optional filter on the converted objects */
-  constructor(stored: WatchAnswer, view: RemoteView, matches?: (object: KubernetesObject) => boolean) {
+  constructor(stored: WatchEventStream, view: RemoteView, matches?: (object: KubernetesObject) => boolean) {
     this.#stored = stored;
     this.#view = view;
     this.#matches = matches;

@@ -1,5 +1,5 @@
 import {
-  type Applied,
+  type ApplyResult,
   applyDefaults,
   checkCreate,
   cloneJson,
@@ -14,19 +14,20 @@ import {
 } from '@flotilla/api';
 import type { AdmissionRequest } from '../admission/admission.js';
 import { toStorage } from '../catalogue/convert.js';
+import { decodeBody, matchBodyToUrl } from '../field-validation/decode-body.js';
 import { generateNameAttemptsMax, updateAttemptsMax } from '../limits.js';
-import { decodeBody, fitToTarget } from '../requests/decode-body.js';
-import type { CreateRequest, ObjectAnswer } from '../requests/registry.js';
+import type { CreateRequest, ObjectResponse } from '../requests/registry.js';
 import { generateName, newUid } from '../storage/identity.js';
-import { alone, type Companion } from '../storage/object-store.js';
+import { type ExtraTxnOps, noExtraTxnOps } from '../storage/object-store.js';
 import { type Storable, StoredObject, storable } from '../storage/stored-object.js';
 import { admissionRequest } from './admission-request.js';
-import { plainAnswer, shownAnswer } from './answers.js';
+import { storedObjectResponse, unstoredObjectResponse } from './answers.js';
 import { checkDateTimes } from './date-times.js';
 import { mutateObject } from './mutate.js';
 import { writeOptionsObject } from './options-object.js';
 import { dropDuplicateOwners } from './owner-references.js';
-import { ownCreated, setOwners } from './ownership.js';
+import { setOwners, trackCreatedFields } from './ownership.js';
+import { pruneLeniently } from './prune-leniently.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { writeWithinLimit } from './size-limit.js';
 import { warnOfObject } from './warn.js';
@@ -36,11 +37,11 @@ export async function createObject(
   context: RegistryContext,
   definition: Definition,
   request: CreateRequest,
-  owned?: { readonly managedFields: Applied['managedFields'] },
-): Promise<ObjectAnswer> {
+  owned?: { readonly managedFields: ApplyResult['managedFields'] },
+): Promise<ObjectResponse> {
   const { options, namespace } = request;
   const draft = decodeBody(definition, request.body, request);
-  fitToTarget(draft, definition, { namespace, name: request.name });
+  matchBodyToUrl(draft, definition, { namespace, name: request.name });
   dropSystemMeta(draft);
   // Ignore the resourceVersion if an update or apply creates the object: it may belong to a deleted object of the same name.
   if (request.name !== undefined) delete draft.metadata?.resourceVersion;
@@ -51,7 +52,7 @@ export async function createObject(
   dropDuplicateOwners(draft, request.notes, 'request');
   applyDefaults(definition, draft);
   if (owned !== undefined) setOwners(draft, owned.managedFields);
-  else await ownCreated(context, definition, draft, options.fieldManager);
+  else await trackCreatedFields(context, definition, draft, options.fieldManager);
   const admitted = admissionRequest(
     definition,
     { ...request, subresource: undefined, name: draft.metadata?.name },
@@ -65,8 +66,9 @@ export async function createObject(
   );
   await mutateObject(context, definition, draft, admitted);
   // A PUT or apply was authorized for the name in its path, which no webhook may change.
-  if (request.name !== undefined) fitToTarget(draft, definition, request);
+  if (request.name !== undefined) matchBodyToUrl(draft, definition, request);
   applyDefaults(definition, draft);
+  if (definition.schema !== undefined) await pruneLeniently(context, definition, request, draft);
   const uid = request.notes?.uidFor?.(draft) ?? newUid(context.random);
   draft.metadata = { ...draft.metadata, uid, creationTimestamp: timeText(context.clock.wallMs()) };
   return insert(context, definition, { ...request, isApply: owned !== undefined }, draft, admitted);
@@ -86,7 +88,7 @@ async function insert(
   request: Insertion,
   prepared: Draft<KubernetesObject>,
   admitted: AdmissionRequest,
-): Promise<ObjectAnswer> {
+): Promise<ObjectResponse> {
   const { name: wanted = '', generateName: base = '' } = prepared.metadata ?? {};
   const generated = wanted === '' && base !== '';
   const hook = context.hooks.get(definition.storagePath);
@@ -100,7 +102,7 @@ async function insert(
     const name = meta.name ?? '';
     // Choose a Service's cluster IP and node ports before validation, which checks them too. Nothing is
     // reserved until the write.
-    const companion = (await hook?.create(draft)) ?? alone;
+    const companion = (await hook?.create(draft)) ?? noExtraTxnOps;
     checkCreate(definition, draft);
     if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft);
     warnOfObject(definition, request, draft);
@@ -109,7 +111,7 @@ async function insert(
     const result = await put(context, definition, request, object, companion);
     if (result === 'companion') continue;
     if (!(result instanceof StoredObject)) return result;
-    if (!generated || --namesLeft === 0) throw exists(definition, result.object, generated);
+    if (!generated || --namesLeft === 0) throw exists(definition, result.object, base !== '');
   }
   throw statusErrors.serverTimeout(resourceOf(definition), 'create', 1);
 }
@@ -129,28 +131,27 @@ async function put(
   definition: Definition,
   request: Insertion,
   object: KubernetesObject,
-  companion: Companion,
-): Promise<ObjectAnswer | StoredObject | 'companion'> {
+  companion: ExtraTxnOps,
+): Promise<ObjectResponse | StoredObject | 'companion'> {
   const key = keys.object(definition, request.namespace, object.metadata.name ?? '');
-  if (request.options.dryRun) return (await objects.get(key)) ?? plainAnswer(201, object);
+  if (request.options.dryRun) return (await objects.get(key)) ?? unstoredObjectResponse(201, object);
   // As in Kubernetes, the resourceVersion is checked after admission and validation, and not in a
   // dry run.
   if (Number(object.metadata.resourceVersion ?? 0) > 0) {
     throw statusErrors.badRequest('resourceVersion should not be set on objects to be created');
   }
   const content = storable(await toStorage(definition, object));
+  request.signal.throwIfAborted();
   const write = (value: Storable) => objects.create(key, value, companion);
   const result = await (request.isApply ? write(content) : writeWithinLimit(content, write));
-  if ('written' in result) return shownAnswer(201, caches.view(definition), result.written);
+  if ('written' in result) return storedObjectResponse(201, caches.view(definition), result.written);
   return result.conflict.current ?? 'companion';
 }
 
-function exists(definition: Definition, { metadata }: KubernetesObject, generated: boolean): StatusError {
+function exists(definition: Definition, { metadata }: KubernetesObject, hasGenerateName: boolean): StatusError {
   const error = statusErrors.alreadyExists(resourceOf(definition), metadata.name ?? '');
-  if (!generated) {
-    const hint = metadata.deletionTimestamp === undefined ? '' : 'object is being deleted: ';
-    return new StatusError(error.code, error.reason, `${hint}${error.message}`, error.details);
-  }
+  const message = `${metadata.deletionTimestamp === undefined ? '' : 'object is being deleted: '}${error.message}`;
+  if (!hasGenerateName) return new StatusError(error.code, error.reason, message, error.details);
   const advice = 'the server was not able to generate a unique name for the object';
-  return new StatusError(error.code, error.reason, `${error.message}, ${advice}`, { ...error.details, retryAfterSeconds: 1 });
+  return new StatusError(error.code, error.reason, `${message}, ${advice}`, { ...error.details, retryAfterSeconds: 1 });
 }

@@ -1,5 +1,5 @@
 import { type Definition, type Draft, type KubernetesObject, looseDateTimeErrors, statusErrors } from '@flotilla/api';
-import { keepsLegacy, legacyWarning, looseDateTimes } from '../requests/legacy-behaviors.js';
+import { keepsLegacy, legacyWarning, looseDateTimes } from '../legacy-behaviors.js';
 import type { RequestContext } from '../requests/registry.js';
 import type { RegistryContext } from './registry-context.js';
 

@@ -1,12 +1,18 @@
-import { type Definition, hasReason, type KubernetesObject } from '@flotilla/api';
-import type { DeleteCollectionRequest, DeleteOptions, DeleteRequest, ListAnswer, ObjectAnswer } from '../requests/registry.js';
+import { type Definition, hasReason, type KubernetesObject, kinds } from '@flotilla/api';
+import type {
+  DeleteCollectionRequest,
+  DeleteOptions,
+  DeleteRequest,
+  ListResponse,
+  ObjectResponse,
+} from '../requests/registry.js';
 import { admissionRequest } from './admission-request.js';
-import { answer, successStatus } from './answers.js';
+import { objectResponse, successStatus } from './answers.js';
 import { checkPreconditions, isAlreadyTerminating, planDeletion, warnOfOrphans } from './deletion.js';
 import { listObjects } from './list.js';
 import { deleteOptionsObject } from './options-object.js';
 import type { RegistryContext } from './registry-context.js';
-import { removal } from './update.js';
+import { deletionTxnOps } from './update.js';
 import { type Step, type WriteOutcome, writeLoop } from './write-loop.js';
 
 /**
@@ -17,11 +23,11 @@ export async function deleteObject(
   context: RegistryContext,
   definition: Definition,
   request: DeleteRequest & { readonly admitted?: boolean },
-): Promise<ObjectAnswer> {
+): Promise<ObjectResponse> {
   warnOfOrphans(definition, request);
   const deleted = await remove(context, definition, request);
-  if (!deleted.removed) return answer(request.options.acceptedWhenPending === true ? 202 : 200, deleted);
-  if (definition.returnsDeleted === true) return answer(200, deleted);
+  if (!deleted.removed) return objectResponse(request.options.acceptedWhenPending === true ? 202 : 200, deleted);
+  if (definition.returnsDeleted === true) return objectResponse(200, deleted);
   return successStatus(definition, deleted.object);
 }
 
@@ -33,7 +39,7 @@ async function remove(
   name = request.name,
 ): Promise<WriteOutcome> {
   const { options } = request;
-  return writeLoop(context, definition, request, options.dryRun, async (old): Promise<Step> => {
+  const outcome = await writeLoop(context, definition, request, options.dryRun, async (old): Promise<Step> => {
     checkPreconditions(definition, old, options);
     if (isAlreadyTerminating(old, options)) return { keep: true };
     if (request.admitted !== true) {
@@ -46,8 +52,20 @@ async function remove(
     if (!plan.vanishes) return { write: plan.marked };
     // Only pods have a grace period. A removed pod is reported with a grace period of 0.
     const last = definition.storagePath === 'pods' ? plan.marked : old;
-    return { remove: last, companion: removal(context, definition, old) };
+    return { remove: last, companion: deletionTxnOps(context, definition, old) };
   });
+  if (outcome.removed && !options.dryRun && definition.storagePath === kinds.services.storagePath)
+    await removeEndpoints(context, request);
+  return outcome;
+}
+
+/**
+ * Deletes a Service's Endpoints before the response, so that a client can create both again at once. After a failure,
+ * or if finalizers delay the Service's removal, the endpoints controller deletes them.
+ */
+async function removeEndpoints(context: RegistryContext, request: DeleteRequest): Promise<void> {
+  const endpoints = kinds.endpoints as unknown as Definition; // The cast only widens the type to a generic Definition.
+  await Promise.allSettled([remove(context, endpoints, { ...request, admitted: true, options: { dryRun: false } })]);
 }
 
 /** Admission sees the grace period that a pod's first delete will use, so a policy can tell a force delete from a default one. */
@@ -67,7 +85,7 @@ export async function deleteCollection(
   context: RegistryContext,
   definition: Definition,
   request: DeleteCollectionRequest,
-): Promise<ListAnswer> {
+): Promise<ListResponse> {
   warnOfOrphans(definition, request);
   const list = await listObjects(context, definition, request);
   const left = list.items.values();

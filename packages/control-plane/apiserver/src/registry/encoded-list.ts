@@ -1,6 +1,6 @@
 import { apiVersionOf, type Definition, jsonText } from '@flotilla/api';
-import { listPieceBytes } from '../limits.js';
-import type { ListAnswer } from '../requests/registry.js';
+import { listChunkBytes } from '../limits.js';
+import type { ListResponse } from '../requests/registry.js';
 import { peekAt } from '../storage/stored-object.js';
 
 const comma = Buffer.from(',');
@@ -18,13 +18,13 @@ export function hasTypedItems({ schema }: Definition): boolean {
  */
 export function encodedList(
   definition: Definition,
-  { metadata, items }: Pick<ListAnswer, 'metadata' | 'items'>,
+  { metadata, items }: Pick<ListResponse, 'metadata' | 'items'>,
   texts?: readonly Uint8Array[],
-): ListAnswer {
+): ListResponse {
   const apiVersion = apiVersionOf(definition);
   const kind = definition.listKind;
   const typed = hasTypedItems(definition);
-  const objectOf = (item: ListAnswer['items'][number]): object => {
+  const objectOf = (item: ListResponse['items'][number]): object => {
     const object = peekAt(item);
     const { kind: _kind, apiVersion: _apiVersion, ...untyped } = object;
     return typed ? object : untyped;
@@ -50,8 +50,8 @@ export function encodedList(
  */
 function* membersAfter(
   type: Buffer,
-  items: ListAnswer['items'],
-  objectOf: (item: ListAnswer['items'][number]) => object,
+  items: ListResponse['items'],
+  objectOf: (item: ListResponse['items'][number]) => object,
 ): Generator<Uint8Array> {
   for (const item of items) {
     const { bytes } = item;
@@ -79,12 +79,12 @@ function* inPieces(
     }
     first = false;
     piece.push(...prefix);
-    if (bytes + text.length > listPieceBytes) {
+    if (bytes + text.length > listChunkBytes) {
       yield Buffer.concat(piece);
       piece = [];
       bytes = 0;
     }
-    if (text.length > listPieceBytes) yield text;
+    if (text.length > listChunkBytes) yield text;
     else {
       piece.push(text);
       bytes += text.length;

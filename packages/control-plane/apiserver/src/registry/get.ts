@@ -1,16 +1,16 @@
 import { type Definition, hasCause, statusErrors } from '@flotilla/api';
 import { freshWaitMsMax, getWaitMsMax } from '../limits.js';
-import type { GetRequest, ObjectAnswer } from '../requests/registry.js';
-import { tooLarge } from '../storage/fresh-waiters.js';
+import type { GetRequest, ObjectResponse } from '../requests/registry.js';
+import { resourceVersionTooLarge } from '../storage/fresh-waiters.js';
 import type { StoredObject } from '../storage/stored-object.js';
-import { shownAnswer } from './answers.js';
+import { storedObjectResponse } from './answers.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { freshnessOfGet } from './resource-version.js';
 
-export async function getObject(context: RegistryContext, definition: Definition, request: GetRequest): Promise<ObjectAnswer> {
+export async function getObject(context: RegistryContext, definition: Definition, request: GetRequest): Promise<ObjectResponse> {
   const stored = await readObject(context, definition, request);
   if (stored === undefined) throw statusErrors.notFound(resourceOf(definition), request.name);
-  return shownAnswer(200, context.caches.view(definition), stored);
+  return storedObjectResponse(200, context.caches.view(definition), stored);
 }
 
 export async function readObject(
@@ -26,7 +26,7 @@ export async function readObject(
   if (cache === undefined || !cache.isFilled) {
     if (freshness.kind === 'notOlderThan') {
       const current = await caches.revision.read();
-      if (current < freshness.revision) throw tooLarge(freshness.revision, current);
+      if (current < freshness.revision) throw resourceVersionTooLarge(freshness.revision, current);
     }
     return objects.get(key);
   }

@@ -1,6 +1,6 @@
 import { type Definition, hasReason, statusErrors } from '@flotilla/api';
-import type { ListAnswer, ListRequest } from '../requests/registry.js';
-import { tooLarge } from '../storage/fresh-waiters.js';
+import type { ListRequest, ListResponse } from '../requests/registry.js';
+import { resourceVersionTooLarge } from '../storage/fresh-waiters.js';
 import { nextPageLimit } from '../storage/page-size.js';
 import { candidatesOf, type Selection, selectionOf } from '../storage/selection.js';
 import type { StoredObject } from '../storage/stored-object.js';
@@ -21,7 +21,7 @@ interface Page {
   readonly texts?: readonly Buffer[] | undefined;
 }
 
-export async function listObjects(context: RegistryContext, definition: Definition, request: ListRequest): Promise<ListAnswer> {
+export async function listObjects(context: RegistryContext, definition: Definition, request: ListRequest): Promise<ListResponse> {
   const { keys, caches } = context;
   const view = caches.view(definition);
   const prefix = keys.collection(definition, request.namespace);
@@ -73,7 +73,7 @@ export async function freshSnapshot(
   signal: AbortSignal,
 ): Promise<Snapshot> {
   const cache = caches.of(definition);
-  if (freshness.kind === 'any') return cache.snapshot();
+  if (freshness.kind === 'any') return cache.snapshot(signal);
   const revision = freshness.kind === 'consistent' ? await caches.revision.read() : freshness.revision;
   return cache.snapshotAt(revision, signal);
 }
@@ -113,7 +113,8 @@ export async function pageAtLatestRevision(
   limit: number,
 ): Promise<Page> {
   const page = await pageFromStore(context, definition, selection, selection.prefix, limit, present, 'exact');
-  if (freshness.kind === 'notOlderThan' && page.revision < freshness.revision) throw tooLarge(freshness.revision, page.revision);
+  if (freshness.kind === 'notOlderThan' && page.revision < freshness.revision)
+    throw resourceVersionTooLarge(freshness.revision, page.revision);
   return page;
 }
 
@@ -145,6 +146,7 @@ async function pageFromStore(
       const wanted = limit === 0 || selection.filtered ? pageLimit : limit - objects.length;
       const page = await store.page(selection.prefix, start, Math.min(wanted, pageLimit), revision);
       if (revision === present) revision = page.revision;
+      caches.sample(definition, page.objects);
       await selection.prepare?.(page.objects);
       for (const [i, object] of page.objects.entries()) {
         if (!selection.matches(object)) continue;
@@ -159,7 +161,7 @@ async function pageFromStore(
     }
   } catch (error) {
     if (hasReason(error, 'Expired')) throw expired(why, continueToken(selection.prefix, startKey, undefined));
-    if (error instanceof Error && /future revision/.test(error.message)) throw tooLarge(revision, 0);
+    if (error instanceof Error && /future revision/.test(error.message)) throw resourceVersionTooLarge(revision, 0);
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 import { type Definition, type Draft, type KubernetesObject, managedFieldsOf, parseManagers } from '@flotilla/api';
 import type { AdmissionRequest } from '../admission/admission.js';
-import { fitToTarget } from '../requests/decode-body.js';
+import { matchBodyToUrl } from '../field-validation/decode-body.js';
 import { dropDuplicateOwners } from './owner-references.js';
 import { setOwners } from './ownership.js';
 import type { RegistryContext } from './registry-context.js';
@@ -19,7 +19,7 @@ export async function mutateObject(
   // The cast is safe, because the server set this field.
   const owners = draft.metadata?.managedFields as KubernetesObject['metadata']['managedFields'];
   await context.admission.mutate(admitted);
-  if (admitted.namespace !== '' || !definition.namespaced) fitToTarget(draft, definition, { namespace: admitted.namespace });
+  if (admitted.namespace !== '' || !definition.namespaced) matchBodyToUrl(draft, definition, { namespace: admitted.namespace });
   dropDuplicateOwners(draft, admitted.notes, 'admission');
   const sent = draft.metadata?.managedFields;
   if (sent === undefined || sent === owners) return;

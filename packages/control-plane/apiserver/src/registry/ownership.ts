@@ -38,7 +38,7 @@ type Convert = (object: KubernetesObject, from: Definition, to: Definition) => K
  * rerun with the converted object, so it must be pure.
  * @throws StatusError from `work`, or if a conversion fails
  */
-export async function owning<Result>(
+export async function computeManagedFields<Result>(
   context: RegistryContext,
   definition: Definition,
   subresource: string,
@@ -120,14 +120,15 @@ function otherVersion(own: Definition, other: Definition, convert: Convert): Oth
  * Sets a new object's managedFields so that `manager` owns the fields it sent. The managedFields in
  * the request are dropped if the conversion to one of their versions fails.
  */
-export async function ownCreated(
+export async function trackCreatedFields(
   context: RegistryContext,
   definition: Definition,
   draft: Draft<KubernetesObject>,
   manager: string,
 ): Promise<void> {
   const nothing = emptyObjectOf(definition);
-  const compute = () => owning(context, definition, '', (ownership) => ownersAfterUpdate(ownership, nothing, draft, manager));
+  const compute = () =>
+    computeManagedFields(context, definition, '', (ownership) => ownersAfterUpdate(ownership, nothing, draft, manager));
   try {
     setOwners(draft, await compute());
   } catch (error) {
@@ -142,7 +143,7 @@ export async function ownCreated(
  * Updates managedFields so that `manager` owns the fields it changed through `subresource`. If the
  * conversion to another manager's version fails, the write proceeds with the stored managedFields.
  */
-export async function ownChanged(
+export async function trackChangedFields(
   context: RegistryContext,
   definition: Definition,
   subresource: string,
@@ -152,7 +153,9 @@ export async function ownChanged(
   try {
     setOwners(
       draft,
-      await owning(context, definition, subresource, (ownership) => ownersAfterUpdate(ownership, old, draft, manager)),
+      await computeManagedFields(context, definition, subresource, (ownership) =>
+        ownersAfterUpdate(ownership, old, draft, manager),
+      ),
     );
   } catch (error) {
     if (!(error instanceof StatusError)) throw error;
@@ -170,7 +173,7 @@ export function setOwners(draft: Draft<KubernetesObject>, managedFields: ReturnT
 }
 
 /** Whether an update is a no-op, ignoring managedFields timestamps. */
-export function changesNothing(draft: Draft<KubernetesObject>, old: KubernetesObject): boolean {
+export function isNoOpUpdate(draft: Draft<KubernetesObject>, old: KubernetesObject): boolean {
   if (!equalJson(withoutBookkeeping(draft), withoutBookkeeping(old))) return false;
   // The cast is safe, because the server set this field.
   const owners = draft.metadata?.managedFields as KubernetesObject['metadata']['managedFields'];

@@ -12,9 +12,9 @@ import {
   patchTypes,
   statusErrors,
 } from '@flotilla/api';
-import { decodeBody, fitToTarget } from '../requests/decode-body.js';
-import type { ObjectAnswer, PatchRequest } from '../requests/registry.js';
-import { answer } from './answers.js';
+import { decodeBody, matchBodyToUrl } from '../field-validation/decode-body.js';
+import type { ObjectResponse, PatchRequest } from '../requests/registry.js';
+import { objectResponse } from './answers.js';
 import { applyObject } from './apply.js';
 import type { RegistryContext } from './registry-context.js';
 import { updateStep } from './update.js';
@@ -24,28 +24,28 @@ import { writeLoop } from './write-loop.js';
  * Patches the latest version of the object, reapplying the patch after a write conflict. A
  * resourceVersion in the patch is a precondition, as in an update.
  */
-export function patchObject(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer> {
+export function patchObject(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectResponse> {
   return request.contentType === applyPatchType
     ? applyObject(context, definition, request)
     : patchExisting(context, definition, request);
 }
 
-async function patchExisting(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer> {
+async function patchExisting(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectResponse> {
   const type = patchType(request.contentType, definition);
   const { options } = request;
   const written = await writeLoop(context, definition, request, options.dryRun, async (old) => {
-    const draft = patched(definition, type, old, request);
-    fitToTarget(draft, definition, request);
+    const draft = patchAndDecode(definition, type, old, request);
+    matchBodyToUrl(draft, definition, request);
     return updateStep(context, definition, request, draft, old, { subresource: request.subresource ?? '' });
   });
-  return answer(200, written);
+  return objectResponse(200, written);
 }
 
 /**
  * Applies the patch and decodes the result.
  * @throws StatusError
  */
-export function patched(
+export function patchAndDecode(
   definition: Pick<Definition, 'group' | 'version' | 'kind' | 'model'>,
   type: PatchType,
   old: KubernetesObject,

@@ -9,10 +9,10 @@ import {
   statusErrors,
   timeText,
 } from '@flotilla/api';
-import { decodeBody, fitToTarget } from '../requests/decode-body.js';
-import type { NamedTarget, ObjectAnswer, UpdateRequest, WriteOptions } from '../requests/registry.js';
+import { decodeBody, matchBodyToUrl } from '../field-validation/decode-body.js';
+import type { NamedTarget, ObjectResponse, UpdateRequest, WriteOptions } from '../requests/registry.js';
 import { admissionRequest } from './admission-request.js';
-import { answer } from './answers.js';
+import { objectResponse } from './answers.js';
 import { createObject } from './create.js';
 import { checkDateTimes } from './date-times.js';
 import { isReadyForRemoval } from './deletion.js';
@@ -20,7 +20,8 @@ import { isMissing } from './is-missing.js';
 import { mutateObject } from './mutate.js';
 import { writeOptionsObject } from './options-object.js';
 import { dropDuplicateOwners } from './owner-references.js';
-import { changesNothing, type Owners, ownChanged } from './ownership.js';
+import { isNoOpUpdate, type Owners, trackChangedFields } from './ownership.js';
+import { pruneLeniently } from './prune-leniently.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
 import { updateStrategy } from './update-strategy.js';
 import { warnOfObject } from './warn.js';
@@ -30,17 +31,17 @@ export async function updateObject(
   context: RegistryContext,
   definition: Definition,
   request: UpdateRequest,
-): Promise<ObjectAnswer> {
+): Promise<ObjectResponse> {
   const { options, subresource } = request;
   const sent = decodeBody(definition, request.body, request);
-  fitToTarget(sent, definition, request);
+  matchBodyToUrl(sent, definition, request);
   dropDuplicateOwners(sent, request.notes, 'request');
   const update = async () => {
     const written = await writeLoop(context, definition, request, options.dryRun, (old) => {
       const draft = cloneJson(sent) as Draft<KubernetesObject>; // The cast is safe, because cloning preserves the type.
       return updateStep(context, definition, request, draft, old, { subresource: subresource ?? '' });
     });
-    return answer(200, written);
+    return objectResponse(200, written);
   };
   try {
     return await update();
@@ -82,7 +83,7 @@ export async function updateStep(
   applyDefaults(definition, draft);
   if (owners !== 'decided') {
     const manager = request.options.fieldManager;
-    await ownChanged(context, definition, owners.subresource, { draft, old, manager });
+    await trackChangedFields(context, definition, owners.subresource, { draft, old, manager });
     owners.adjust?.(draft);
   }
   const admitted = admissionRequest(definition, request, {
@@ -95,21 +96,23 @@ export async function updateStep(
   if (request.admitted !== true) await mutateObject(context, definition, draft, admitted);
   checkVersion(definition, draft, old);
   applyDefaults(definition, draft);
+  if (definition.schema !== undefined) await pruneLeniently(context, definition, request, draft);
   strategy.prepare(definition, draft, old, timeText(context.clock.wallMs()));
   const companion =
     request.subresource === undefined ? await context.hooks.get(definition.storagePath)?.update(draft, old) : undefined;
   strategy.check(definition, draft, old);
   if (definition.schema !== undefined) await checkDateTimes(context, definition, request, draft, old);
   if (request.subresource === undefined) warnOfObject(definition, request, draft, old);
+  if (request.subresource === 'status') for (const text of definition.statusWarnings?.(draft) ?? []) request.notes?.warn(text);
   if (request.admitted !== true) await context.admission.validate(admitted);
   const object = draft as KubernetesObject; // The cast is safe, because the draft was validated above.
-  if (isReadyForRemoval(object)) return { remove: object, companion: removal(context, definition, old) };
+  if (isReadyForRemoval(object)) return { remove: object, companion: deletionTxnOps(context, definition, old) };
   const needsOwners = owners === 'decided';
   if (companion !== undefined && companion.operations.length > 0) return { write: object, companion, needsOwners };
-  return changesNothing(draft, old) ? { keep: true } : { write: object, needsOwners };
+  return isNoOpUpdate(draft, old) ? { keep: true } : { write: object, needsOwners };
 }
 
-export function removal(context: RegistryContext, definition: Definition, object: KubernetesObject) {
+export function deletionTxnOps(context: RegistryContext, definition: Definition, object: KubernetesObject) {
   return context.hooks.get(definition.storagePath)?.delete(object) ?? { compare: [], operations: [] };
 }
 

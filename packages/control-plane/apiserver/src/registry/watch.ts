@@ -4,7 +4,7 @@ import { errorEvent } from '../storage/cache-event.js';
 import { RemoteView } from '../storage/remote-view.js';
 import { selectionOf, selectorsOf } from '../storage/selection.js';
 import { asStored, type View } from '../storage/view.js';
-import type { WatchAnswer } from '../storage/watch-event.js';
+import type { WatchEventStream } from '../storage/watch-event.js';
 import { ConvertedWatch } from './converted-watch.js';
 import { freshSnapshot, pageAtLatestRevision } from './list.js';
 import type { RegistryContext } from './registry-context.js';
@@ -19,7 +19,7 @@ export async function watchObjects(
   context: RegistryContext,
   definition: Definition,
   request: WatchRequest,
-): Promise<WatchAnswer> {
+): Promise<WatchEventStream> {
   checkWatchOptions(request);
   try {
     return await startWatch(context, definition, request);
@@ -31,7 +31,7 @@ export async function watchObjects(
   }
 }
 
-function failedWatch(error: StatusError): WatchAnswer {
+function failedWatch(error: StatusError): WatchEventStream {
   return {
     close: () => {},
     async *[Symbol.asyncIterator]() {
@@ -40,14 +40,14 @@ function failedWatch(error: StatusError): WatchAnswer {
   };
 }
 
-async function startWatch(context: RegistryContext, definition: Definition, request: WatchRequest): Promise<WatchAnswer> {
+async function startWatch(context: RegistryContext, definition: Definition, request: WatchRequest): Promise<WatchEventStream> {
   const view = context.caches.view(definition);
   if (!(view instanceof RemoteView)) return watchWith(context, definition, view, request);
   const { prepare } = selectionOf(definition, view, '', request);
   if (prepare === undefined) return new ConvertedWatch(await watchWith(context, definition, asStored, request), view);
-  // The field selector needs the output of the conversion webhook, so watch without it and filter the converted events.
-  const { matches } = selectorsOf(definition, { ...request, labelSelector: '' });
-  const stored = await watchWith(context, definition, asStored, { ...request, fieldSelector: '' });
+  // The selectors need the output of the conversion webhook, so watch without them and filter the converted events.
+  const { matches } = selectorsOf(definition, request);
+  const stored = await watchWith(context, definition, asStored, { ...request, labelSelector: '', fieldSelector: '' });
   return new ConvertedWatch(stored, view, matches);
 }
 
@@ -56,7 +56,7 @@ async function watchWith(
   definition: Definition,
   view: View,
   request: WatchRequest,
-): Promise<WatchAnswer> {
+): Promise<WatchEventStream> {
   const { keys, caches } = context;
   const { resourceVersion, sendInitialEvents, signal } = request;
   const options = {

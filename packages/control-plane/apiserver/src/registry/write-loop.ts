@@ -2,7 +2,7 @@ import { type Definition, type KubernetesObject, StatusError, statusErrors } fro
 import { toStorage } from '../catalogue/convert.js';
 import { updateAttemptsMax } from '../limits.js';
 import { encodedOnce } from '../storage/encoded-once.js';
-import { alone, type Companion } from '../storage/object-store.js';
+import { type ExtraTxnOps, noExtraTxnOps } from '../storage/object-store.js';
 import { type Storable, type StoredObject, storable } from '../storage/stored-object.js';
 import type { EncodedObject } from '../storage/watch-event.js';
 import { type RegistryContext, resourceOf } from './registry-context.js';
@@ -14,15 +14,15 @@ export type Step =
    * Replaces the object with `write`. If `needsOwners` is true, an object that is too large for the store
    * fails instead of being stored without managedFields.
    */
-  | { readonly write: KubernetesObject; readonly companion?: Companion; readonly needsOwners?: boolean }
+  | { readonly write: KubernetesObject; readonly companion?: ExtraTxnOps; readonly needsOwners?: boolean }
   /** Removes the object. `remove` is its final state, which is returned to the client. */
-  | { readonly remove: KubernetesObject; readonly companion?: Companion }
+  | { readonly remove: KubernetesObject; readonly companion?: ExtraTxnOps }
   | { readonly keep: true };
 
 export interface WriteTarget {
   readonly namespace?: string | undefined;
   readonly name: string;
-  /** Aborting this signal stops the retries. */
+  /** Aborting this signal cancels a write that has not been sent to the store. */
   readonly signal?: AbortSignal;
 }
 
@@ -57,7 +57,7 @@ export async function writeLoop(
       certain = true;
       continue;
     }
-    const result = await tryOnce(context, definition, current, dryRun, attempt, certain);
+    const result = await tryOnce(context, definition, current, attempt, { dryRun, certain, signal: target.signal });
     if ('decided' in result) {
       const found = await objects.get(key);
       const isSame = found?.modRevision === current.modRevision && !objects.isStale(current);
@@ -88,9 +88,8 @@ async function tryOnce(
   { objects, caches }: RegistryContext,
   definition: Definition,
   current: StoredObject,
-  dryRun: boolean,
   attempt: (current: KubernetesObject) => Promise<Step>,
-  certain: boolean,
+  { dryRun, certain, signal }: { readonly dryRun: boolean; readonly certain: boolean; readonly signal: AbortSignal | undefined },
 ): Promise<WriteOutcome | Undecided | { readonly conflict: StoredObject | undefined }> {
   const view = caches.view(definition);
   if (view.prepare !== undefined) await view.prepare([current]);
@@ -113,7 +112,8 @@ async function tryOnce(
   if ('keep' in step) return certain ? kept() : { decided: kept };
   if ('remove' in step) {
     if (dryRun) return outcome(encodedOnce(step.remove), true);
-    const result = await objects.delete(current, step.companion ?? alone);
+    signal?.throwIfAborted();
+    const result = await objects.delete(current, step.companion ?? noExtraTxnOps);
     if ('conflict' in result) return { conflict: result.conflict.current };
     const { written } = result;
     const unchanged = step.remove === shown.object;
@@ -124,7 +124,8 @@ async function tryOnce(
   const content = storable(await toStorage(definition, step.write));
   const unchanged = step.companion === undefined && current.holds(content.bytes) && !objects.isStale(current);
   if (unchanged) return certain ? kept() : { decided: kept };
-  const { companion = alone, needsOwners = false } = step;
+  const { companion = noExtraTxnOps, needsOwners = false } = step;
+  signal?.throwIfAborted();
   const write = (value: Storable) => objects.replace(current.key, value, current.modRevision, companion);
   const result = await (needsOwners ? write(content) : writeWithinLimit(content, write));
   if ('conflict' in result) return { conflict: result.conflict.current };

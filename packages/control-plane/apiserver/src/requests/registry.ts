@@ -1,5 +1,5 @@
 import type { Definition, Draft, GroupVersionKind, KubernetesObject } from '@flotilla/api';
-import type { EncodedObject, WatchAnswer } from '../storage/watch-event.js';
+import type { EncodedObject, WatchEventStream } from '../storage/watch-event.js';
 import type { UserInfo } from './user-info.js';
 
 /** The context of an authenticated and authorized request. */
@@ -22,7 +22,9 @@ export interface RequestNotes {
   /** Adds an audit annotation. Pass level `Request` if the value reveals the object's content. */
   annotate(key: string, value: string, level?: 'Request'): void;
   /** Awaits external work, such as a webhook call, whose duration metrics report separately. */
-  elsewhere<T>(work: Promise<T>): Promise<T>;
+  elsewhere<T>(work: Promise<T>, step?: string): Promise<T>;
+  /** When the request times out, on the monotonic clock. */
+  readonly deadlineMs?: number | undefined;
   /**
    * Returns a UID that links a new object to the request's trace, or undefined if it is untraced.
    */
@@ -103,7 +105,7 @@ export interface ListRequest extends Target {
 }
 
 /** List options that select all objects at the most recent resourceVersion. */
-export const wholeResource = {
+export const listAllOptions = {
   labelSelector: '',
   fieldSelector: '',
   resourceVersion: '',
@@ -163,12 +165,12 @@ export interface DeleteCollectionRequest extends ListRequest {
  * The response to a request for one object. `object` may be a Status (deletes, bindings,
  * evictions).
  */
-export interface ObjectAnswer extends EncodedObject {
+export interface ObjectResponse extends EncodedObject {
   /** The HTTP status code: 200, 201 (created) or 202 (accepted, such as a delete that waits for finalizers). */
   readonly code: number;
 }
 
-export interface ListAnswer {
+export interface ListResponse {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: {
@@ -188,14 +190,14 @@ export interface ListAnswer {
  * store failures.
  */
 export interface Registry {
-  create(definition: Definition, request: CreateRequest): Promise<ObjectAnswer>;
-  get(definition: Definition, request: GetRequest): Promise<ObjectAnswer>;
-  list(definition: Definition, request: ListRequest): Promise<ListAnswer>;
-  watch(definition: Definition, request: WatchRequest): Promise<WatchAnswer>;
-  update(definition: Definition, request: UpdateRequest): Promise<ObjectAnswer>;
-  patch(definition: Definition, request: PatchRequest): Promise<ObjectAnswer>;
-  delete(definition: Definition, request: DeleteRequest): Promise<ObjectAnswer>;
-  deleteCollection(definition: Definition, request: DeleteCollectionRequest): Promise<ListAnswer>;
+  create(definition: Definition, request: CreateRequest): Promise<ObjectResponse>;
+  get(definition: Definition, request: GetRequest): Promise<ObjectResponse>;
+  list(definition: Definition, request: ListRequest): Promise<ListResponse>;
+  watch(definition: Definition, request: WatchRequest): Promise<WatchEventStream>;
+  update(definition: Definition, request: UpdateRequest): Promise<ObjectResponse>;
+  patch(definition: Definition, request: PatchRequest): Promise<ObjectResponse>;
+  delete(definition: Definition, request: DeleteRequest): Promise<ObjectResponse>;
+  deleteCollection(definition: Definition, request: DeleteCollectionRequest): Promise<ListResponse>;
   /**
    * Admits an object that is not stored: the options of a connection, or a TokenRequest.
    * @returns the object after mutation, which the caller must act on
@@ -211,6 +213,10 @@ export interface Registry {
   objectCount(definition: Definition): number;
   /** Returns the counters of the resource's watch cache, or undefined if it has no cache yet. */
   cacheCounts(definition: Definition): CacheCounts | undefined;
+  /** The mean size of the resource's objects, if any have been read. */
+  objectBytes(definition: Definition): number | undefined;
+  /** Compares the watch caches with the store, and refills those that differ. Never rejects. */
+  verifyCaches(signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -224,6 +230,8 @@ export interface CacheCounts {
   readonly terminated: number;
   /** The maximum number of events in the watch cache's history. */
   readonly capacity: number;
+  /** Comparisons with the store, by their result. */
+  readonly checks: Readonly<Record<'success' | 'failure' | 'error', number>>;
 }
 
 /** A live view of one resource's cache. */

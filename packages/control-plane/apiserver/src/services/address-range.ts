@@ -1,29 +1,37 @@
-import { addressAt, type Ipv4Range, inRange, ipv4Range } from '@flotilla/base';
+import { type Cidr, cidrAddress, cidrOf, cidrSize, isStandardAddress, parseAddress } from '@flotilla/base';
 
-/** An IPv4 range whose network and broadcast addresses are never allocated. */
+/** Dynamic allocation uses only the start of a larger range, so that an index is a small integer. */
+const addressesMax = 2 ** 30;
+
+/** A Service CIDR. Its network address and IPv4's broadcast address are never allocated. */
 export class AddressRange {
-  readonly #range: Ipv4Range;
+  readonly #range: Cidr;
+  /** The offset of the last allocatable address. */
+  readonly #last: bigint;
   readonly cidr: string;
 
   /** @param cidr the range in CIDR notation, such as `10.96.0.0/16` */
   constructor(cidr: string) {
     this.cidr = cidr;
-    this.#range = ipv4Range(cidr);
-    if (this.#range.size < 4) throw new RangeError(`the Service CIDR ${cidr} is too small`);
+    this.#range = cidrOf(cidr);
+    this.#last = cidrSize(this.#range) - (this.#range.family === 4 ? 2n : 1n);
   }
 
-  /** The number of allocatable addresses. */
+  /** The number of addresses for dynamic allocation. */
   get size(): number {
-    return this.#range.size - 2;
+    return Math.min(Number(this.#last), addressesMax);
   }
 
   /** Returns the allocatable address at `index`, which must be in [0, size). */
   at(index: number): string {
-    return addressAt(this.#range, index + 1);
+    return cidrAddress(this.#range, index + 1);
   }
 
-  contains(address: string): boolean {
-    return inRange(this.#range, address) && ![0, this.#range.size - 1].map((at) => addressAt(this.#range, at)).includes(address);
+  contains(text: string): boolean {
+    const address = isStandardAddress(text) ? parseAddress(text) : undefined;
+    if (address?.family !== this.#range.family) return false;
+    const offset = address.value - this.#range.value;
+    return offset > 0 && offset <= this.#last;
   }
 
   /**
@@ -31,6 +39,6 @@ export class AddressRange {
    * Kubernetes. Dynamic allocation uses it only when the rest is full.
    */
   get reserved(): number {
-    return Math.min(Math.max(16, Math.floor(this.#range.size / 16)), 256, this.size - 1);
+    return Math.min(Math.max(16, Number(cidrSize(this.#range) / 16n)), 256, this.size - 1);
   }
 }

@@ -1,8 +1,8 @@
 import { type Random, randomInt } from '@flotilla/base';
 import { type KeyValueStore, prefixEnd } from '@flotilla/store-client';
 import { keyBytes, keyText } from '../storage/keys.js';
-import type { Companion } from '../storage/object-store.js';
-import { throughStore } from '../storage/store-failure.js';
+import type { ExtraTxnOps } from '../storage/object-store.js';
+import { withStatusErrors } from '../storage/store-failure.js';
 
 const randomTries = 8;
 
@@ -15,9 +15,14 @@ export class Allocator {
   readonly #store: KeyValueStore;
   readonly #prefix: string;
   readonly #random: Random;
+  readonly #isReserved: ((name: string) => Promise<boolean>) | undefined;
 
-  /** @param prefix the key prefix of allocations, ending with a slash */
-  constructor(store: KeyValueStore, prefix: string, random: Random) {
+  /**
+   * @param prefix the key prefix of allocations, ending with a slash
+   * @param isReserved whether a name is taken although it has no key
+   */
+  constructor(store: KeyValueStore, prefix: string, random: Random, isReserved?: (name: string) => Promise<boolean>) {
+    this.#isReserved = isReserved;
     this.#store = store;
     this.#prefix = prefix;
     this.#random = random;
@@ -25,7 +30,8 @@ export class Allocator {
 
   /** Returns the owner of a cluster IP or node port, or undefined if it is free. */
   async owner(name: string): Promise<string | undefined> {
-    const { kvs } = await throughStore(this.#store.range({ key: this.#key(name) }));
+    if (await this.#isReserved?.(name)) return 'reserved';
+    const { kvs } = await withStatusErrors(this.#store.range({ key: this.#key(name) }));
     const kv = kvs[0];
     return kv === undefined ? undefined : keyText(kv.value);
   }
@@ -49,7 +55,7 @@ export class Allocator {
   }
 
   /** Returns the transaction parts that change an owner's allocations from `before` to `after`. */
-  exchange(before: readonly string[], after: readonly string[], owner: string): Companion {
+  exchange(before: readonly string[], after: readonly string[], owner: string): ExtraTxnOps {
     const taken = after.filter((name) => !before.includes(name)).map((name) => this.#key(name));
     const left = before.filter((name) => !after.includes(name));
     return {
@@ -58,7 +64,7 @@ export class Allocator {
     };
   }
 
-  release(names: readonly string[]): Companion {
+  release(names: readonly string[]): ExtraTxnOps {
     return { compare: [], operations: names.map((name) => ({ deleteRange: { key: this.#key(name) } })) };
   }
 
@@ -70,11 +76,11 @@ export class Allocator {
     except: readonly string[],
   ): Promise<string | undefined> {
     const key = keyBytes(this.#prefix);
-    const { kvs } = await throughStore(this.#store.range({ key, rangeEnd: prefixEnd(key), keysOnly: true }));
+    const { kvs } = await withStatusErrors(this.#store.range({ key, rangeEnd: prefixEnd(key), keysOnly: true }));
     const taken = new Set(kvs.map((kv) => keyText(kv.key).slice(this.#prefix.length)));
     for (let i = 0; i < size; i++) {
       const name = at((from + i) % size);
-      if (!taken.has(name) && !except.includes(name)) return name;
+      if (!taken.has(name) && !except.includes(name) && !(await this.#isReserved?.(name))) return name;
     }
     return undefined;
   }

@@ -1,52 +1,64 @@
-import { type Draft, equalJson, invalid, type Service, type ServiceSpec, statusErrors } from '@flotilla/api';
-import type { Companion } from '../storage/object-store.js';
+import { type Draft, invalid, type Service, statusErrors } from '@flotilla/api';
+import { familyOf, type IpFamily, ipOf, parseIp } from '@flotilla/base';
+import type { ExtraTxnOps } from '../storage/object-store.js';
 import type { AddressRange } from './address-range.js';
 import type { Allocator } from './allocator.js';
+import { assignFamilies } from './ip-families.js';
 
 /** Allocates the cluster IPs of Services. */
 export class ClusterIps {
   readonly #ranges: () => Promise<readonly AddressRange[]>;
   readonly #taken: Allocator;
+  readonly #families: readonly IpFamily[];
 
-  /** @param ranges returns the Service CIDRs in allocation order */
-  constructor(ranges: () => Promise<readonly AddressRange[]>, taken: Allocator) {
+  /**
+   * @param families those of the cluster, the primary one first
+   * @param ranges returns the Service CIDRs in allocation order
+   */
+  constructor(families: readonly IpFamily[], ranges: () => Promise<readonly AddressRange[]>, taken: Allocator) {
+    this.#families = families;
     this.#ranges = ranges;
     this.#taken = taken;
   }
 
   /**
-   * Assigns a cluster IP if the Service needs one.
+   * Assigns a cluster IP for each family in which the Service needs one.
    * @returns the allocation changes to commit together with the Service
    * @throws StatusError Invalid
    */
-  async complete(service: Draft<Service>, old: Service | undefined, owner: string): Promise<Companion> {
-    const before = addressOf(old);
+  async complete(service: Draft<Service>, old: Service | undefined, owner: string): Promise<ExtraTxnOps> {
+    const before = addressesOf(old);
     if (service.spec?.type !== 'ExternalName') await this.#choose(service, old);
-    const after = addressOf(service);
+    const after = addressesOf(service);
     return this.#taken.exchange(before, after, owner);
   }
 
-  release(service: Service): Companion {
-    return this.#taken.release(addressOf(service));
+  release(service: Service): ExtraTxnOps {
+    return this.#taken.release(addressesOf(service));
   }
 
   async #choose(service: Draft<Service>, old: Service | undefined): Promise<void> {
     const spec = service.spec ?? {};
     service.spec = spec;
     spec.clusterIP ||= spec.clusterIPs?.[0];
-    dropSecondaryFamily(spec, old);
-    checkFamilies(service, old);
-    const wanted = spec.clusterIP ?? '';
-    // Check a requested cluster IP only if the Service had none, because validation rejects changing it.
-    if (wanted !== '' && wanted !== 'None' && addressOf(old).length === 0) await this.#check(service, wanted);
-    const address = wanted || (await this.#free());
-    spec.clusterIP = address;
-    if ((spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [address];
-    completeFamilies(spec);
+    if (spec.clusterIP && (spec.clusterIPs ?? []).length === 0) spec.clusterIPs = [spec.clusterIP];
+    const errors = assignFamilies(spec, old?.spec, this.#families);
+    if (errors.length > 0) throw statusErrors.invalid({ group: '', kind: 'Service' }, service.metadata?.name ?? '', errors);
+    if (spec.clusterIP === 'None') return;
+    const addresses = [...(spec.clusterIPs ?? [])];
+    // Validation rejects a changed cluster IP, an unknown family and a third one.
+    for (const [index, family] of (spec.ipFamilies ?? []).slice(0, 2).entries()) {
+      const wanted = addresses[index];
+      if (!this.#families.some((known) => known === family)) break;
+      if (wanted === undefined) addresses.push(await this.#free(family));
+      else if (index >= addressesOf(old).length) await this.#check(service, wanted);
+    }
+    spec.clusterIPs = addresses;
+    spec.clusterIP ||= addresses[0];
   }
 
-  async #free(): Promise<string> {
-    for (const range of await this.#ranges()) {
+  async #free(family: string): Promise<string> {
+    for (const range of (await this.#ranges()).filter(({ cidr }) => familyOf(cidr) === family)) {
       const address = await this.#taken.choose(range.size, range.reserved, (index) => range.at(index), []);
       if (address !== undefined) return address;
     }
@@ -62,57 +74,8 @@ export class ClusterIps {
         `the provided IP (${wanted}) is not in the valid range. The range of valid IPs is ${ranges.map(({ cidr }) => cidr).join(', ')}`,
       );
     }
-    if ((await this.#taken.owner(wanted)) !== undefined) throw refused(service, wanted, 'provided IP is already allocated');
+    if ((await this.#taken.owner(ipOf(wanted))) !== undefined) throw refused(service, wanted, 'provided IP is already allocated');
   }
-}
-
-/** A headless Service without a selector has manually managed endpoints, of any IP family. */
-function hasManualEndpoints({ clusterIP, selector = {} }: Draft<ServiceSpec>): boolean {
-  return clusterIP === 'None' && Object.keys(selector).length === 0;
-}
-
-/** An update to `SingleStack` that leaves `ipFamilies` unchanged keeps only the primary family. */
-function dropSecondaryFamily(spec: Draft<ServiceSpec>, old: Service | undefined): void {
-  const { ipFamilies = [], ipFamilyPolicy } = spec;
-  if (ipFamilyPolicy === 'SingleStack' && equalJson(ipFamilies, old?.spec.ipFamilies)) spec.ipFamilies = ipFamilies.slice(0, 1);
-}
-
-/** Defaults `ipFamilyPolicy` and `ipFamilies`. */
-function completeFamilies(spec: Draft<ServiceSpec>): void {
-  const isManual = hasManualEndpoints(spec);
-  spec.ipFamilyPolicy ??= isManual ? 'RequireDualStack' : 'SingleStack';
-  const { ipFamilies = [] } = spec;
-  const [primary = 'IPv4'] = ipFamilies;
-  if (ipFamilies.length > 1) return;
-  const isDualStack = isManual && spec.ipFamilyPolicy !== 'SingleStack';
-  spec.ipFamilies = isDualStack ? [primary, primary === 'IPv4' ? 'IPv6' : 'IPv4'] : [primary];
-}
-
-/**
- * Rejects IPv6 and required dual-stack, since cluster IPs are IPv4 only. Headless Services without
- * a selector are exempt: they get no IP, and their endpoints are managed manually.
- * @throws StatusError Invalid
- */
-function checkFamilies({ metadata, spec = {} }: Draft<Service>, old: Service | undefined): void {
-  const { clusterIPs = [], ipFamilies = [], ipFamilyPolicy } = spec;
-  if (hasManualEndpoints(spec)) return;
-  // A Service that still prefers dual-stack keeps its families, for example when it gains a selector.
-  const isUnchanged = (['ipFamilyPolicy', 'ipFamilies', 'clusterIPs'] as const).every((name) =>
-    equalJson(spec[name], old?.spec[name]),
-  );
-  if (ipFamilyPolicy === 'PreferDualStack' && isUnchanged) return;
-  const errors = ipFamilies.flatMap((family, index) =>
-    family === 'IPv6' ? [invalid(`spec.ipFamilies[${index}]`, family, 'not configured on this cluster')] : [],
-  );
-  for (const [index, address] of clusterIPs.entries()) {
-    // Skip addresses with an entry in `ipFamilies`: they are validated against that entry.
-    if (index < ipFamilies.length || !address.includes(':') || old?.spec.clusterIPs?.includes(address) === true) continue;
-    errors.push(invalid(`spec.clusterIPs[${index}]`, clusterIPs, 'IPv6 is not configured on this cluster'));
-  }
-  if (ipFamilyPolicy === 'RequireDualStack') {
-    errors.push(invalid('spec.ipFamilyPolicy', ipFamilyPolicy, 'this cluster is not configured for dual-stack services'));
-  }
-  if (errors.length > 0) throw statusErrors.invalid({ group: '', kind: 'Service' }, metadata?.name ?? '', errors);
 }
 
 function refused(service: Draft<Service>, address: string, why: string): Error {
@@ -120,7 +83,8 @@ function refused(service: Draft<Service>, address: string, why: string): Error {
   return statusErrors.invalid({ group: '', kind: 'Service' }, service.metadata?.name ?? '', [error]);
 }
 
-function addressOf(service: Draft<Service> | Service | undefined): readonly string[] {
-  const { type, clusterIP: address = '' } = service?.spec ?? {};
-  return type === 'ExternalName' || address === '' || address === 'None' ? [] : [address];
+/** The cluster IPs in canonical form, so that two spellings of an address are one allocation. */
+function addressesOf(service: Draft<Service> | Service | undefined): readonly string[] {
+  const { type, clusterIP = '', clusterIPs = [clusterIP] } = service?.spec ?? {};
+  return type === 'ExternalName' ? [] : clusterIPs.flatMap((text) => parseIp(text) ?? []);
 }

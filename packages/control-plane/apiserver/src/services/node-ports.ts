@@ -7,7 +7,7 @@ import {
   type Service,
   statusErrors,
 } from '@flotilla/api';
-import type { Companion } from '../storage/object-store.js';
+import type { ExtraTxnOps } from '../storage/object-store.js';
 import type { Allocator } from './allocator.js';
 
 export interface NodePortRange {
@@ -37,7 +37,7 @@ export class NodePorts {
    * @returns the allocation changes to commit together with the Service
    * @throws StatusError Invalid
    */
-  async complete(service: Draft<Service>, old: Service | undefined, owner: string): Promise<Companion> {
+  async complete(service: Draft<Service>, old: Service | undefined, owner: string): Promise<ExtraTxnOps> {
     const before = portsOf(old);
     const spec = service.spec ?? {};
     if (spec.type === 'NodePort' || spec.type === 'LoadBalancer') await this.#choose(service, before, old === undefined);
@@ -45,7 +45,7 @@ export class NodePorts {
     return this.#taken.exchange(before, portsOf(service), owner);
   }
 
-  release(service: Service): Companion {
+  release(service: Service): ExtraTxnOps {
     return this.#taken.release(portsOf(service));
   }
 

@@ -1,4 +1,5 @@
-import { type Definition, type EndpointSlice, kinds, type ObjectReference, type Pod } from '@flotilla/api';
+import { type Definition, type EndpointSlice, kinds, type ObjectReference, type Pod, type Service } from '@flotilla/api';
+import { familyOf } from '@flotilla/base';
 import type { Registry } from '../requests/registry.js';
 
 export interface Endpoint {
@@ -31,6 +32,12 @@ export async function readyEndpoints(
     }
   }
   return any ? found : undefined;
+}
+
+/** Prefers the Service's primary IP family, because its pods may listen only there. */
+export function ofPrimaryFamily(endpoints: readonly Endpoint[], { spec }: Service): readonly Endpoint[] {
+  const primary = endpoints.filter(({ address }) => familyOf(address) === spec?.ipFamilies?.[0]);
+  return primary.length > 0 ? primary : endpoints;
 }
 
 /** Returns the endpoints whose `targetRef` names a pod in the namespace and whose address is an IP of that pod. */

@@ -1,7 +1,7 @@
 import type { Draft, KubernetesObject, Service, ServiceCIDR } from '@flotilla/api';
-import { ipv4Range, type Random } from '@flotilla/base';
+import { familyOf, type Random, splitCidrs } from '@flotilla/base';
 import type { KeyValueStore } from '@flotilla/store-client';
-import type { Companion } from '../storage/object-store.js';
+import type { ExtraTxnOps } from '../storage/object-store.js';
 import type { WriteHook } from '../storage/write-hook.js';
 import { AddressRange } from './address-range.js';
 import { Allocator } from './allocator.js';
@@ -12,12 +12,15 @@ export interface ServiceHookOptions {
   readonly store: KeyValueStore;
   readonly prefix: string;
   readonly random: Random;
+  /** One CIDR, or one per IP family. */
   readonly clusterIpRange: string;
   /**
-   * Lists the ServiceCIDRs. Their IPv4 ranges are used once `clusterIpRange` is full, or if a Service
+   * Lists the ServiceCIDRs. Their ranges are used once `clusterIpRange` is full, or if a Service
    * requests an address in them.
    */
   serviceCidrs(): Promise<readonly ServiceCIDR[]>;
+  /** Whether a user's IPAddress reserves the address. */
+  isReserved(address: string): Promise<boolean>;
   /** The range from which node ports are allocated, inclusive at both ends. */
   readonly nodePorts: NodePortRange;
 }
@@ -25,14 +28,15 @@ export interface ServiceHookOptions {
 /** Allocates and releases cluster IPs and node ports as Services are written and deleted. */
 export function serviceHook(options: ServiceHookOptions): WriteHook {
   const { store, prefix, random, nodePorts } = options;
-  const primary = new AddressRange(options.clusterIpRange);
+  const configured = splitCidrs(options.clusterIpRange);
   const addresses = new ClusterIps(
-    async () => [primary, ...usableRanges(await options.serviceCidrs()).filter(({ cidr }) => cidr !== primary.cidr)],
-    new Allocator(store, `${prefix}/ranges/serviceips/`, random),
+    configured.map(familyOf),
+    async () => usableRanges(configured, await options.serviceCidrs()),
+    new Allocator(store, `${prefix}/ranges/serviceips/`, random, options.isReserved),
   );
   const ports = new NodePorts(nodePorts, new Allocator(store, `${prefix}/ranges/servicenodeports/`, random));
 
-  async function complete(service: Draft<Service>, old: Service | undefined): Promise<Companion> {
+  async function complete(service: Draft<Service>, old: Service | undefined): Promise<ExtraTxnOps> {
     const { namespace = '', name = '' } = service.metadata ?? {};
     const owner = `${namespace}/${name}`;
     return merge(await addresses.complete(service, old, owner), await ports.complete(service, old, owner));
@@ -46,14 +50,14 @@ export function serviceHook(options: ServiceHookOptions): WriteHook {
   };
 }
 
-function usableRanges(serviceCidrs: readonly ServiceCIDR[]): readonly AddressRange[] {
-  return serviceCidrs
-    .flatMap(({ metadata, spec }) => (metadata.deletionTimestamp === undefined ? (spec.cidrs ?? []) : []))
-    .filter((cidr) => !cidr.includes(':') && ipv4Range(cidr).size >= 4)
-    .map((cidr) => new AddressRange(cidr));
+function usableRanges(configured: readonly string[], serviceCidrs: readonly ServiceCIDR[]): readonly AddressRange[] {
+  const added = serviceCidrs.flatMap(({ metadata, spec }) =>
+    metadata.deletionTimestamp === undefined ? (spec.cidrs ?? []) : [],
+  );
+  return Array.from(new Set([...configured, ...added]), (cidr) => new AddressRange(cidr)).filter(({ size }) => size > 0);
 }
 
-function merge(...companions: readonly Companion[]): Companion {
+function merge(...companions: readonly ExtraTxnOps[]): ExtraTxnOps {
   return {
     compare: companions.flatMap(({ compare }) => compare),
     operations: companions.flatMap(({ operations }) => operations),

@@ -205,7 +205,7 @@ describe('Service cluster IPs and node ports', () => {
     assert.equal(listed.spec.clusterIP, '10.96.0.7');
     assert.match(
       await failure(client.patch(kinds.services, 'listed', { spec: { clusterIPs: ['10.96.0.7', 'fd00::7'] } })),
-      /spec\.clusterIPs\[1\]: .*IPv6 is not configured on this cluster$/,
+      /spec\.clusterIPs\[1\]: .*IPv6 is not configured on this cluster\]$/,
     );
   });
 

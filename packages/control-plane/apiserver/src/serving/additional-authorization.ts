@@ -2,7 +2,7 @@ import type { Logger } from '@flotilla/base';
 import type { Attributes, Authorizer } from '../auth/authorizers/authorizer.js';
 import { notAllowedError } from '../auth/forbidden.js';
 import type { Exchange } from '../http/exchange.js';
-import { execWithGet, keepsLegacy, legacyAnnotation, legacyWarning } from '../requests/legacy-behaviors.js';
+import { execWithGet, keepsLegacy, legacyAnnotation, legacyWarning } from '../legacy-behaviors.js';
 import type { Registry } from '../requests/registry.js';
 
 export interface SessionOptions {

@@ -10,14 +10,14 @@ import type { Authorizer } from '../auth/authorizers/authorizer.js';
 import { notAllowedError } from '../auth/forbidden.js';
 import { impersonate } from '../auth/impersonation.js';
 import { requestAttributes } from '../auth/request-attributes.js';
+import { respondError, respondText } from '../encoding/respond.js';
 import type { FlowControl } from '../flow-control/flow-control.js';
 import { IterationBudget } from '../flow-control/iteration-budget.js';
 import { ClientGoneError, type Exchange } from '../http/exchange.js';
-import { goaway } from '../http/http2.js';
-import { type InFlight, isLongRunning } from '../http/in-flight.js';
-import type { RequestMetrics } from '../http/metrics.js';
-import { startDeadline } from '../http/request-deadline.js';
-import { respondError, respondText } from '../http/respond.js';
+import { goaway } from '../listener/http2.js';
+import type { RequestMetrics } from '../metrics/request-metrics.js';
+import { type InFlight, isLongRunning } from '../request-limits/in-flight.js';
+import { startDeadline } from '../request-limits/request-deadline.js';
 import { anonymousUser, systemMasters, type UserInfo } from '../requests/user-info.js';
 import { RequestTrace } from '../tracing/request-trace.js';
 import { isForwardable } from './route-table.js';
@@ -71,7 +71,13 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
   const budget = new IterationBudget();
   app.server.on('connection', () => budget.accepted());
   app.addHook('onRequest', async ({ exchange }) => {
-    startDeadline(exchange, options.requestTimeoutMs);
+    try {
+      startDeadline(exchange, options.requestTimeoutMs);
+    } catch (error) {
+      exchange.user = unauthenticated;
+      if (error instanceof StatusError) options.audit?.begin(exchange)?.refused(error);
+      throw error;
+    }
     await identify(exchange, options);
     if (tracer !== undefined) exchange.trace = RequestTrace.begin(tracer, exchange);
     await authorize(exchange, options);
@@ -81,6 +87,7 @@ export function usePipeline(app: FastifyInstance, options: PipelineOptions): voi
     try {
       await acquireCapacity(exchange, options, isPaced ? budget : undefined);
     } catch (error) {
+      if (error instanceof StatusError) exchange.termination = error.code;
       if (isPaced) await budget.takeForRejection();
       throw error;
     }
@@ -132,7 +139,7 @@ async function acquireCapacity(exchange: Exchange, options: PipelineOptions, bud
   } else if (info.verb !== 'watch') return;
   if (flowControl === undefined) return;
   const entering = flowControl.enter(exchange, options.requestTimeoutMs);
-  const seat = entering instanceof Promise ? await exchange.elsewhere(entering) : entering;
+  const seat = entering instanceof Promise ? await exchange.elsewhere(entering, 'apf-queue-wait') : entering;
   // A watch holds its API Priority and Fairness seats only until it has sent its initial events.
   exchange.onStarted = () => seat?.release();
   cleanups.push(exchange.onStarted);
@@ -150,6 +157,7 @@ function complete(exchange: Exchange, { metrics, clock }: PipelineOptions): void
     seconds: (clock.monotonicMs() - exchange.startMs) / 1_000,
     externalWaitSeconds: exchange.externalWaitMs / 1_000,
     bytes: exchange.sentBytes,
+    termination: exchange.termination,
     dryRun: exchange.query.get('dryRun') === 'All',
     applies: info.verb === 'patch' && exchange.header('content-type')?.startsWith(applyPatchType) === true,
   });
@@ -205,8 +213,10 @@ async function authorize(exchange: Exchange, options: PipelineOptions): Promise<
   const { info } = exchange;
   if (!info.isResourceRequest && alwaysAllowed.test(info.path)) return;
   const attributes = requestAttributes(exchange);
+  const startMs = options.clock.monotonicMs();
   const asked = authorizer.authorize(attributes);
   const decision = asked instanceof Promise ? await asked : asked;
+  exchange.audit?.timed('authorization', startMs);
   exchange.audit?.decided(decision);
   if (decision.verdict === 'allow') return metrics.authorized('allowed');
   metrics.authorized(decision.error === undefined ? 'denied' : 'error');

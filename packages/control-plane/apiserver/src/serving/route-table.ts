@@ -1,9 +1,9 @@
 import { type Definition, pathSegmentProblems, statusErrors, type Verb } from '@flotilla/api';
 import type { Exchange } from '../http/exchange.js';
-import type { PathShape, RequestInfo } from '../http/request-info.js';
+import type { PathShape, RequestInfo } from '../requests/request-info.js';
 
 /** The fields of a resource definition that determine its routes. */
-export type Routable = Pick<Definition, 'group' | 'plural' | 'namespaced' | 'verbs' | 'subresources' | 'schema'>;
+export type RoutableResource = Pick<Definition, 'group' | 'plural' | 'namespaced' | 'verbs' | 'subresources' | 'schema'>;
 
 const methodsOfShape: Readonly<Record<PathShape, readonly string[]>> = {
   collection: ['GET', 'POST', 'DELETE'],
@@ -29,7 +29,10 @@ const connectSubresources: ReadonlySet<string> = new Set(['exec', 'attach', 'por
  * @throws StatusError 404 for an unknown path; 405 for an unsupported method; 400 for a name that
  *   cannot be part of a storage key, or for a dry run of a connect request
  */
-export function checkRoute({ method, info, query }: Pick<Exchange, 'method' | 'info' | 'query'>, resource: Routable): void {
+export function checkRoute(
+  { method, info, query }: Pick<Exchange, 'method' | 'info' | 'query'>,
+  resource: RoutableResource,
+): void {
   const { shape, verb } = info;
   if (shape === undefined || !fitsScope(info, resource)) throw statusErrors.notFoundPath();
   const verbs = verbsOf(info, resource);
@@ -46,7 +49,7 @@ export function checkRoute({ method, info, query }: Pick<Exchange, 'method' | 'i
   checkKeySegment('Namespace', info.namespace);
 }
 
-function fitsScope({ shape, namespace, isBelowNamespace }: RequestInfo, resource: Routable): boolean {
+function fitsScope({ shape, namespace, isBelowNamespace }: RequestInfo, resource: RoutableResource): boolean {
   const { group, plural, namespaced, schema } = resource;
   // As in Kubernetes, only a custom resource can be watched by name across all namespaces.
   if (shape === 'watch-object' && namespaced && namespace === '') return schema !== undefined;
@@ -62,7 +65,7 @@ function fitsScope({ shape, namespace, isBelowNamespace }: RequestInfo, resource
  * Returns the verbs that the requested resource or subresource supports.
  * @throws StatusError NotFound for an unknown subresource
  */
-function verbsOf({ subresource, name }: RequestInfo, resource: Routable): readonly Verb[] {
+function verbsOf({ subresource, name }: RequestInfo, resource: RoutableResource): readonly Verb[] {
   if (subresource === '') return resource.verbs;
   const found = resource.subresources.find((candidate) => candidate.name === subresource);
   if (found !== undefined) return found.verbs;

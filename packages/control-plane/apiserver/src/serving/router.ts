@@ -1,16 +1,16 @@
 import { type Definition, forbidden, statusErrors } from '@flotilla/api';
 import { createReview, type Review, type ReviewContext, reviewVerbs } from '../auth/reviews/review.js';
 import type { Catalogue } from '../catalogue/catalogue.js';
-import { admitConnection } from '../http/connect-options.js';
-import { decodeBody } from '../http/decode.js';
+import { decodeBody } from '../encoding/decode.js';
+import { negotiateObject } from '../encoding/negotiation.js';
+import { respondValue } from '../encoding/respond.js';
+import { decodeBody as decodeReview, matchBodyToUrl } from '../field-validation/decode-body.js';
 import type { Exchange, SubresourceHandler } from '../http/exchange.js';
-import type { RequestMetrics } from '../http/metrics.js';
-import { negotiateObject } from '../http/negotiation.js';
-import type { RequestInfo } from '../http/request-info.js';
-import { respondValue } from '../http/respond.js';
-import type { WatchStreams } from '../http/watch-stream.js';
-import { writeOptions } from '../http/write-options.js';
-import { decodeBody as decodeReview, fitToTarget } from '../requests/decode-body.js';
+import type { RequestMetrics } from '../metrics/request-metrics.js';
+import { admitConnection } from '../request-options/connect-options.js';
+import { writeOptions } from '../request-options/write-options.js';
+import type { RequestInfo } from '../requests/request-info.js';
+import type { WatchStreams } from '../watch/watch-stream.js';
 import { authorizeSession, type SessionOptions } from './additional-authorization.js';
 import { checkRoute } from './route-table.js';
 import { runVerb } from './verbs.js';
@@ -87,7 +87,7 @@ export class Router {
     const body = await decodeBody(exchange, review.kind);
     const reading = { options: { fieldValidation }, bodyProblems: body.problems, notes: exchange };
     const draft = decodeReview({ ...review, model: review.kind }, body.value, reading);
-    fitToTarget(draft, review, { namespace: info.namespace });
+    matchBodyToUrl(draft, review, { namespace: info.namespace });
     const { authorizer, authenticateToken } = this.#options;
     const context = {
       user: exchange.user,

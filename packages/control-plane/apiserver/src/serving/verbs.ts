@@ -1,28 +1,30 @@
 import { type Definition, statusErrors } from '@flotilla/api';
 import type { Authorizer } from '../auth/authorizers/authorizer.js';
-import { decodeBody, decodeDeleteOptions, decodePatch } from '../http/decode.js';
-import { deleteOptions } from '../http/delete-options.js';
+import { decodeBody, decodeDeleteOptions, decodePatch } from '../encoding/decode.js';
+import { negotiateResource } from '../encoding/negotiation.js';
+import { respondList, respondObject } from '../encoding/respond.js';
 import type { Exchange } from '../http/exchange.js';
-import { listParameters } from '../http/list-options.js';
-import { negotiateResource } from '../http/negotiation.js';
-import { booleanParameter } from '../http/query-parameters.js';
-import { respondList, respondObject } from '../http/respond.js';
-import type { WatchStreams } from '../http/watch-stream.js';
-import { writeOptions } from '../http/write-options.js';
-import type { ObjectAnswer, Registry, RequestContext, Target } from '../requests/registry.js';
+import { deleteOptions } from '../request-options/delete-options.js';
+import { listParameters } from '../request-options/list-options.js';
+import { writeOptions } from '../request-options/write-options.js';
+import { booleanParameter } from '../requests/query-parameters.js';
+import type { ObjectResponse, Registry, RequestContext, Target } from '../requests/registry.js';
+import type { WatchStreams } from '../watch/watch-stream.js';
 import { authorizeCreate } from './additional-authorization.js';
 
 export interface VerbOptions {
   readonly registry: Registry;
   readonly watches: WatchStreams;
   readonly authorizer: Authorizer;
+  /** Whether the WatchList feature gate is enabled. */
+  readonly watchList: boolean;
 }
 
 /** Turns a routed request into one registry call and sends the response. */
 export async function runVerb(
   exchange: Exchange,
   definition: Definition,
-  { registry, watches, authorizer }: VerbOptions,
+  { registry, watches, authorizer, watchList }: VerbOptions,
 ): Promise<void> {
   const { info } = exchange;
   // Negotiate first, so that a request that gets 406 has no side effects.
@@ -40,7 +42,7 @@ export async function runVerb(
         await registry.list(definition, { ...context, ...listParameters(exchange), namespace }),
       );
     case 'watch':
-      return runWatch(exchange, definition, registry, watches, { ...context, namespace });
+      return runWatch(exchange, definition, { registry, watches, watchList }, { ...context, namespace });
     case 'create':
     case 'update':
       return respondObject(exchange, definition, await runWrite(exchange, definition, registry, { ...context, namespace }));
@@ -60,7 +62,7 @@ export async function runVerb(
   }
 }
 
-function runGet(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectAnswer> {
+function runGet(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectResponse> {
   const { name, subresource } = exchange.info;
   if (booleanParameter(exchange.query, 'export') === true) {
     throw statusErrors.badRequest('the export parameter, deprecated since v1.14, is no longer supported');
@@ -72,20 +74,26 @@ function runGet(exchange: Exchange, definition: Definition, registry: Registry, 
 function runWatch(
   exchange: Exchange,
   definition: Definition,
-  registry: Registry,
-  watches: WatchStreams,
+  { registry, watches, watchList }: Omit<VerbOptions, 'authorizer'>,
   target: Target,
 ): Promise<void> {
   const { query } = exchange;
+  const parameters = listParameters(exchange);
+  const { resourceVersion, resourceVersionMatch, sendInitialEvents } = parameters;
+  // A watch that starts with the existing objects is a streaming list by default, so a bookmark marks their end.
+  const startsWithObjects = sendInitialEvents === undefined && resourceVersionMatch === '' && ['', '0'].includes(resourceVersion);
   const request = {
     ...target,
-    ...listParameters(exchange),
+    ...parameters,
+    ...(watchList &&
+      startsWithObjects &&
+      parameters.continue === '' && { sendInitialEvents: true, resourceVersionMatch: 'NotOlderThan' }),
     allowWatchBookmarks: booleanParameter(query, 'allowWatchBookmarks') ?? false,
   };
   return watches.serve(exchange, definition, () => registry.watch(definition, request));
 }
 
-async function runWrite(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectAnswer> {
+async function runWrite(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectResponse> {
   const { verb, name } = exchange.info;
   const subresource = exchange.info.subresource || undefined;
   const kind = kindOf(definition, subresource);
@@ -98,7 +106,7 @@ async function runWrite(exchange: Exchange, definition: Definition, registry: Re
     : registry.update(definition, { ...request, name });
 }
 
-async function runPatch(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectAnswer> {
+async function runPatch(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectResponse> {
   const { name } = exchange.info;
   const subresource = exchange.info.subresource || undefined;
   const { value, problems, contentType } = await decodePatch(exchange, kindOf(definition, subresource));
@@ -119,7 +127,12 @@ function kindOf(definition: Definition, subresource: string | undefined): string
   return definition.subresources.find((candidate) => candidate.name === subresource)?.kind ?? definition.kind;
 }
 
-async function runDelete(exchange: Exchange, definition: Definition, registry: Registry, target: Target): Promise<ObjectAnswer> {
+async function runDelete(
+  exchange: Exchange,
+  definition: Definition,
+  registry: Registry,
+  target: Target,
+): Promise<ObjectResponse> {
   const options = deleteOptions(exchange, await decodeDeleteOptions(exchange));
   return registry.delete(definition, { ...target, name: exchange.info.name, options });
 }

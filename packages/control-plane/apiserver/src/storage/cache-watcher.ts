@@ -4,10 +4,10 @@ import { watchBatchEventsMax, watchQueueEventsMax } from '../limits.js';
 import { type CacheEvent, errorEvent, watchEvent } from './cache-event.js';
 import { encodedOnce } from './encoded-once.js';
 import type { Selection } from './selection.js';
-import { tooOld } from './store-failure.js';
+import { resourceVersionTooOld } from './store-failure.js';
 import type { StoredObject } from './stored-object.js';
 import type { View } from './view.js';
-import type { WatchAnswer, WatchEvent } from './watch-event.js';
+import type { WatchEvent, WatchEventStream } from './watch-event.js';
 
 export interface WatcherOptions {
   readonly selection: Selection;
@@ -32,7 +32,7 @@ export interface WatcherOptions {
 const initialEventsEnd = 'k8s.io/initial-events-end';
 
 /** One client's watch. The cache enqueues events without blocking; the client reads batches. */
-export class CacheWatcher implements WatchAnswer {
+export class CacheWatcher implements WatchEventStream {
   readonly #options: WatcherOptions;
   readonly #queue = new BoundedQueue<WatchEvent>(watchQueueEventsMax);
   readonly #onAbort = () => this.close();
@@ -81,7 +81,8 @@ export class CacheWatcher implements WatchAnswer {
   /** Sends a BOOKMARK at `revision` if the watcher is idle and allows bookmarks. */
   bookmark(revision: number): void {
     if (!this.#options.bookmarks || this.#ended || !this.#initialDone || this.#queue.size > 0) return;
-    if (revision <= this.#lastRevision) return;
+    // A bookmark may repeat a revision, which keeps proxies from closing an idle watch.
+    if (revision <= this.#options.after || revision < this.#lastRevision) return;
     this.#lastRevision = revision;
     this.#push(this.#bookmarkEvent(revision, false));
   }
@@ -149,7 +150,7 @@ export class CacheWatcher implements WatchAnswer {
     if (!this.#queue.push(event)) {
       this.#queue.drain();
       this.#options.onSlow();
-      this.fail(tooOld(': the watch could not keep up'));
+      this.fail(resourceVersionTooOld(': the watch could not keep up'));
       return;
     }
     this.#wake?.();

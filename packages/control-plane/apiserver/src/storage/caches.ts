@@ -1,6 +1,7 @@
 import { type Definition, groupResourceText } from '@flotilla/api';
 import type { Clock, Logger, Random } from '@flotilla/base';
 import type { KeyValueStore } from '@flotilla/store-client';
+import { findInconsistency } from './cache-consistency.js';
 import { viewOf } from './converting-view.js';
 import { CurrentRevision } from './current-revision.js';
 import type { Keys } from './keys.js';
@@ -9,7 +10,7 @@ import { type StoreWatchOptions, watchStore } from './store-watch.js';
 import type { StoredObject } from './stored-object.js';
 import type { View } from './view.js';
 import { WatchCache } from './watch-cache.js';
-import type { WatchAnswer } from './watch-event.js';
+import type { WatchEventStream } from './watch-event.js';
 import type { IndexedField } from './watcher-index.js';
 
 /** Events kept per watch cache. With 0, lists and watches go directly to the store. */
@@ -48,6 +49,8 @@ export class Caches {
   readonly #byPath = new Map<string, WatchCache>();
   readonly #retiring = new Set<WatchCache>();
   readonly #views = new WeakMap<Definition, View>();
+  /** The mean object size in the last page that a list read from the store. */
+  readonly #sampledBytes = new WeakMap<Definition, number>();
   readonly revision: CurrentRevision;
 
   constructor(options: CachesOptions) {
@@ -61,7 +64,7 @@ export class Caches {
   }
 
   /** Starts a client's watch of an uncached resource. */
-  watchStore(options: StoreWatchOptions): WatchAnswer {
+  watchStore(options: StoreWatchOptions): WatchEventStream {
     const { store, clock } = this.#options;
     return watchStore(store, clock, options);
   }
@@ -83,6 +86,36 @@ export class Caches {
       this.#byPath.set(storagePath, cache);
     }
     return cache;
+  }
+
+  /** Records objects that were read from the store, for `objectBytes`. */
+  sample(definition: Definition, objects: readonly StoredObject[]): void {
+    if (objects.length === 0) return;
+    this.#sampledBytes.set(definition, objects.reduce((sum, { bytes }) => sum + bytes.length, 0) / objects.length);
+  }
+
+  /** The mean size of the resource's objects, if any have been read. */
+  objectBytes(definition: Definition): number | undefined {
+    const { size = 0, bytes = 0 } = this.existing(definition)?.current.objects ?? {};
+    return size > 0 ? bytes / size : this.#sampledBytes.get(definition);
+  }
+
+  /** Compares each cache with the store, one at a time, and refills those that differ. Never rejects. */
+  async verify(signal: AbortSignal): Promise<void> {
+    const { store, keys, log } = this.#options;
+    for (const [storagePath, cache] of this.#byPath) {
+      try {
+        // The revision of an idle cache may have been compacted.
+        const snapshot = await cache.snapshotAt(await this.revision.read(), signal);
+        const key = await findInconsistency(store, keys.resource(storagePath), snapshot, signal);
+        cache.counts.checks[key === undefined ? 'success' : 'failure']++;
+        if (key !== undefined) cache.invalidate(new Error(`the watch cache and the store disagree on ${key}`));
+      } catch (error) {
+        if (signal.aborted) return;
+        cache.counts.checks.error++;
+        log.debug({ err: error, storagePath }, 'failed to compare a watch cache with the store');
+      }
+    }
   }
 
   /** Returns the cache only if it has already been created. */

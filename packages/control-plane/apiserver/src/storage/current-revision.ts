@@ -1,6 +1,6 @@
 import type { KeyValueStore } from '@flotilla/store-client';
 import { keyBytes } from './keys.js';
-import { throughStore } from './store-failure.js';
+import { withStatusErrors } from './store-failure.js';
 
 /**
  * Reads the store's current revision, batching concurrent callers. Calls that arrive while a
@@ -34,7 +34,7 @@ export class CurrentRevision {
   }
 
   async #fetch(): Promise<number> {
-    const asked = throughStore(this.#store.range({ key: this.#probe, countOnly: true }));
+    const asked = withStatusErrors(this.#store.range({ key: this.#probe, countOnly: true }));
     try {
       return (await asked).revision;
     } finally {

@@ -12,7 +12,7 @@ interface Waiter {
  * progress notifications: the cache of an idle resource would otherwise never see the revisions of
  * writes to other resources.
  */
-export class FreshWaiters {
+export class RevisionWaiters {
   readonly #clock: Clock;
   readonly #requestProgress: () => void;
   readonly #waiters = new Set<Waiter>();
@@ -41,7 +41,7 @@ export class FreshWaiters {
       };
       const onAbort = () => end(() => reject(signal.reason));
       const waiter: Waiter = { revision, resolve: () => end(resolve) };
-      const cancelTimeout = this.#clock.after(timeoutMs, () => end(() => reject(tooLarge(revision, current()))));
+      const cancelTimeout = this.#clock.after(timeoutMs, () => end(() => reject(resourceVersionTooLarge(revision, current()))));
       signal.addEventListener('abort', onAbort, { once: true });
       this.#waiters.add(waiter);
       if (this.#retry === undefined) this.#pollProgress(progressRetryMinMs);
@@ -61,7 +61,7 @@ export class FreshWaiters {
   }
 }
 
-export function tooLarge(revision: number, current: number): StatusError {
+export function resourceVersionTooLarge(revision: number, current: number): StatusError {
   return new StatusError(504, 'Timeout', `Timeout: Too large resource version: ${revision}, current: ${current}`, {
     causes: [{ reason: 'ResourceVersionTooLarge', message: 'Too large resource version' }],
     retryAfterSeconds: 1,

@@ -1,7 +1,7 @@
 import type { Clock } from '@flotilla/base';
 import type { KeyValueStore } from '@flotilla/store-client';
 import { leaseObjectsMax, leaseReuseMs } from '../limits.js';
-import { throughStore } from './store-failure.js';
+import { withStatusErrors } from './store-failure.js';
 
 /**
  * Store leases for objects with a TTL, such as Events. Objects written within a minute share a
@@ -42,7 +42,7 @@ export class LeasePool {
     if (this.#current === undefined || nowMs >= this.#current.untilMs || this.#current.objects >= leaseObjectsMax) {
       // Add the reuse period, so that the lease's last object gets its full TTL.
       const ttlSeconds = this.#ttlSeconds + leaseReuseMs / 1_000;
-      const id = throughStore(this.#store.leaseGrant(ttlSeconds)).then((granted) => granted.id);
+      const id = withStatusErrors(this.#store.leaseGrant(ttlSeconds)).then((granted) => granted.id);
       this.#current = { id, untilMs: nowMs + leaseReuseMs, objects: 0 };
     }
     return this.#current;

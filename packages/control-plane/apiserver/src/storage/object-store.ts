@@ -6,18 +6,18 @@ import { keyBytes, keyText } from './keys.js';
 import type { LeasePool } from './lease-pool.js';
 import { nextPageLimit } from './page-size.js';
 import type { RecentWrite, RecentWrites } from './recent-writes.js';
-import { throughStore } from './store-failure.js';
+import { withStatusErrors } from './store-failure.js';
 import { readObject, type Storable, StoredObject } from './stored-object.js';
 
 /**
  * Additional compares and operations for a write's transaction, such as a cluster IP allocation.
  */
-export interface Companion {
+export interface ExtraTxnOps {
   readonly compare: readonly Compare[];
   readonly operations: readonly RequestOp[];
 }
 
-export const alone: Companion = { compare: [], operations: [] };
+export const noExtraTxnOps: ExtraTxnOps = { compare: [], operations: [] };
 
 /**
  * The outcome of a write. `written` is the stored or deleted object at the write's revision.
@@ -87,7 +87,7 @@ export class ObjectStore {
 
   /** A linearizable read of the latest state. */
   async get(key: string): Promise<StoredObject | undefined> {
-    const { kvs } = await throughStore(this.#store.range({ key: keyBytes(key) }));
+    const { kvs } = await withStatusErrors(this.#store.range({ key: keyBytes(key) }));
     const kv = kvs[0];
     return kv === undefined ? undefined : new StoredObject(key, kv.value, kv.modRevision);
   }
@@ -99,7 +99,7 @@ export class ObjectStore {
    */
   async page(prefix: string, start: string, limit: number, revision: number): Promise<Page> {
     const end = prefixEnd(keyBytes(prefix));
-    const page = await throughStore(this.#store.range({ key: keyBytes(start), rangeEnd: end, limit, revision }));
+    const page = await withStatusErrors(this.#store.range({ key: keyBytes(start), rangeEnd: end, limit, revision }));
     const objects = page.kvs.map((kv) => readObject(keyText(kv.key), kv)).filter((object) => object !== undefined);
     const last = page.kvs.at(-1);
     const next = page.more && last !== undefined ? `${keyText(last.key)}\0` : undefined;
@@ -113,12 +113,12 @@ export class ObjectStore {
     };
   }
 
-  create(key: string, content: Storable, companion: Companion = alone): Promise<WriteResult> {
+  create(key: string, content: Storable, companion: ExtraTxnOps = noExtraTxnOps): Promise<WriteResult> {
     return this.#put(key, content, 0, companion);
   }
 
   /** @param expected the modRevision that the stored object must still have */
-  replace(key: string, content: Storable, expected: number, companion: Companion = alone): Promise<WriteResult> {
+  replace(key: string, content: Storable, expected: number, companion: ExtraTxnOps = noExtraTxnOps): Promise<WriteResult> {
     return this.#put(key, content, expected, companion);
   }
 
@@ -135,18 +135,18 @@ export class ObjectStore {
       failure: [],
     };
     const writes = changes.map(({ key, content }) => this.#recent.add(key, content));
-    const { succeeded, revision } = await this.#watched(writes, throughStore(this.#store.txn(txn)));
+    const { succeeded, revision } = await this.#watched(writes, withStatusErrors(this.#store.txn(txn)));
     return succeeded ? writes.map((write) => write.at(revision).object) : undefined;
   }
 
-  async delete(object: StoredObject, companion: Companion = alone): Promise<WriteResult> {
+  async delete(object: StoredObject, companion: ExtraTxnOps = noExtraTxnOps): Promise<WriteResult> {
     const operation = { deleteRange: { key: keyBytes(object.key) } };
     const answer = await this.#swap(object.key, object.modRevision, operation, companion);
     if (!answer.succeeded) return { conflict: { current: currentOf(object.key, answer) } };
     return { written: object.at(answer.revision) };
   }
 
-  async #put(key: string, content: Storable, expected: number, companion: Companion): Promise<WriteResult> {
+  async #put(key: string, content: Storable, expected: number, companion: ExtraTxnOps): Promise<WriteResult> {
     const { bytes: value } = content;
     const put = (lease?: bigint) =>
       this.#swap(key, expected, { put: { key: keyBytes(key), value, ...(lease === undefined ? {} : { lease }) } }, companion);
@@ -175,9 +175,9 @@ export class ObjectStore {
     return undefined;
   }
 
-  #swap(key: string, expected: number, operation: RequestOp, companion: Companion): Promise<TxnResponse> {
+  #swap(key: string, expected: number, operation: RequestOp, companion: ExtraTxnOps): Promise<TxnResponse> {
     const bytes = keyBytes(key);
-    return throughStore(
+    return withStatusErrors(
       this.#store.txn({
         compare: [{ key: bytes, result: 'equal', target: { modRevision: expected } }, ...companion.compare],
         success: [operation, ...companion.operations],

@@ -8,7 +8,7 @@ import {
 import { watchReplayEventsMax } from '../limits.js';
 import { CacheEvent } from './cache-event.js';
 import { keyBytes, keyText } from './keys.js';
-import { statusOfStoreFailure, tooOld } from './store-failure.js';
+import { resourceVersionTooOld, statusOfStoreFailure } from './store-failure.js';
 import { readObject } from './stored-object.js';
 
 /**
@@ -39,14 +39,14 @@ export async function replayEvents(
         const event = change.kv.modRevision > until ? undefined : eventOf(change);
         if (event !== undefined) events.push(event);
       }
-      if (events.length > watchReplayEventsMax) throw tooOld(`: ${after} (${until})`);
+      if (events.length > watchReplayEventsMax) throw resourceVersionTooOld(`: ${after} (${until})`);
       if (deliveredRevision(response) >= until) break;
       stream.requestProgress();
     }
     signal.throwIfAborted();
     return events;
   } catch (error) {
-    if (isStoreError(error, 'compacted')) throw tooOld(`: ${after} (${error.compactRevision ?? until})`);
+    if (isStoreError(error, 'compacted')) throw resourceVersionTooOld(`: ${after} (${error.compactRevision ?? until})`);
     throw statusOfStoreFailure(error);
   } finally {
     signal.removeEventListener('abort', onAbort);
@@ -60,7 +60,7 @@ export async function replayEvents(
  */
 export function eventOf({ type, kv, prevKv }: StoreEvent): CacheEvent | undefined {
   const isCreation = type === 'put' && kv.createRevision === kv.modRevision;
-  if (prevKv === undefined && !isCreation) throw tooOld(`: ${kv.modRevision - 1} (${kv.modRevision})`);
+  if (prevKv === undefined && !isCreation) throw resourceVersionTooOld(`: ${kv.modRevision - 1} (${kv.modRevision})`);
   const key = keyText(kv.key);
   const object = type === 'put' ? readObject(key, kv) : undefined;
   const previous = prevKv === undefined ? undefined : readObject(key, prevKv);

@@ -35,7 +35,7 @@ export interface Selection {
   readonly fields: readonly FieldRequirement[];
   /**
    * Converts objects through the conversion webhook, and must be awaited before `matches`. Defined only if
-   * the field selector needs converted fields outside `metadata`.
+   * the selectors read labels or fields that the webhook may change.
    */
   readonly prepare: ((objects: readonly StoredObject[]) => Promise<void>) | undefined;
   /** An equality requirement of the selectors that a watch cache index can serve, if there is one. */
@@ -56,6 +56,9 @@ interface SelectorTexts {
 export function selectionOf(definition: Definition, view: View, prefix: string, selectors: SelectorTexts): Selection {
   const { labels, fields, matches } = selectorsOf(definition, selectors);
   const inMetadata = fields.every(({ field }) => field.startsWith('metadata.'));
+  const { conversion } = definition;
+  const convertsLabels =
+    labels.length > 0 && conversion !== undefined && 'remote' in conversion && conversion.isOnlyStoredVersion !== true;
   const text = definition.storagePath === 'events' ? requiredSubstring(fields) : undefined;
   const name = requiredFieldValue(fields, 'metadata.name');
   const spansNamespaces = definition.namespaced && selectors.namespace === undefined;
@@ -64,12 +67,13 @@ export function selectionOf(definition: Definition, view: View, prefix: string, 
     key: name === undefined || spansNamespaces ? undefined : prefix + name,
     filtered: labels.length > 0 || fields.length > 0,
     fields,
-    prepare: inMetadata ? undefined : view.prepare?.bind(view),
-    exact: exactLabel(labels) ?? (view.prepare === undefined ? exactField(definition, view, fields) : undefined),
+    prepare: inMetadata && !convertsLabels ? undefined : view.prepare?.bind(view),
+    exact:
+      exactLabel(convertsLabels ? [] : labels) ?? (view.prepare === undefined ? exactField(definition, view, fields) : undefined),
     matches: (object) =>
       object.key.startsWith(prefix) &&
       (text === undefined || object.bytes.includes(text)) &&
-      matches(object.head(), inMetadata ? undefined : () => peekAt(view.of(object))),
+      matches(convertsLabels ? headOf(view.of(object)) : object.head(), inMetadata ? undefined : () => peekAt(view.of(object))),
   };
 }
 

@@ -12,6 +12,12 @@ export class SortedObjects {
   readonly #byKey = new Map<string, StoredObject>();
   readonly #blocks: ObjectBlock[] = [];
   readonly #indexes = new Map<string, ObjectIndex>();
+  #bytes = 0;
+
+  /** The total size of the objects' JSON. */
+  get bytes(): number {
+    return this.#bytes;
+  }
 
   get size(): number {
     return this.#byKey.size;
@@ -29,6 +35,7 @@ export class SortedObjects {
     const rest = block?.split();
     if (rest !== undefined) this.#blocks.splice(i + 1, 0, rest);
     this.#byKey.set(object.key, object);
+    this.#bytes += object.bytes.length - (replaced?.bytes.length ?? 0);
     for (const index of this.#indexes.values()) index.set(object, replaced);
   }
 
@@ -36,6 +43,7 @@ export class SortedObjects {
     const object = this.#byKey.get(key);
     if (object === undefined) return;
     this.#byKey.delete(key);
+    this.#bytes -= object.bytes.length;
     const i = this.#firstAfter(key) - 1;
     const block = this.#blocks[i];
     block?.delete(key);

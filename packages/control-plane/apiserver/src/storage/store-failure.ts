@@ -24,7 +24,7 @@ export function statusOfStoreFailure(error: unknown): unknown {
     case 'unknown-outcome':
       return statusErrors.timeout(`${error.message}; the request may or may not have taken effect`);
     case 'compacted':
-      return tooOld('');
+      return resourceVersionTooOld('');
     case 'too-large':
       return statusErrors.requestEntityTooLarge(error.message);
     default:
@@ -37,14 +37,14 @@ export function statusOfStoreFailure(error: unknown): unknown {
  * @param detail the text to append to "too old resource version", such as `: 5 (80)`; empty for the message
  * that a list gets
  */
-export function tooOld(detail: string): StatusError {
+export function resourceVersionTooOld(detail: string): StatusError {
   return statusErrors.expired(
     detail === '' ? 'The resourceVersion for the provided list is too old.' : `too old resource version${detail}`,
   );
 }
 
 /** Runs a store call; its failures come out as StatusErrors. */
-export async function throughStore<T>(call: Promise<T>): Promise<T> {
+export async function withStatusErrors<T>(call: Promise<T>): Promise<T> {
   try {
     return await call;
   } catch (error) {

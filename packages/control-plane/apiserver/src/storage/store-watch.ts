@@ -5,13 +5,13 @@ import { bookmarkPeriodMs } from '../limits.js';
 import { CacheWatcher, type WatcherOptions } from './cache-watcher.js';
 import { keyBytes } from './keys.js';
 import { eventOf } from './replay.js';
-import { statusOfStoreFailure, tooOld } from './store-failure.js';
-import type { WatchAnswer } from './watch-event.js';
+import { resourceVersionTooOld, statusOfStoreFailure } from './store-failure.js';
+import type { WatchEventStream } from './watch-event.js';
 
 export type StoreWatchOptions = Omit<WatcherOptions, 'onClose' | 'onSlow' | 'onBookmarkRequest'>;
 
 /** Serves a client's watch of an uncached resource with a dedicated store watch. */
-export function watchStore(store: KeyValueStore, clock: Clock, options: StoreWatchOptions): WatchAnswer {
+export function watchStore(store: KeyValueStore, clock: Clock, options: StoreWatchOptions): WatchEventStream {
   const key = keyBytes(options.selection.prefix);
   const stream = store.watch({ key, rangeEnd: prefixEnd(key), startRevision: options.after + 1, prevKv: true });
   stream.created.catch(() => undefined); // Ignored here, because iterating the stream throws the same error.
@@ -43,7 +43,8 @@ async function follow(stream: WatchStream, watcher: CacheWatcher, after: number)
     }
     watcher.close();
   } catch (error) {
-    if (isStoreError(error, 'compacted')) return watcher.fail(tooOld(`: ${after} (${error.compactRevision ?? 0})`));
+    if (isStoreError(error, 'compacted'))
+      return watcher.fail(resourceVersionTooOld(`: ${after} (${error.compactRevision ?? 0})`));
     watcher.fail(asStatusError(statusOfStoreFailure(error)));
   }
 }

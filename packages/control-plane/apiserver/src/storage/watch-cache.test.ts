@@ -4,13 +4,13 @@ import { kinds } from '@flotilla/api';
 import { ManualClock } from '@flotilla/base';
 import type { KeyValueStore, WatchRequest } from '@flotilla/store-client';
 import { until } from '@flotilla/testing';
-import { closeAfter } from '../http/watch-stream.js';
-import { cacheRetryMaxMs, getWaitMsMax, lastBookmarkLeadMs, watchQueueEventsMax } from '../limits.js';
+import { bookmarkPeriodMs, cacheRetryMaxMs, getWaitMsMax, lastBookmarkLeadMs, watchQueueEventsMax } from '../limits.js';
 import { breakableWatches } from '../testing/breakable-watches.js';
 import { configMap, failure, Registries, seen, take } from '../testing/registries.js';
+import { closeAfter } from '../watch/watch-stream.js';
 import type { CacheEvent } from './cache-event.js';
 import { CacheWatcher } from './cache-watcher.js';
-import { FreshWaiters } from './fresh-waiters.js';
+import { RevisionWaiters } from './fresh-waiters.js';
 import { StoredObject } from './stored-object.js';
 import { WatcherIndex } from './watcher-index.js';
 
@@ -106,7 +106,7 @@ test('a get reads the store after a short wait if the cache lags', { timeout: 30
   await client.list(kinds.configMaps);
   broken.stall();
   await client.create(kinds.configMaps, configMap('a'));
-  const wait = t.mock.method(FreshWaiters.prototype, 'wait');
+  const wait = t.mock.method(RevisionWaiters.prototype, 'wait');
   const reading = client.get(kinds.configMaps, 'a');
   await until(() => wait.mock.callCount() > 0);
   clock.advance(getWaitMsMax);
@@ -160,4 +160,39 @@ test('updates and deletes do not wait while the cache relists', { timeout: 30_00
   assert.deepEqual((await client.update(kinds.configMaps, { ...created, data: { a: 'new' } })).data, { a: 'new' });
   await client.delete(kinds.configMaps, 'a');
   assert.match(await failure(client.get(kinds.configMaps, 'a')), /^404/);
+});
+
+test('a request that times out does not wait for the watch cache to fill', { timeout: 30_000 }, async (t) => {
+  const { client, broken } = await open(t);
+  await client.list(kinds.configMaps);
+  await broken.compactedAway('configmaps');
+  await new Promise(setImmediate); // The cache now waits for its retry, and the clock stands still.
+  const signal = AbortSignal.abort(new Error('timed out'));
+  for (const resourceVersion of ['', '0'])
+    await assert.rejects(client.list(kinds.configMaps, { signal, resourceVersion }), /timed out/);
+});
+
+test('an idle watch repeats its bookmark', { timeout: 30_000 }, async (t) => {
+  const { clock, client } = await open(t);
+  const batches = (await client.watch(kinds.configMaps, { allowWatchBookmarks: true }))[Symbol.asyncIterator]();
+  await client.create(kinds.configMaps, configMap('a'));
+  await batches.next();
+  for (let i = 0; i < 2; i++) {
+    clock.advance(bookmarkPeriodMs);
+    assert.deepEqual(seen((await batches.next()).value), ['BOOKMARK']);
+  }
+});
+
+test('the mean object size follows writes and deletions', async (t) => {
+  const { client } = await open(t);
+  const kilobytes = async () => {
+    await client.list(kinds.configMaps);
+    return Math.floor((client.registry.objectBytes(kinds.configMaps as never) ?? 0) / 1_000);
+  };
+  for (const name of ['a', 'b']) await client.create(kinds.configMaps, configMap(name, { data: { k: 'x'.repeat(10_000) } }));
+  assert.equal(await kilobytes(), 10);
+  await client.patch(kinds.configMaps, 'a', { data: { k: '' } });
+  assert.equal(await kilobytes(), 5);
+  await client.delete(kinds.configMaps, 'b');
+  assert.equal(await kilobytes(), 0);
 });

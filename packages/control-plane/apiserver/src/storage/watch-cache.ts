@@ -1,5 +1,6 @@
 import type { StatusError } from '@flotilla/api';
 import { backoffMs, type Clock, type Logger, type Random, sleepUnlessAborted } from '@flotilla/base';
+import { unlessAborted } from '@flotilla/http';
 import {
   isStoreError,
   type KeyValue,
@@ -13,14 +14,14 @@ import { CacheEvent } from './cache-event.js';
 import { CacheWatcher, type WatcherOptions } from './cache-watcher.js';
 import { DecryptionError } from './encryption/decryption-error.js';
 import { EventWindow } from './event-window.js';
-import { FreshWaiters } from './fresh-waiters.js';
+import { RevisionWaiters } from './fresh-waiters.js';
 import { keyBytes, keyText } from './keys.js';
 import { nextPageLimit } from './page-size.js';
 import type { RecentWrites } from './recent-writes.js';
 import { deliveredRevision, replayEvents } from './replay.js';
 import { candidatesOf } from './selection.js';
 import { SortedObjects } from './sorted-objects.js';
-import { statusOfStoreFailure, tooOld } from './store-failure.js';
+import { resourceVersionTooOld, statusOfStoreFailure } from './store-failure.js';
 import { readObject, type StoredObject } from './stored-object.js';
 import { type IndexedField, WatcherIndex } from './watcher-index.js';
 
@@ -78,25 +79,33 @@ class State implements Snapshot {
 export class WatchCache {
   readonly #options: WatchCacheOptions;
   readonly #watchers: WatcherIndex;
-  readonly #fresh: FreshWaiters;
+  readonly #fresh: RevisionWaiters;
   readonly #stop = new AbortController();
   #state: State;
   #stream: WatchStream | undefined;
   #isFilled = false;
   #acceptsWatches = true;
+  #invalidity: Error | undefined;
   #filled: Promise<void>;
   #settleFilled: { resolve(): void; reject(error: unknown): void } = { resolve() {}, reject() {} };
   #cancelBookmarks: (() => void) | undefined;
   #cancelAging: (() => void) | undefined;
   readonly #running: Promise<void>;
-  readonly counts: { initializations: number; received: number; terminated: number; readonly capacity: number };
+  readonly counts: {
+    initializations: number;
+    received: number;
+    terminated: number;
+    readonly capacity: number;
+    readonly checks: Record<'success' | 'failure' | 'error', number>;
+  };
 
   constructor(options: WatchCacheOptions) {
     this.#options = options;
     this.#state = new State(options.windowEventsMax);
-    this.counts = { initializations: 0, received: 0, terminated: 0, capacity: options.windowEventsMax };
+    const checks = { success: 0, failure: 0, error: 0 };
+    this.counts = { checks, initializations: 0, received: 0, terminated: 0, capacity: options.windowEventsMax };
     this.#watchers = new WatcherIndex(options.indexedFields);
-    this.#fresh = new FreshWaiters(options.clock, () => this.#stream?.requestProgress());
+    this.#fresh = new RevisionWaiters(options.clock, () => this.#stream?.requestProgress());
     this.#filled = this.#expectFill();
     options.recent.follow(options.prefix);
     this.#running = this.#run();
@@ -116,16 +125,26 @@ export class WatchCache {
    * The current state, once the initial list is complete.
    * @throws StatusError if the store cannot be read
    */
-  async snapshot(): Promise<Snapshot> {
-    await this.#filled;
+  async snapshot(signal?: AbortSignal): Promise<Snapshot> {
+    await this.#untilFilled(signal);
     return this.#state;
   }
 
   /** Waits until the cache has reached at least `revision`, and returns its snapshot. */
   async snapshotAt(revision: number, signal: AbortSignal, timeoutMs?: number): Promise<Snapshot> {
-    await this.#filled;
+    await this.#untilFilled(signal);
     if (this.#state.revision < revision) await this.#fresh.wait(revision, () => this.#state.revision, signal, timeoutMs);
-    return this.snapshot();
+    return this.snapshot(signal);
+  }
+
+  /** Discards the cache's content and lists the store again. Its watches end with 410, so that their clients relist too. */
+  invalidate(reason: Error): void {
+    this.#invalidity = reason;
+    this.#stream?.cancel();
+  }
+
+  #untilFilled(signal: AbortSignal | undefined): Promise<void> {
+    return this.#isFilled || signal === undefined ? this.#filled : unlessAborted(this.#filled, signal);
   }
 
   /**
@@ -151,7 +170,7 @@ export class WatchCache {
   async watchAfter(revision: number, options: Omit<WatcherOptions, 'after' | 'initial' | Notices>): Promise<CacheWatcher> {
     const { store, prefix } = this.#options;
     for (;;) {
-      await this.#filled;
+      await this.#untilFilled(options.signal);
       const recent = this.#state.window.after(revision);
       if (recent !== undefined) return this.#register({ ...options, initial: [], after: revision }, recent);
       const until = this.#state.revision;
@@ -267,12 +286,13 @@ export class WatchCache {
 
   /**
    * Applies the store's watch events to the cache until it is closed, resuming after failures. Throws if the
-   * cache must relist, after a compaction or a decryption error.
+   * cache must relist, after a compaction, a decryption error or `invalidate`.
    */
   async #follow(): Promise<void> {
     const { store, prefix, clock, log } = this.#options;
     const key = keyBytes(prefix);
     while (!this.#stop.signal.aborted) {
+      if (this.#invalidity !== undefined) throw this.#invalidity;
       this.#stream = store.watch({ key, rangeEnd: prefixEnd(key), startRevision: this.#state.revision + 1 });
       this.#stream.created.catch(() => undefined); // Ignored here, because iterating the stream throws the same error.
       try {
@@ -328,6 +348,7 @@ export class WatchCache {
   #reset(reason: unknown): void {
     this.#settleFilled.reject(reason);
     this.#isFilled = false;
+    this.#invalidity = undefined;
     this.#filled = this.#expectFill();
     this.#state = new State(this.#options.windowEventsMax);
     for (const watcher of this.#watchers.all()) watcher.fail(rebuilt());
@@ -360,5 +381,5 @@ export class WatchCache {
 }
 
 function rebuilt(): StatusError {
-  return tooOld(': the watch cache was rebuilt');
+  return resourceVersionTooOld(': the watch cache was rebuilt');
 }

@@ -33,7 +33,7 @@ export interface WatchEvent {
  * Events in batches, in order. Ends when closed, when the request's signal aborts, or after an ERROR event.
  * A reader that falls behind is dropped: its last event is then an ERROR with 410 Expired.
  */
-export interface WatchAnswer extends AsyncIterable<readonly WatchEvent[]> {
+export interface WatchEventStream extends AsyncIterable<readonly WatchEvent[]> {
   /** Whether initial events remain. If so, the next batch is available without waiting. */
   readonly hasInitialEvents?: boolean;
   close(): void;

@@ -1,5 +1,5 @@
 import type { Draft, KubernetesObject } from '@flotilla/api';
-import type { Companion } from './object-store.js';
+import type { ExtraTxnOps } from './object-store.js';
 
 /** Adds compares and operations to the transactions that write one resource's objects. */
 export interface WriteHook {
@@ -7,7 +7,7 @@ export interface WriteHook {
    * Returns additional compares and operations for a create transaction, and may set fields of the new
    * object, such as a cluster IP. Called again with a fresh copy if one of those compares fails.
    */
-  create(draft: Draft<KubernetesObject>): Promise<Companion>;
-  update(draft: Draft<KubernetesObject>, old: KubernetesObject): Promise<Companion>;
-  delete(object: KubernetesObject): Companion;
+  create(draft: Draft<KubernetesObject>): Promise<ExtraTxnOps>;
+  update(draft: Draft<KubernetesObject>, old: KubernetesObject): Promise<ExtraTxnOps>;
+  delete(object: KubernetesObject): ExtraTxnOps;
 }

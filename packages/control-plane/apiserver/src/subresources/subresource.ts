@@ -1,13 +1,13 @@
 import { type Definition, type Draft, type KubernetesObject, statusErrors } from '@flotilla/api';
 import type { RegistryContext } from '../registry/registry-context.js';
-import type { CreateRequest, GetRequest, ObjectAnswer, PatchRequest, UpdateRequest } from '../requests/registry.js';
+import type { CreateRequest, GetRequest, ObjectResponse, PatchRequest, UpdateRequest } from '../requests/registry.js';
 
 /** A subresource whose kind differs from its parent's. Unimplemented verbs get 405. */
 export interface SubresourceHandler {
-  create(context: RegistryContext, definition: Definition, request: CreateRequest): Promise<ObjectAnswer>;
-  get(context: RegistryContext, definition: Definition, request: GetRequest): Promise<ObjectAnswer>;
-  update(context: RegistryContext, definition: Definition, request: UpdateRequest): Promise<ObjectAnswer>;
-  patch(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer>;
+  create(context: RegistryContext, definition: Definition, request: CreateRequest): Promise<ObjectResponse>;
+  get(context: RegistryContext, definition: Definition, request: GetRequest): Promise<ObjectResponse>;
+  update(context: RegistryContext, definition: Definition, request: UpdateRequest): Promise<ObjectResponse>;
+  patch(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectResponse>;
 }
 
 export function handler(verbs: Partial<SubresourceHandler>): SubresourceHandler {

@@ -23,18 +23,18 @@ import { tokenRequestHandler } from '../auth/token-request.js';
 import { keepAuthenticationInfo } from '../bootstrap/authentication-info.js';
 import { ensureDefaults } from '../bootstrap/ensure.js';
 import { LiveCatalogue } from '../catalogue/catalogue.js';
+import { RuntimeConfig } from '../catalogue/runtime-config.js';
 import { type ApiServerFlags, addFlags, http2Limits } from '../config.js';
 import { conversionMetrics } from '../crd/conversion-metrics.js';
 import { CustomResources } from '../crd/custom-resources.js';
 import { ensureFlowConfig } from '../flow-control/ensure-flow-config.js';
 import { followFlowConfig } from '../flow-control/follow-config.js';
 import { openFlowControl } from '../flow-control/open.js';
-import { KubeletClient } from '../http/nodes/kubelet-client.js';
-import { podLogHandler } from '../http/nodes/pod-log.js';
-import { proxyHandlers } from '../http/nodes/proxy.js';
-import { podStreamHandlers } from '../http/streams/pod-streams.js';
+import { KubeletClient } from '../kubelet-client/kubelet-client.js';
 import { type ApiServer, startApiServer } from '../server.js';
-import { RuntimeConfig } from '../serving/runtime-config.js';
+import { podStreamHandlers } from '../subresources/exec/pod-streams.js';
+import { podLogHandler } from '../subresources/log/pod-log.js';
+import { proxyHandlers } from '../subresources/proxy/proxy.js';
 import { tracerOf } from '../tracing/tracer-of.js';
 import { WebhookClient } from '../webhooks/webhook-client.js';
 import { adminPair, type KeyPair, proxyPair, serverPair, serviceAccountKey, testCa, testCaFile } from './certificates.js';
@@ -143,6 +143,7 @@ export class TestServer {
       signal: stop.signal,
       catchUp: (signal) => customResources.catchUp(signal),
     });
+    registries.readAggregated = (path) => aggregation.read(path);
     const kubelets = new KubeletClient({ cert: undefined, key: undefined, ca: testCaFile }, silentLogger);
     const authentication = readAuthentication(flags, { ...tools, metrics });
     stop.signal.addEventListener('abort', () => authentication.close());

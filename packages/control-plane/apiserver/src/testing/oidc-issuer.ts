@@ -15,8 +15,11 @@ export async function startOidcIssuer(options: { readonly name?: string; readonl
   let signing = await newKey('first');
   const published = [signing.jwk];
   let requests = 0;
+  const distributed = new Map<string | undefined, string>();
   const server = createServer({ cert, key }, (request, response) => {
     requests += 1;
+    const jwt = distributed.get(request.headers.authorization);
+    if (request.url === '/claims' && jwt !== undefined) return void response.end(jwt);
     const documents: Record<string, object> = {
       '/.well-known/openid-configuration': { issuer: options.name ?? url, jwks_uri: `${url}/keys` },
       '/keys': { keys: published },
@@ -32,6 +35,8 @@ export async function startOidcIssuer(options: { readonly name?: string; readonl
   const url: string = `https://${host}:${(server.address() as AddressInfo).port}`; // The cast is safe for a TCP server.
   return {
     url,
+    /** The JWTs that `/claims` serves, by Authorization header. */
+    distributed,
     caFile: authority.pair.certFile,
     get requests() {
       return requests;

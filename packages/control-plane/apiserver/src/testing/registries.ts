@@ -11,14 +11,14 @@ import { watchWindowEventsMax } from '../limits.js';
 import {
   type DeleteOptions,
   type ListRequest,
+  listAllOptions,
   type Registry,
   type RequestNotes,
   type WatchRequest,
-  wholeResource,
 } from '../requests/registry.js';
 import type { UserInfo } from '../requests/user-info.js';
 import { encryptAtRest } from '../storage/encryption/encrypt-at-rest.js';
-import type { WatchAnswer, WatchEvent } from '../storage/watch-event.js';
+import type { WatchEvent, WatchEventStream } from '../storage/watch-event.js';
 import { WebhookClient } from '../webhooks/webhook-client.js';
 
 /**
@@ -29,6 +29,7 @@ export class Registries {
   readonly all: readonly Registry[];
   /** The catalogue of served kinds of each registry, in the same order as `all`. */
   readonly catalogues: readonly LiveCatalogue[];
+  readAggregated = async (_path: string): Promise<unknown> => undefined;
   readonly #webhooks = new WebhookClient(systemClock, seededRandom(5));
   readonly #stop = new AbortController();
 
@@ -42,6 +43,8 @@ export class Registries {
     // accounts that it requires.
     disableAdmissionPlugins: readonly string[] = ['ServiceAccount'],
     watchCacheSize = watchWindowEventsMax,
+    /** The Service CIDRs of each API server. */
+    clusterIpRanges: readonly string[] = [],
   ) {
     this.store = openLocal({ clock, random: seededRandom(7) });
     this.catalogues = Array.from({ length: count }, () => new LiveCatalogue(servedDefinitions));
@@ -54,6 +57,7 @@ export class Registries {
         ),
         prefix: '/registry',
         catalogue,
+        readAggregated: (path) => this.readAggregated(path),
         plugins: admissionPlugins({
           authorizer,
           allowPrivileged: true,
@@ -67,7 +71,7 @@ export class Registries {
           log: silentLogger,
         }),
         watchCacheSizes: { byDefault: watchCacheSize, byResource: new Map() },
-        services: { clusterIpRange: '10.96.0.0/24', nodePorts: { from: 30_000, to: 30_003 } },
+        services: { clusterIpRange: clusterIpRanges[i] ?? '10.96.0.0/24', nodePorts: { from: 30_000, to: 30_003 } },
         clock,
         random: seededRandom(100 + i),
         log: silentLogger,
@@ -167,13 +171,13 @@ export class Client {
     return JSON.parse(Buffer.concat([...answer.chunks()]).toString());
   }
 
-  watch(definition: Definition<Loose>, more: Partial<WatchRequest> = {}): Promise<WatchAnswer> {
+  watch(definition: Definition<Loose>, more: Partial<WatchRequest> = {}): Promise<WatchEventStream> {
     const request = { ...this.listRequest(), allowWatchBookmarks: false, ...more };
     return this.registry.watch(definition, request);
   }
 
   listRequest(): ListRequest {
-    return { ...this.context, ...wholeResource };
+    return { ...this.context, ...listAllOptions };
   }
 
   async namespace(name = 'default'): Promise<void> {
@@ -186,7 +190,7 @@ function json({ bytes }: { readonly bytes: Uint8Array }): Loose {
 }
 
 /** Reads events until there are `count`. */
-export async function take(watch: WatchAnswer, count: number): Promise<WatchEvent[]> {
+export async function take(watch: WatchEventStream, count: number): Promise<WatchEvent[]> {
   const events: WatchEvent[] = [];
   for await (const batch of watch) {
     events.push(...batch);

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { seededRandom } from '@flotilla/base';
 import { systemClock } from '@flotilla/process';
 import { recordingTracer } from '@flotilla/tracing/testing';
-import { BackendClient } from '../http/nodes/backend-client.js';
+import { BackendClient } from '../forwarding/backend-client.js';
 import { WebhookServer } from '../testing/webhook-server.js';
 import { WebhookClient } from '../webhooks/webhook-client.js';
 
@@ -32,7 +32,7 @@ test('propagates traceparent to webhooks and kubelets', { timeout: 20_000 }, asy
       hook.client(),
       { request: { uid: '1' } },
       5_000,
-      { cached: () => assert.fail('no Service is named') },
+      { cached: async () => ({ get: () => undefined, list: () => [] }) },
       signal,
     );
     await (await kubelets.request(url, { method: 'GET', headers: {}, body: undefined, signal })).body.dump();

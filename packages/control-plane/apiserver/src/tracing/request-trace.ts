@@ -1,7 +1,7 @@
 import type { Draft, KubernetesObject } from '@flotilla/api';
 import type { Span, Tracer } from '@flotilla/tracing';
 import type { Exchange } from '../http/exchange.js';
-import type { RequestInfo } from '../http/request-info.js';
+import type { RequestInfo } from '../requests/request-info.js';
 import type { UserInfo } from '../requests/user-info.js';
 
 /** Health probes are not traced, since they would drown out everything else. */

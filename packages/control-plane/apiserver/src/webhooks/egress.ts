@@ -16,7 +16,7 @@ export class Egress {
 
   constructor(flags: { serviceClusterIpRange: string; egressSocket?: string | undefined }, environment: NodeJS.ProcessEnv) {
     this.socketPath = flags.egressSocket;
-    this.#proxyOf = proxyFromEnvironment(environment, [...clusterDomains, flags.serviceClusterIpRange]);
+    this.#proxyOf = proxyFromEnvironment(environment, [...clusterDomains, ...flags.serviceClusterIpRange.split(',')]);
   }
 
   /** Until this is called, a connection that may need a proxy waits, because only the store says whether the cluster uses one. */

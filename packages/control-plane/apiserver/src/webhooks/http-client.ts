@@ -9,16 +9,21 @@ import type { RemoteServer } from './kubeconfig.js';
 /** The DER-encoded object identifier of the name constraints extension. */
 const nameConstraints = Buffer.from('0603551d1e', 'hex');
 
+/** Returns a client that verifies servers as `serverDialer` does. */
+export function webhookHttpClient(tls: RemoteServer['tls'], router: Router | undefined, options?: Agent.Options): HttpClient {
+  return new HttpClient({ tls, router }, options, serverDialer(tls));
+}
+
 /**
- * Returns a client that also accepts two kinds of server certificates that Go accepts and
+ * Returns a `dial` that also accepts two kinds of server certificates that Go accepts and
  * Node.js does not: one from a CA of the host's trust store, if `tls` has no CA, and one that has
  * the same subject as its CA, as in webhooks built with Knative's library.
  */
-export function webhookHttpClient(tls: RemoteServer['tls'], router: Router | undefined, options?: Agent.Options): HttpClient {
+export function serverDialer(tls: RemoteServer['tls']): typeof dial {
   let secureContext: SecureContext | undefined;
-  return new HttpClient({ tls, router }, options, async (url, dialOptions) => {
+  return async (url, dialOptions) => {
     // Share one TLS context, because parsing the trust store is too slow for every connection.
-    secureContext ??= createSecureContext({ ...tls, ca: tls.ca || trustedCas() });
+    secureContext ??= createSecureContext({ ...tls, ca: tls.ca || (tls.rejectUnauthorized === false ? [] : trustedCas()) });
     try {
       return await dial(url, { ...dialOptions, tls: { ...tls, secureContext } });
     } catch (error) {
@@ -31,7 +36,7 @@ export function webhookHttpClient(tls: RemoteServer['tls'], router: Router | und
       // With the certificate as the trust anchor, TLS still verifies its host, validity and purpose.
       return dial(url, { ...dialOptions, tls: { ...tls, ca: leaf.toString() } });
     }
-  });
+  };
 }
 
 /** Reads the server's certificate on an unverified connection, which carries no request. */

@@ -34,10 +34,10 @@ export function readRemoteServer(path: string, log?: Pick<Logger, 'warn'>): Remo
   // A kubeconfig may omit its apiVersion and kind.
   const config = readConfigMapping(path, 'a kubeconfig');
   const current = config.text('current-context') ?? '';
-  const context = named(config, 'contexts', current)?.node('context');
+  const context = findNamedEntry(config, 'contexts', current)?.node('context');
   // As in client-go, a kubeconfig without a current context uses its unnamed cluster and user.
-  const cluster = named(config, 'clusters', context?.text('cluster') ?? '')?.node('cluster');
-  const user = named(config, 'users', context?.text('user') ?? '')?.node('user');
+  const cluster = findNamedEntry(config, 'clusters', context?.text('cluster') ?? '')?.node('cluster');
+  const user = findNamedEntry(config, 'users', context?.text('user') ?? '')?.node('user');
   if (context === undefined && (current !== '' || cluster === undefined))
     throw new ConfigError(`${path}: invalid configuration: no configuration has been provided`);
   if (cluster === undefined) throw new ConfigError(`${path}: invalid configuration: the current context names no cluster`);
@@ -92,19 +92,19 @@ function proxyAndPlugin(path: string, cluster: ConfigNode, exec: ConfigNode | un
   }
 }
 
-function named(config: ConfigNode, list: string, name: string): ConfigNode | undefined {
+export function findNamedEntry(config: ConfigNode, list: string, name: string): ConfigNode | undefined {
   return config.nodes(list).find((node) => (node.text('name') ?? '') === name);
 }
 
 /** Reads PEM from the base64 field `<member>-data`, or else from the file that `<member>` names. */
-function pemOf(node: ConfigNode, member: string, folder: string): string | undefined {
+export function pemOf(node: ConfigNode, member: string, folder: string): string | undefined {
   const data = node.text(`${member}-data`);
   if (data) return Buffer.from(data, 'base64').toString('utf8');
   const path = node.text(member);
   return path ? readConfigText(resolve(folder, path)) : undefined;
 }
 
-function authorizationOf(user: ConfigNode, folder: string): string | undefined {
+export function authorizationOf(user: ConfigNode, folder: string): string | undefined {
   const path = user.text('tokenFile');
   const token = path ? readConfigText(resolve(folder, path)).trim() : user.text('token');
   if (token) return `Bearer ${token}`;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isRecord } from '@flotilla/api';
 import { type Clock, isRetriedReviewStatus, networkErrorText, retry, reviewBackoffMs } from '@flotilla/base';
-import { reviewCacheEntriesMax, webhookAnswerBytesMax } from '../limits.js';
+import { reviewCacheEntriesMax, webhookResponseBytesMax } from '../limits.js';
 import type { Egress } from './egress.js';
 import { HttpStatusError, retryAfterMs } from './http-status-error.js';
 import type { RemoteServer } from './kubeconfig.js';
@@ -39,7 +39,7 @@ export class ReviewClient {
 
   constructor(options: ReviewClientOptions) {
     this.#options = options;
-    this.#client = new RemoteClient(options, { maxResponseSize: webhookAnswerBytesMax });
+    this.#client = new RemoteClient(options, { maxResponseSize: webhookResponseBytesMax });
   }
 
   /**
@@ -80,6 +80,7 @@ export class ReviewClient {
     });
     const review: unknown = JSON.parse(text);
     if (!isRecord(review)) throw new Error(`Post "${this.#client.url}": the response is not a ${kind}`);
+    // Kubernetes also rejects another known `kind`. Its status would neither authenticate nor allow.
     return checkedStatus(review['status']);
   }
 

@@ -13,11 +13,12 @@ const address = '127.22.7.2';
 const redirects: Readonly<Record<string, string>> = { '/old': '/new/', '/loop': '/loop', '/away': 'https://127.22.7.3/new' };
 
 /** Starts a webhook that responds with the path and the body of the request. */
-async function open(t: TestContext, authority = new TestAuthority('webhook-ca'), host = address) {
-  const { cert, key } = authority.issue({ commonName: 'hook', hosts: [host, 'hook.default.svc'] });
+async function open(t: TestContext, authority = new TestAuthority('webhook-ca'), host = address, names = ['hook.default.svc']) {
+  const { cert, key } = authority.issue({ commonName: names.length > 0 ? 'hook' : 'hook.default.svc', hosts: [host, ...names] });
   const server = createServer({ cert, key }, async (request, response) => {
     const [path = ''] = (request.url ?? '').split('?');
     const body = (await request.toArray()).join('');
+    if (path === '/yaml') return void response.setHeader('content-type', 'application/yaml').end('allowed: true');
     const location = redirects[path];
     if (location === undefined) response.end(JSON.stringify({ path, body }));
     else response.writeHead(308, { location }).end();
@@ -110,4 +111,18 @@ test('a Service resolves to the endpoints of its primary IP family', async (t) =
   const target = { service: { namespace: 'default', name: 'hook' } };
   const service = { spec: { ipFamilies: ['IPv4'], ports: [{ port: 443 }] } };
   for (let i = 0; i < 8; i++) assert.ok(await call(target, service, slice('IPv6', '::1'), slice('IPv4', address)));
+});
+
+test('decodes a YAML response', async (t) => {
+  const { call, origin } = await open(t);
+  assert.deepEqual(await call({ url: `${origin}/yaml` }), { allowed: true });
+});
+
+test('only an upgraded cluster accepts a certificate that names its host just in the common name', async (t) => {
+  const { call, port } = await open(t, undefined, address, []);
+  const target = { service: { namespace: 'default', name: 'hook', port } };
+  const spec = { type: 'ExternalName', externalName: address };
+  // The cache returns this object both as the Service and as kube-system.
+  assert.ok(await call(target, { spec, metadata: { annotations: { 'legacy.flotilla.local/lenient-webhooks': 'true' } } }));
+  await assert.rejects(call(target, { spec }), /relies on legacy Common Name/);
 });

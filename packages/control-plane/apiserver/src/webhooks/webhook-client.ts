@@ -1,14 +1,18 @@
 import { isIP } from 'node:net';
-import { type EndpointSlice, jsonText, parseJson, type Service } from '@flotilla/api';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import { type EndpointSlice, isRecord, jsonText, parseJson, type Service } from '@flotilla/api';
 import { type Clock, errorMessage, networkErrorText, pick, type Random, retry } from '@flotilla/base';
 import type { HttpClient } from '@flotilla/http/dial';
 import type { Tracer } from '@flotilla/tracing';
-import { webhookAnswerBytesMax, webhookClientsMax } from '../limits.js';
+import { parseYaml } from '@flotilla/yaml';
+import { keepsLegacy, lenientWebhooks } from '../legacy-behaviors.js';
+import { webhookClientsMax, webhookResponseBytesMax } from '../limits.js';
 import type { CachedReader } from '../requests/registry.js';
 import type { Egress } from './egress.js';
 import { webhookHttpClient } from './http-client.js';
 import { HttpStatusError, retryAfterMs } from './http-status-error.js';
 import { post } from './post.js';
+import type { Credential } from './webhook-credentials.js';
 
 /** Identifies the API server to webhooks. */
 const userAgent = 'kube-apiserver-admission';
@@ -21,6 +25,9 @@ export interface WebhookTarget {
     | undefined;
   /** Base64-encoded PEM. If absent, the host's root CAs are used. */
   readonly caBundle?: string | undefined;
+  /** When the API request times out, on the monotonic clock. It limits the timeout that the webhook is told. */
+  readonly deadlineMs?: number | undefined;
+  credentialFor?(url: URL): Credential | undefined;
 }
 
 /** The cache reads needed to resolve a Service. */
@@ -54,7 +61,7 @@ export class WebhookClient {
     timeoutMs: number,
     reads: ServiceReads,
     signal: AbortSignal,
-    answerBytesMax: number = webhookAnswerBytesMax,
+    answerBytesMax: number = webhookResponseBytesMax,
   ): Promise<unknown> {
     const work = () => this.#call(target, body, timeoutMs, reads, signal, answerBytesMax);
     if (this.#tracer?.current === undefined) return work();
@@ -71,7 +78,8 @@ export class WebhookClient {
     answerBytesMax: number,
   ): Promise<unknown> {
     const url = new URL(urlOf(target));
-    url.searchParams.set('timeout', `${Math.ceil(timeoutMs / 1_000)}s`);
+    const remainingMs = Math.max(1, (target.deadlineMs ?? Infinity) - this.#clock.monotonicMs());
+    url.searchParams.set('timeout', `${Math.ceil(Math.min(timeoutMs, remainingMs) / 1_000)}s`);
     const timeout = new AbortController();
     const cancelTimeout = this.#clock.after(timeoutMs, () => timeout.abort());
     // Error messages show a Service URL with its port, as in Kubernetes.
@@ -81,13 +89,16 @@ export class WebhookClient {
     const attempt = async () => {
       const address = target.service === undefined ? undefined : await this.#resolve(target.service, reads);
       dialled = address ?? dialled;
-      const answer = await post(this.#agent(target, url.hostname), url, {
+      const { keyPair, authorization } = target.credentialFor?.(url) ?? {};
+      const isLenient = await keepsLegacy(reads, lenientWebhooks);
+      const answer = await post(this.#agent(target, url.hostname, keyPair, isLenient), url, {
         origin: address === undefined ? url.origin : `https://${address}`,
         headers: {
           'content-type': 'application/json',
           accept: 'application/json, */*',
           host: url.host,
           'user-agent': userAgent,
+          ...(authorization && { authorization }),
           ...this.#tracer?.headers(),
         },
         body: jsonText(body),
@@ -95,8 +106,9 @@ export class WebhookClient {
       });
       const code = answer.statusCode;
       const text = await textOf(answer.body, answerBytesMax);
-      if (code < 200 || code > 299) throw new HttpStatusError(statusText(code, text), code, answer.headers);
-      return parsed(text);
+      if (code < 200 || code > (isLenient ? 299 : 206))
+        throw new HttpStatusError(failureMessage(text) ?? statusText(code, text), code, answer.headers);
+      return parsed(text, String(answer.headers['content-type']));
     };
     try {
       return await retry(attempt, retryAfterMs, this.#clock, aborted);
@@ -142,8 +154,13 @@ export class WebhookClient {
     return pick(this.#random, found);
   }
 
-  #agent({ service, caBundle = '' }: WebhookTarget, servername: string): HttpClient {
-    const key = `${service === undefined ? 'url' : 'service'} ${servername} ${caBundle}`;
+  #agent(
+    { service, caBundle = '' }: WebhookTarget,
+    servername: string,
+    keyPair: Credential['keyPair'],
+    isLenient: boolean,
+  ): HttpClient {
+    const key = `${service === undefined ? 'url' : 'service'} ${servername} ${caBundle} ${keyPair?.cert} ${isLenient}`;
     let agent = this.#agents.get(key);
     if (agent === undefined) {
       // If the cache is full, evict the oldest HTTP agent. It is the most likely to be unused, because CA
@@ -157,7 +174,8 @@ export class WebhookClient {
       const isAddress = isIP(servername) !== 0 || servername.startsWith('[');
       // A Service's endpoints are in the cluster, so no proxy applies to them.
       const router = service === undefined ? this.#egress?.router : undefined;
-      agent = webhookHttpClient({ ...(isAddress ? {} : { servername }), ...ca }, router);
+      const identity = isLenient ? {} : { checkServerIdentity: checkAltNames };
+      agent = webhookHttpClient({ ...(isAddress ? {} : { servername }), ...ca, ...keyPair, ...identity }, router);
       this.#agents.set(key, agent);
     }
     return agent;
@@ -204,8 +222,27 @@ async function textOf(body: AsyncIterable<Uint8Array>, bytesMax: number): Promis
   return Buffer.concat(chunks).toString('utf8');
 }
 
-function parsed(text: string): unknown {
+/** Unlike Go, Node.js falls back to the common name of a certificate without DNS names. */
+function checkAltNames(host: string, certificate: PeerCertificate): Error | undefined {
+  const error = checkServerIdentity(host, certificate);
+  if (error !== undefined || isIP(host) !== 0 || /(^|, )DNS:/.test(certificate.subjectaltname ?? '')) return error;
+  return new Error('x509: certificate relies on legacy Common Name field, use SANs instead');
+}
+
+/** Returns the message of an error response that is a Status. */
+function failureMessage(text: string): string | undefined {
   try {
+    const body = parseJson(text);
+    const { kind, status, message } = isRecord(body) ? body : {};
+    return kind === 'Status' && status === 'Failure' && typeof message === 'string' ? message : undefined;
+  } catch {
+    return undefined; // The body is not JSON.
+  }
+}
+
+function parsed(text: string, contentType: string): unknown {
+  try {
+    if (contentType.startsWith('application/yaml')) return parseYaml(text).value;
     return parseJson(text);
   } catch (error) {
     throw new AnswerError(`couldn't get version/kind; json parse error: ${errorMessage(error)}`);

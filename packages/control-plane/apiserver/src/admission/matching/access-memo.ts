@@ -1,6 +1,6 @@
-import type { AccessCheck, AccessQuestion } from '@flotilla/cel';
+import type { AccessCheck, AuthorizationQuery } from '@flotilla/cel';
 import type { Attributes, Decision } from '../../auth/authorizers/authorizer.js';
-import { noResource } from '../../http/request-info.js';
+import { noResource } from '../../requests/request-info.js';
 import { authenticatedGroup, serviceAccountsGroup, serviceAccountUserPrefix, type UserInfo } from '../../requests/user-info.js';
 
 /** The server's authorizer chain. */
@@ -71,7 +71,7 @@ function failed(error: unknown): Answer {
   return { allowed: false, reason: '', error: error instanceof Error ? error.message : String(error) };
 }
 
-function attributesOf(question: AccessQuestion, requester: UserInfo): Attributes {
+function attributesOf(question: AuthorizationQuery, requester: UserInfo): Attributes {
   const user = question.serviceAccount === undefined ? requester : serviceAccountUser(question.serviceAccount);
   if ('path' in question) return { ...noResource, user, isResourceRequest: false, path: question.path, verb: question.verb };
   const { group: apiGroup, resource, subresource, namespace, name, verb, fieldSelector, labelSelector } = question;

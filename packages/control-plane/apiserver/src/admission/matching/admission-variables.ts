@@ -14,7 +14,7 @@ import {
 } from '@flotilla/cel';
 import type { AdmissionRequest } from '../admission.js';
 import type { AccessMemo } from './access-memo.js';
-import { requestNamespace, reviewRequest, type ShownObjects } from './review-request.js';
+import { requestNamespace, reviewRequest, type VersionedObjects } from './review-request.js';
 
 const { string, bool, dyn, int, timestamp } = celTypes;
 
@@ -55,6 +55,7 @@ const namespaceType = objectType('kubernetes.Namespace', {
     labels: mapOf(string, string),
     annotations: mapOf(string, string),
     UID: string,
+    uid: string,
     creationTimestamp: timestamp,
     deletionGracePeriodSeconds: int,
     deletionTimestamp: timestamp,
@@ -95,7 +96,7 @@ export function admissionVariables(options: {
 export function admissionActivation(
   request: AdmissionRequest,
   shown: Definition,
-  objects: ShownObjects,
+  objects: VersionedObjects,
   memo: AccessMemo,
   more: { readonly namespace?: KubernetesObject | undefined; readonly params?: KubernetesObject | undefined } = {},
 ): Activation {
@@ -113,6 +114,13 @@ export function admissionActivation(
     if (!known.has(name) && Object.hasOwn(make, name)) known.set(name, make[name]?.() ?? null);
     return known.get(name);
   };
+}
+
+/** In `matchConditions`, `request.resource` has the requested version, even if a rule matched an equivalent one. */
+export function matchConditionVariables(activation: Activation, request: AdmissionRequest, shown: Definition): Activation {
+  if (shown === request.definition) return activation;
+  const review = reviewRequest(request, shown);
+  return (name) => (name === 'request' ? adapt({ ...review, resource: review.requestResource }, requestType) : activation(name));
 }
 
 function ownResource(request: AdmissionRequest, memo: AccessMemo): Value {

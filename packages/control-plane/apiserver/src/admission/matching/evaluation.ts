@@ -5,15 +5,18 @@ import {
   CelError,
   type CelType,
   type CostBudget,
+  celTypes,
   compile,
   type Environment,
+  listOf,
+  mapOf,
   type Program,
   type Value,
 } from '@flotilla/cel';
 import type { AccessMemo } from './access-memo.js';
 
 /** A CEL expression with its compiled program or its compilation error. */
-export type Compiled =
+export type CompiledExpression =
   | { readonly source: string; readonly program: Program }
   | {
       readonly source: string;
@@ -37,19 +40,19 @@ export function compileExpression(
   source: string,
   variables: ReadonlyMap<string, CelType>,
   ...results: readonly CelType[]
-): Compiled {
-  return compileIn(undefined, source, variables, ...results);
+): CompiledExpression {
+  return compileInEnvironment(undefined, source, variables, ...results);
 }
 
 /** As `compileExpression`, with the functions and types of `environment` instead of the base ones. */
-export function compileIn(
+export function compileInEnvironment(
   environment: Environment | undefined,
   source: string,
   variables: ReadonlyMap<string, CelType>,
   ...results: readonly CelType[]
-): Compiled {
+): CompiledExpression {
   try {
-    const program = compile(source, variables, environment);
+    const program = compileEitherWay(source, variables, environment);
     const problem = results.length === 0 ? undefined : program.resultProblem(...results);
     return problem === undefined ? { source, program } : { source, problem };
   } catch (error) {
@@ -59,13 +62,43 @@ export function compileIn(
   }
 }
 
-export type Outcome = { readonly value: Value } | { readonly error: string };
+/**
+ * In Kubernetes, a policy variable that holds an object, an optional or a library value is `dyn`. Stored policies
+ * may need its precise type, so that is tried first.
+ */
+function compileEitherWay(source: string, scope: ReadonlyMap<string, CelType>, environment: Environment | undefined): Program {
+  try {
+    return compile(source, scope, environment);
+  } catch (error) {
+    const precise = scope.get('variables');
+    if (!(error instanceof CelCompileError) || precise?.kind !== 'object') throw error;
+    const field = (name: string) => {
+      const found = precise.field(name);
+      return found && { ...found, type: erased(found.type) };
+    };
+    return compile(source, new Map(scope).set('variables', { ...precise, field }), environment);
+  }
+}
+
+function erased(type: CelType): CelType {
+  if (type.kind === 'list') return listOf(erased(type.element));
+  if (type.kind === 'map') return mapOf(erased(type.key), erased(type.value));
+  return type.kind === 'primitive' ? type : celTypes.dyn;
+}
+
+export type EvaluationResult = { readonly value: Value } | { readonly error: string };
 
 /**
  * Evaluates an expression. A failure is returned with Kubernetes' error message.
+ * Kubernetes interrupts it when its request is canceled; here it runs to its end or its cost limit.
  * @throws OutOfBudgetError
  */
-export function evaluate(compiled: Compiled, activation: Activation, budget: CostBudget, memo: AccessMemo): Promise<Outcome> {
+export function evaluate(
+  compiled: CompiledExpression,
+  activation: Activation,
+  budget: CostBudget,
+  memo: AccessMemo,
+): Promise<EvaluationResult> {
   if ('problem' in compiled) return Promise.resolve({ error: `compilation error: ${compiled.problem}` });
   return memo.settle(() => {
     // Charge the cost budget only after the evaluation completes, so that one that restarts after an
@@ -80,7 +113,7 @@ export function evaluate(compiled: Compiled, activation: Activation, budget: Cos
   });
 }
 
-function outcomeOf(program: Program, activation: Activation, onCost: (units: number) => void): Outcome {
+function outcomeOf(program: Program, activation: Activation, onCost: (units: number) => void): EvaluationResult {
   try {
     return { value: program.evaluate(activation, onCost) };
   } catch (error) {

@@ -1,9 +1,9 @@
 import type { MatchCondition } from '@flotilla/api';
 import { type Activation, type CelType, CostBudget, celTypes, matchConditionsCostBudget } from '@flotilla/cel';
 import type { AccessMemo } from './access-memo.js';
-import { type Compiled, compileExpression, evaluate, OutOfBudgetError } from './evaluation.js';
+import { type CompiledExpression, compileExpression, evaluate, OutOfBudgetError } from './evaluation.js';
 
-export type Conditions = readonly Compiled[];
+export type Conditions = readonly CompiledExpression[];
 
 export function compileConditions(
   conditions: readonly MatchCondition[] | undefined,

@@ -54,18 +54,19 @@ export function reviewRequest(request: AdmissionRequest, shown: Definition): Rev
       ...(Object.keys(user.extra).length === 0 ? {} : { extra: user.extra }),
     },
     dryRun,
+    // A CONNECT request has none. `has(request.options)` is then false; in Kubernetes it is true, and the value is null.
     options: request.options ?? null,
   };
 }
 
 /** The new and old objects, converted to the matched version; null if absent. */
-export interface ShownObjects {
+export interface VersionedObjects {
   readonly object: KubernetesObject | null;
   readonly oldObject: KubernetesObject | null;
 }
 
 /** @throws StatusError when an object cannot be converted */
-export async function shownObjects(request: AdmissionRequest, shown: Definition): Promise<ShownObjects> {
+export async function versionedObjects(request: AdmissionRequest, shown: Definition): Promise<VersionedObjects> {
   const show = async (object: KubernetesObject | undefined) =>
     object === undefined ? null : request.kind === undefined ? convertObject(object, request.definition, shown) : object;
   // The cast is safe: the draft has every field that conversion needs.

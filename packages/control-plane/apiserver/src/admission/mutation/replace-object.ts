@@ -5,7 +5,7 @@ import {
   decodeObject,
   equalJson,
   type KubernetesObject,
-  setMember,
+  setOwnProperty,
 } from '@flotilla/api';
 import { convertObject } from '../../catalogue/convert.js';
 import type { AdmissionRequest } from '../admission.js';
@@ -42,5 +42,5 @@ export async function replaceObject(
 function replaceFields(target: Draft<KubernetesObject>, source: object): void {
   for (const key of Object.keys(target)) Reflect.deleteProperty(target, key);
   // The cast is safe, because `target` is a plain JSON object.
-  for (const [key, value] of Object.entries(source)) setMember(target as Record<string, unknown>, key, value);
+  for (const [key, value] of Object.entries(source)) setOwnProperty(target as Record<string, unknown>, key, value);
 }

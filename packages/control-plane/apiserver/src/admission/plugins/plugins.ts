@@ -36,7 +36,7 @@ import { resizedResources } from './pod-resize/added-resources.js';
 import { podResizeValidator } from './pod-resize/index.js';
 import { podSecurity } from './pod-security/index.js';
 import { podTopologyLabels } from './pod-topology-labels/index.js';
-import { priority } from './priority/index.js';
+import { priority, systemPriorityClassProtection } from './priority/index.js';
 import { privilegedContainers } from './privileged-containers/index.js';
 import { rbacEscalation } from './rbac-escalation/index.js';
 import { resourceQuota } from './resource-quota/index.js';
@@ -45,6 +45,7 @@ import { serviceAccount } from './service-account/index.js';
 import { storageObjectInUseProtection } from './storage-object-in-use/index.js';
 import { strictAddresses } from './strict-addresses/index.js';
 import { loopbackEndpointPlugins } from './strict-addresses/loopback-endpoints.js';
+import { strictValidation } from './strict-validation/index.js';
 import { taintNodesByCondition } from './taint-nodes-by-condition/index.js';
 import { unsupportedFeatures } from './unsupported-features/index.js';
 import { persistentVolumeClaimResize } from './volume-resize/index.js';
@@ -83,7 +84,7 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
     nodeRestriction(access),
     taintNodesByCondition(),
     alwaysPullImages(),
-    podSecurity(clock, options.admissionConfig?.PodSecurity),
+    podSecurity(clock, options.admissionConfig?.PodSecurity, options.admissionMetrics?.podSecurity),
     podNodeSelector(options.admissionConfig?.PodNodeSelector),
     priority(),
     defaultTolerationSeconds({
@@ -104,10 +105,10 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
     nodeDeclaredFeatureValidator(),
     podResizeValidator(),
     mutatingPolicies(access),
-    mutatingWebhooks(webhooks),
-    validatingPolicies(access),
-    validatingWebhooks(webhooks),
-    resourceQuota(clock),
+    mutatingWebhooks({ ...webhooks, credentials: options.admissionConfig?.MutatingAdmissionWebhook }),
+    validatingPolicies({ access, clock, record: options.admissionMetrics?.failedCheck }),
+    validatingWebhooks({ ...webhooks, credentials: options.admissionConfig?.ValidatingAdmissionWebhook }),
+    resourceQuota(clock, options.admissionConfig?.ResourceQuota),
   ];
 }
 
@@ -115,7 +116,7 @@ export function allPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
  * Plugins that run unless listed in --disable-admission-plugins. Unlike in Kubernetes, they include
  * NodeRestriction.
  */
-export const onByDefault: ReadonlySet<string> = new Set([
+export const defaultPluginNames: ReadonlySet<string> = new Set([
   'NamespaceLifecycle',
   'LimitRanger',
   'ServiceAccount',
@@ -143,7 +144,7 @@ export const onByDefault: ReadonlySet<string> = new Set([
 ]);
 
 /** Plugins of Kubernetes that do nothing with its default feature gates. */
-export const inactive = [
+export const inactivePluginNames = [
   'AlwaysAdmit',
   'ClusterTrustBundleAttest',
   'JobValidation',
@@ -152,7 +153,7 @@ export const inactive = [
 ];
 
 /** Kubernetes plugins that are not implemented. They can be disabled, but not enabled. */
-export const missing = [
+export const unsupportedPluginNames = [
   ...['AlwaysDeny', 'EventRateLimit', 'ExtendedResourceToleration', 'ImagePolicyWebhook'],
   ...['LimitPodHardAntiAffinityTopology', 'NamespaceAutoProvision', 'NamespaceExists', 'PodTolerationRestriction'],
 ];
@@ -164,7 +165,7 @@ export const missing = [
 export function admissionPlugins(options: PluginOptions): readonly AdmissionPlugin[] {
   const { enableAdmissionPlugins: enabled, disableAdmissionPlugins: disabled } = options;
   const all = allPlugins(options);
-  const names = new Set([...all.map(({ name }) => name), ...inactive, ...missing]);
+  const names = new Set([...all.map(({ name }) => name), ...inactivePluginNames, ...unsupportedPluginNames]);
   const both = enabled.filter((name) => disabled.includes(name));
   if (both.length > 0) {
     throw new RangeError(`[${both.join(' ')}] in enable-admission-plugins and disable-admission-plugins overlapped`);
@@ -175,12 +176,12 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
   };
   check('enable-admission-plugins', enabled);
   check('disable-admission-plugins', disabled);
-  const unavailable = enabled.find((name) => missing.includes(name));
+  const unavailable = enabled.find((name) => unsupportedPluginNames.includes(name));
   if (unavailable !== undefined)
     throw new RangeError(
       `admission plugin ${unavailable} is not implemented; remove it, and use an admission policy or webhook instead`,
     );
-  const chosen = all.filter(({ name }) => enabled.includes(name) || (onByDefault.has(name) && !disabled.includes(name)));
+  const chosen = all.filter(({ name }) => enabled.includes(name) || (defaultPluginNames.has(name) && !disabled.includes(name)));
   // Kubernetes handles CSRs in its registry rather than in plugins, so no flag disables these.
   const certificates = [certificateSignedRequest(), issuedCertificate(), certificateConditionTimes(options.clock)];
   // Quota is charged last: a charge for a rejected request would stay until the next recount.
@@ -190,17 +191,19 @@ export function admissionPlugins(options: PluginOptions): readonly AdmissionPlug
   return [
     ...certificates,
     deviceTaintTimes(options.clock),
+    strictValidation(),
     strictAddresses(options.strictAddresses),
     ...loopbackEndpointPlugins(options.advertiseAddress),
     boundPodNomination(),
     resizedResources(),
+    systemPriorityClassProtection(),
+    checkExpressions(),
+    paramAccess(options.authorizer),
+    ...devices,
     ...chosen.filter((plugin) => !isQuota(plugin)),
     // Runs after the webhooks and policies, so that none of them can change the user recorded in a CSR.
     certificateRequester(),
     rbacEscalation(options.authorizer),
-    checkExpressions(),
-    paramAccess(options.authorizer),
-    ...devices,
     ...privileged,
     unsupportedFeatures(),
     ...chosen.filter(isQuota),

@@ -27,7 +27,7 @@ const templatePlaces: Readonly<Record<string, TemplatePlace>> = {
   cronjobs: { path: 'spec.jobTemplate.spec.template', read: ({ spec }) => spec?.jobTemplate?.spec?.template },
 };
 
-export const templateHolders: ReadonlySet<string> = new Set(Object.keys(templatePlaces));
+export const podTemplateResources: ReadonlySet<string> = new Set(Object.keys(templatePlaces));
 
 /** Returns the pod itself, or the pod template of a workload. */
 export function podPartsOf(storagePath: string, object: object | undefined): PodParts | undefined {

@@ -9,7 +9,7 @@ interface Rejected extends AdmissionAttributes {
  * Returns the Forbidden error for a rejected request. An unnamed object is identified by its
  * `generateName`.
  */
-export function refused(request: Rejected, why: string): StatusError {
+export function admissionDenied(request: Rejected, why: string): StatusError {
   const { definition, name, object } = request;
   const shownName = name || object?.metadata?.name || object?.metadata?.generateName || 'Unknown';
   return statusErrors.forbidden({ group: definition.group, resource: definition.plural }, shownName, why);

@@ -1,6 +1,6 @@
 import { type Definition, type KubernetesObject, type MatchResources, type ParamRef, StatusError } from '@flotilla/api';
 import type { AdmissionReads, AdmissionRequest } from '../admission.js';
-import type { CompiledOnce } from '../matching/compilation-cache.js';
+import type { CompilationCache } from '../matching/compilation-cache.js';
 import { matchRules } from '../matching/rules.js';
 import { namespaceMatches, namespaceOf, objectMatches } from '../matching/selectors.js';
 import type { PolicySpec, Subject } from './composition.js';
@@ -51,7 +51,7 @@ export function isSubjectToPolicies({ definition }: AdmissionRequest): boolean {
 /** Returns the policies that have bindings. Policies and bindings are ordered by name. */
 export async function boundPolicies<Policy>(
   resources: PolicyResources,
-  compiled: CompiledOnce<Policy>,
+  compiled: CompilationCache<Policy>,
   reads: AdmissionReads,
 ): Promise<readonly { readonly policy: Policy; readonly bindings: readonly Binding[] }[]> {
   const byPolicy = groupByPolicy((await reads.cached({ group, plural: resources.bindings })).list());
@@ -59,7 +59,7 @@ export async function boundPolicies<Policy>(
   const policies = await reads.cached({ group, plural: resources.policies });
   return [...policies.list()].flatMap((object) => {
     const bindings = byPolicy.get(object.metadata.name ?? '');
-    return bindings === undefined ? [] : [{ policy: compiled.of(object), bindings }];
+    return bindings === undefined ? [] : [{ policy: compiled.of(object, byPolicy.size), bindings }];
   });
 }
 
@@ -93,7 +93,7 @@ export async function* matchBindings(
 ): AsyncIterable<BindingMatch> {
   const shown = await matchResources(spec.matchConstraints, request, reads);
   if (shown === undefined) return;
-  const paramKind = spec.paramKind === undefined ? undefined : paramDefinition(spec.paramKind, reads);
+  const paramKind = spec.paramKind === undefined ? undefined : await paramDefinition(spec.paramKind, reads);
   const inNamespace = request.namespace !== '' && request.definition.storagePath !== 'namespaces';
   for (const binding of bindings) {
     let found: readonly (KubernetesObject | undefined)[];

@@ -10,7 +10,7 @@ import {
 } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js';
 import { admissionVariables } from '../matching/admission-variables.js';
-import type { Compiled } from '../matching/evaluation.js';
+import type { CompiledExpression } from '../matching/evaluation.js';
 import { compileConditions } from '../matching/match-conditions.js';
 import { compilePolicy } from './compiled-policy.js';
 import type { Composition } from './composition.js';
@@ -49,7 +49,8 @@ export function checkExpressions(): AdmissionPlugin {
 }
 
 function errorKey({ field, message }: FieldError): string {
-  return `${field}: ${message}`;
+  // The message has the expression, which may have moved in its list.
+  return `${field.replace(/\[\d+\]/g, '')}: ${message}`;
 }
 
 function checkerOf({ group, plural }: Definition): Checker | undefined {
@@ -95,11 +96,11 @@ function checkWebhooks(object: Draft<KubernetesObject>): readonly FieldError[] {
   });
 }
 
-function problems(expressions: readonly Compiled[], field: (index: number) => string): FieldError[] {
+function problems(expressions: readonly CompiledExpression[], field: (index: number) => string): FieldError[] {
   return expressions.flatMap((compiled, index) => problemOf(compiled, field(index)));
 }
 
-function problemOf(compiled: Compiled | undefined, field: string): FieldError[] {
+function problemOf(compiled: CompiledExpression | undefined, field: string): FieldError[] {
   if (compiled === undefined || !('problem' in compiled)) return [];
   const { source, problem, valueless } = compiled;
   return [valueless === true ? internalError(field, problem) : invalid(field, source, problem)];

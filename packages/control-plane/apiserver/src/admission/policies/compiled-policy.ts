@@ -1,16 +1,16 @@
 import type { KubernetesObject, ValidatingAdmissionPolicy, ValidatingAdmissionPolicySpec } from '@flotilla/api';
 import { celTypes } from '@flotilla/cel';
-import { type Compiled, compileExpression } from '../matching/evaluation.js';
+import { type CompiledExpression, compileExpression } from '../matching/evaluation.js';
 import { type Composition, compileComposition, policyScope } from './composition.js';
 
 /** A compiled ValidatingAdmissionPolicy. Compilation errors are reported at evaluation time. */
 export interface CompiledPolicy extends Composition {
   readonly name: string;
   readonly spec: ValidatingAdmissionPolicySpec;
-  readonly validations: readonly Compiled[];
+  readonly validations: readonly CompiledExpression[];
   /** The `messageExpression` of each validation, at the same index; undefined if it has none. */
-  readonly messages: readonly (Compiled | undefined)[];
-  readonly auditAnnotations: readonly Compiled[];
+  readonly messages: readonly (CompiledExpression | undefined)[];
+  readonly auditAnnotations: readonly CompiledExpression[];
 }
 
 export function compilePolicy(object: KubernetesObject): CompiledPolicy {

@@ -11,7 +11,7 @@ import {
 } from '@flotilla/cel';
 import type { AdmissionRequest } from '../admission.js';
 import { admissionVariables } from '../matching/admission-variables.js';
-import { type Compiled, compileExpression } from '../matching/evaluation.js';
+import { type CompiledExpression, compileExpression } from '../matching/evaluation.js';
 import { type Conditions, compileConditions } from '../matching/match-conditions.js';
 
 /** The fields that validating and mutating policies share. */
@@ -33,7 +33,7 @@ export interface Subject {
 export interface Composition {
   readonly conditions: Conditions;
   /** The compiled `spec.variables` by name. Each can refer to the earlier ones. */
-  readonly variables: ReadonlyMap<string, Compiled>;
+  readonly variables: ReadonlyMap<string, CompiledExpression>;
   readonly variablesType: CelType;
 }
 
@@ -59,8 +59,8 @@ function declaredVariables({ paramKind }: PolicySpec, authorizer: boolean): Read
 export function composeVariables(
   { variables = [] }: PolicySpec,
   declared: ReadonlyMap<string, CelType>,
-): { readonly compiled: ReadonlyMap<string, Compiled>; readonly type: ObjectType } {
-  const compiled = new Map<string, Compiled>();
+): { readonly compiled: ReadonlyMap<string, CompiledExpression>; readonly type: ObjectType } {
+  const compiled = new Map<string, CompiledExpression>();
   const types = new Map<string, CelType>();
   const type: ObjectType = {
     kind: 'object',
@@ -73,6 +73,7 @@ export function composeVariables(
   const scope = new Map([...declared, ['variables', type] as const]);
   for (const { name, expression } of variables) {
     const variable = compileExpression(expression, scope);
+    // A repeated name replaces the earlier definition, which never runs. Kubernetes requires that one to compile too.
     compiled.set(name, variable);
     types.set(name, 'program' in variable ? variable.program.resultType : celTypes.dyn);
   }

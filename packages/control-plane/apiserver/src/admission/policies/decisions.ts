@@ -1,9 +1,9 @@
 import { type Activation, CostBudget, runtimeCostBudget, type Value, valueTypeText } from '@flotilla/cel';
 import { type Access, AccessMemo } from '../matching/access-memo.js';
-import { admissionActivation } from '../matching/admission-variables.js';
-import { evaluate, type Outcome, OutOfBudgetError } from '../matching/evaluation.js';
+import { admissionActivation, matchConditionVariables } from '../matching/admission-variables.js';
+import { type EvaluationResult, evaluate, OutOfBudgetError } from '../matching/evaluation.js';
 import { conditionsHold } from '../matching/match-conditions.js';
-import { shownObjects } from '../matching/review-request.js';
+import { versionedObjects } from '../matching/review-request.js';
 import type { CompiledPolicy } from './compiled-policy.js';
 import { type Subject, withVariables } from './composition.js';
 
@@ -18,6 +18,8 @@ interface Denial {
   readonly reason?: string | undefined;
   /** The index in `spec.validations`. */
   readonly index: number;
+  /** Set for an error under `failurePolicy: Ignore`, which only metrics show. */
+  readonly isIgnored?: boolean;
 }
 
 /** The result of evaluating a policy for one request and one params object. */
@@ -35,9 +37,14 @@ export async function findingsOf(policy: CompiledPolicy, subject: Subject, acces
   const memo = new AccessMemo(access, request.user);
   const ignored = policy.spec.failurePolicy === 'Ignore';
   const budget = new CostBudget(runtimeCostBudget);
-  const objects = await shownObjects(request, shown);
+  const objects = await versionedObjects(request, shown);
   const activation = withVariables(policy, admissionActivation(request, shown, objects, memo, subject), budget);
-  const held = await conditionsHold(policy.conditions, policy.spec.failurePolicy, activation, memo);
+  const held = await conditionsHold(
+    policy.conditions,
+    policy.spec.failurePolicy,
+    matchConditionVariables(activation, request, shown),
+    memo,
+  );
   if ('error' in held) return { ...nothing, denials: [{ message: held.error, index: 0 }] };
   if (!held.matches) return nothing;
   try {
@@ -46,7 +53,7 @@ export async function findingsOf(policy: CompiledPolicy, subject: Subject, acces
     return { denials, ...annotated };
   } catch (error) {
     if (!(error instanceof OutOfBudgetError)) throw error;
-    return ignored ? nothing : { ...nothing, denials: [{ message: error.message, index: 0 }] };
+    return { ...nothing, denials: [{ message: error.message, index: 0, isIgnored: ignored }] };
   }
 }
 
@@ -61,7 +68,7 @@ async function denialsOf(
   for (const [index, validation] of validations.entries()) {
     const outcome = await evaluate(validation, activation, budget, memo);
     if ('error' in outcome) {
-      if (!ignored) denials.push({ message: outcome.error, index });
+      denials.push({ message: outcome.error, index, isIgnored: ignored });
     } else if (outcome.value !== true) {
       const { message = '', reason, expression = '' } = spec.validations?.[index] ?? {};
       const expressed = messages[index];
@@ -75,12 +82,13 @@ async function denialsOf(
 /**
  * Returns the result of a `messageExpression`, or '' if it failed, is multi-line or is too long.
  */
-function messageText(outcome: Outcome): string {
+function messageText(outcome: EvaluationResult): string {
   if ('error' in outcome || typeof outcome.value !== 'string') return '';
   const text = outcome.value.trim();
   return text.includes('\n') || Buffer.byteLength(text) > messageBytesMax ? '' : text;
 }
 
+/** A variable that only annotations use has just its own cost limit. Kubernetes charges it to their budget. */
 async function annotationsOf(policy: CompiledPolicy, activation: Activation, memo: AccessMemo, ignored: boolean) {
   const annotations: { key: string; value: string }[] = [];
   const annotationErrors: string[] = [];

@@ -3,11 +3,11 @@ import { errorMessage } from '@flotilla/base';
 import { CostBudget, runtimeCostBudget } from '@flotilla/cel';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest, MutationPass } from '../admission.js';
 import { type Access, AccessMemo } from '../matching/access-memo.js';
-import { admissionActivation } from '../matching/admission-variables.js';
-import { CompiledOnce } from '../matching/compilation-cache.js';
+import { admissionActivation, matchConditionVariables } from '../matching/admission-variables.js';
+import { CompilationCache } from '../matching/compilation-cache.js';
 import { evaluate, OutOfBudgetError } from '../matching/evaluation.js';
 import { conditionsHold } from '../matching/match-conditions.js';
-import { shownObjects } from '../matching/review-request.js';
+import { versionedObjects } from '../matching/review-request.js';
 import { Reinvocation } from '../mutation/reinvocation.js';
 import { replaceObject } from '../mutation/replace-object.js';
 import { boundPolicies, isConfigurationError, isSubjectToPolicies, matchBindings, mutatingResources } from './bound-policies.js';
@@ -22,9 +22,9 @@ interface Invocation {
   readonly subject: Subject;
 }
 
-/** Applies MutatingAdmissionPolicies according to their bindings, in the order of their names. */
+/** Applies MutatingAdmissionPolicies according to their bindings, by name. Kubernetes leaves the order unspecified. */
 export function mutatingPolicies(access: Access): AdmissionPlugin {
-  const compiled = new CompiledOnce(compileMutatingPolicy);
+  const compiled = new CompilationCache(compileMutatingPolicy);
   const histories = new WeakMap<AdmissionRequest, Reinvocation>();
   return {
     name: 'MutatingAdmissionPolicy',
@@ -50,7 +50,7 @@ export function mutatingPolicies(access: Access): AdmissionPlugin {
  * the object; `matchConditions` are evaluated later, on the mutated object.
  */
 async function matchPolicies(
-  compiled: CompiledOnce<MutatingPolicy>,
+  compiled: CompilationCache<MutatingPolicy>,
   request: AdmissionRequest,
   reads: AdmissionReads,
   failures: Failures,
@@ -64,7 +64,7 @@ async function matchPolicies(
           continue;
         }
         // Try the conversion here, so that `failurePolicy` applies while a conversion webhook is down.
-        await shownObjects(request, match.subject.shown);
+        await versionedObjects(request, match.subject.shown);
         invocations.push({ policy, binding: match.binding.name, subject: match.subject });
       }
     } catch (error) {
@@ -106,8 +106,13 @@ async function invokeAll(
 async function conditionsMatch({ policy, binding, subject }: Invocation, memo: AccessMemo, failures: Failures): Promise<boolean> {
   if (policy.conditions.length === 0) return true;
   const { request, shown } = subject;
-  const activation = admissionActivation(request, shown, await shownObjects(request, shown), memo, subject);
-  const held = await conditionsHold(policy.conditions, policy.spec.failurePolicy, activation, memo);
+  const activation = admissionActivation(request, shown, await versionedObjects(request, shown), memo, subject);
+  const held = await conditionsHold(
+    policy.conditions,
+    policy.spec.failurePolicy,
+    matchConditionVariables(activation, request, shown),
+    memo,
+  );
   if ('matches' in held) return held.matches;
   failures.add(policy, binding, held.error, 'Invalid');
   return false;
@@ -119,7 +124,7 @@ async function conditionsMatch({ policy, binding, subject }: Invocation, memo: A
  */
 async function mutate(policy: MutatingPolicy, mutation: CompiledMutation, subject: Subject, memo: AccessMemo): Promise<void> {
   const { request, shown } = subject;
-  const objects = await shownObjects(request, shown);
+  const objects = await versionedObjects(request, shown);
   if (objects.object === null) return;
   const budget = new CostBudget(runtimeCostBudget);
   const activation = withVariables(policy, admissionActivation(request, shown, objects, memo, subject), budget);

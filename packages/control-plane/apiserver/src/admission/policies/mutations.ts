@@ -28,7 +28,7 @@ import {
   typeNameMismatches,
   type Value,
 } from '@flotilla/cel';
-import { type Compiled, compileIn } from '../matching/evaluation.js';
+import { type CompiledExpression, compileInEnvironment } from '../matching/evaluation.js';
 import { type Composition, compileComposition, policyScope, type Subject } from './composition.js';
 
 /** A compiled MutatingAdmissionPolicy. Compilation errors are reported at evaluation time. */
@@ -41,7 +41,7 @@ export interface MutatingPolicy extends Composition {
 export interface CompiledMutation {
   /** The field of the mutation that holds the expression. */
   readonly field: 'applyConfiguration' | 'jsonPatch';
-  readonly expression: Compiled;
+  readonly expression: CompiledExpression;
 }
 
 /** A mutation that cannot be applied. The failure policy decides whether the request is rejected. */
@@ -60,7 +60,7 @@ function compileMutation(mutation: Mutation, scope: ReadonlyMap<string, CelType>
   const field = mutation.patchType === 'JSONPatch' ? 'jsonPatch' : 'applyConfiguration';
   const result = field === 'jsonPatch' ? listOf(jsonPatchType) : applyConfigurationType;
   const source = (mutation[field]?.expression ?? '').trim();
-  return { field, expression: compileIn(mutationEnvironment, source, scope, result) };
+  return { field, expression: compileInEnvironment(mutationEnvironment, source, scope, result) };
 }
 
 /**

@@ -15,7 +15,7 @@ interface Failure {
 }
 
 /** Collects the results of all policies for one request. The client gets only the first denial. */
-export class Outcomes {
+export class PolicyDecisions {
   readonly #request: AdmissionRequest;
   readonly #failures: Failure[] = [];
   /** The audit annotations of the policy being evaluated. */

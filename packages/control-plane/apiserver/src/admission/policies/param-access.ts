@@ -1,8 +1,9 @@
 import { equalJson, forbidden, type KubernetesObject, type ParamKind, parseApiVersion, statusErrors } from '@flotilla/api';
-import { noResource } from '../../http/request-info.js';
-import { keepsLegacy, lenientValidatingPolicies } from '../../requests/legacy-behaviors.js';
+import { keepsLegacy, lenientValidatingPolicies, lenientValidation } from '../../legacy-behaviors.js';
+import { noResource } from '../../requests/request-info.js';
 import { systemMasters } from '../../requests/user-info.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../admission.js';
+import { allowsLegacy } from '../allows-legacy.js';
 import type { Access } from '../matching/access-memo.js';
 import { type Binding, policyResourcesOf, validatingResources } from './bound-policies.js';
 import type { PolicySpec } from './composition.js';
@@ -16,6 +17,8 @@ interface ParamRead {
   readonly name: string;
   /** Completes the sentence `user "NAME" …` if the read is not allowed. */
   readonly lacks: string;
+  /** Whether an update keeps the params, and only applies them to other requests or with other actions. */
+  readonly isUnchanged?: boolean;
 }
 
 /**
@@ -42,6 +45,7 @@ export function paramAccess(access: Access): AdmissionPlugin {
       const target = { ...paramResource(read.paramKind, reads), verb, namespace, name };
       const { verdict } = await access.authorize({ ...noResource, ...target, user, isResourceRequest: true, path: '' });
       if (verdict === 'allow') return;
+      if (read.isUnchanged && (await allowsLegacy(request, reads, lenientValidation))) return;
       const problem = `user ${JSON.stringify(user.username)} ${read.lacks}`;
       if (resources === validatingResources && (await keepsLegacy(reads, lenientValidatingPolicies)))
         request.notes?.warn(problem);
@@ -66,7 +70,8 @@ function policyRead({ object, old }: AdmissionRequest): ParamRead | undefined {
 async function bindingRead(request: AdmissionRequest, policies: string, reads: AdmissionReads): Promise<ParamRead | undefined> {
   const { paramRef, policyName = '' } = specOf(request.object);
   const before = specOf(request.old);
-  if (paramRef === undefined || (equalJson(paramRef, before.paramRef) && policyName === before.policyName)) return undefined;
+  if (paramRef === undefined || equalJson(specOf(request.object), before)) return undefined;
+  const isUnchanged = equalJson(paramRef, before.paramRef) && policyName === before.policyName;
   const policy: KubernetesObject | undefined = await reads.live(
     { group: request.definition.group, plural: policies },
     '',
@@ -78,7 +83,7 @@ async function bindingRead(request: AdmissionRequest, policies: string, reads: A
     policy === undefined
       ? `does not have "${verb}" permission for all groups, versions and resources, which is required while the policy ${policyName} does not exist`
       : `does not have "${verb}" permission on the object referenced by paramRef`;
-  return { field: 'spec.paramRef', paramKind: specOf(policy).paramKind, verb, namespace, name, lacks };
+  return { field: 'spec.paramRef', paramKind: specOf(policy).paramKind, verb, namespace, name, lacks, isUnchanged };
 }
 
 /**

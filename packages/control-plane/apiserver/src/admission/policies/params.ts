@@ -11,18 +11,27 @@ import {
 import { errorMessage } from '@flotilla/base';
 import type { AdmissionReads, AdmissionRequest } from '../admission.js';
 import { requestNamespace } from '../matching/review-request.js';
+import { type AggregatedKind, aggregatedKind } from './aggregated-params.js';
 
 /**
  * A misconfigured policy or binding. The failure policy decides whether the request is rejected.
  */
 export class ConfigurationError extends Error {}
 
+type ParamSource = Definition | AggregatedKind;
+
+function failedRead(error: unknown): never {
+  throw new ConfigurationError(`failed to read params: ${errorMessage(error)}`, { cause: error });
+}
+
 /**
  * Resolves a policy's `paramKind`.
  * @throws ConfigurationError if the kind is not served
  */
-export function paramDefinition({ apiVersion = '', kind = '' }: ParamKind, { catalogue }: AdmissionReads): Definition {
-  const found = catalogue.ofKind({ ...parseApiVersion(apiVersion), kind });
+export async function paramDefinition({ apiVersion = '', kind = '' }: ParamKind, reads: AdmissionReads): Promise<ParamSource> {
+  const found =
+    reads.catalogue.ofKind({ ...parseApiVersion(apiVersion), kind }) ??
+    (await aggregatedKind({ apiVersion, kind }, reads).catch(failedRead));
   if (found !== undefined) return found;
   const text = groupVersionKindText({ ...parseApiVersion(apiVersion), kind });
   throw new ConfigurationError(`failed to find resource referenced by paramKind: '${text}'`);
@@ -34,23 +43,21 @@ export function paramDefinition({ apiVersion = '', kind = '' }: ParamKind, { cat
  * @throws ConfigurationError
  */
 export async function collectParams(
-  definition: Definition | undefined,
+  definition: ParamSource | undefined,
   ref: ParamRef | undefined,
   request: AdmissionRequest,
   reads: AdmissionReads,
 ): Promise<readonly (KubernetesObject | undefined)[]> {
   if (definition === undefined || ref === undefined) return [undefined];
   const namespace = namespaceOfParams(definition, ref, request);
-  const found = await findParams(definition, namespace, ref, reads).catch((error: unknown) => {
-    throw new ConfigurationError(`failed to read params: ${errorMessage(error)}`, { cause: error });
-  });
+  const found = await findParams(definition, namespace, ref, reads).catch(failedRead);
   if (found.length === 0 && ref.parameterNotFoundAction === 'Deny') {
     throw new ConfigurationError('no params found for policy binding with `Deny` parameterNotFoundAction');
   }
   return found;
 }
 
-function namespaceOfParams({ namespaced }: Definition, ref: ParamRef, request: AdmissionRequest): string {
+function namespaceOfParams({ namespaced }: ParamSource, ref: ParamRef, request: AdmissionRequest): string {
   const given = ref.namespace ?? '';
   if (!namespaced) {
     if (given === '') return '';
@@ -62,11 +69,15 @@ function namespaceOfParams({ namespaced }: Definition, ref: ParamRef, request: A
 }
 
 async function findParams(
-  definition: Definition,
+  definition: ParamSource,
   namespace: string,
   { name = '', selector }: ParamRef,
   reads: AdmissionReads,
 ): Promise<readonly KubernetesObject[]> {
+  if ('list' in definition)
+    return (await definition.list(namespace)).filter((object) =>
+      name === '' ? selects(selector, object) : object.metadata.name === name,
+    );
   const cache = await reads.cached(definition);
   if (name === '')
     return [...cache.list(definition.namespaced ? namespace : undefined)].filter((object) => selects(selector, object));

@@ -59,6 +59,43 @@ describe('ValidatingAdmissionPolicy', () => {
     });
   });
 
+  test('a variable that holds an object works both as dyn and with its own type', async () => {
+    const variables = [
+      { name: 'ns', expression: 'namespaceObject' },
+      { name: 'request', expression: 'request' },
+    ];
+    const validations = ['size(variables.ns["metadata"].uid) == 36', 'variables.request.dryRun'].map((expression) => ({
+      expression,
+    }));
+    await withPolicy({ variables, validations }, {}, async () => assert.equal((await dryRun('x')).code, 201));
+  });
+
+  test('match conditions see the requested version of a resource, and validations the matched one', async () => {
+    const spec = {
+      matchConstraints: { resourceRules: [{ ...rule, apiGroups: ['autoscaling'], apiVersions: ['v2'], resources: ['*'] }] },
+      matchConditions: [{ name: 'old', expression: 'request.resource.version == "v1"' }],
+      validations: [{ expression: 'false', messageExpression: 'request.resource.version' }],
+    };
+    const body = {
+      metadata: { name: 'x' },
+      spec: { maxReplicas: 2, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'x' } },
+    };
+    await withPolicy(spec, {}, async () => {
+      assert.match(
+        (await post('/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers', body)).json.message,
+        /request: v2$/,
+      );
+    });
+  });
+
+  test('an invalid expression is reported before validating admission runs', async () => {
+    const matchConstraints = { resourceRules: [{ ...rule, apiGroups: ['resource.k8s.io'], resources: ['*'] }] };
+    const body = { metadata: { name: 'x' }, spec: { selectors: [{ cel: { expression: '1 +' } }] } };
+    await withPolicy({ matchConstraints, validations: [{ expression: 'false' }] }, {}, async () => {
+      assert.match((await post('/apis/resource.k8s.io/v1/deviceclasses', body)).json.message, /compilation failed/);
+    });
+  });
+
   const many = `'${'a'.repeat(1_000)}'.split('')`;
   const dear = `${many}.all(x, ${many}.all(y, y != ''))`;
   const denials: readonly (readonly [string, object, number, string, string])[] = [

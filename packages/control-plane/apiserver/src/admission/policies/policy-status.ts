@@ -1,5 +1,5 @@
 import { type Definition, type KubernetesObject, kinds, type ValidatingAdmissionPolicy } from '@flotilla/api';
-import { follow } from '../../auth/followed-resource.js';
+import { followResource } from '../../auth/followed-resource.js';
 import type { Catalogue } from '../../catalogue/catalogue.js';
 import { type StatusWriterContext, writeStatus } from '../../requests/write-status.js';
 import { typeWarnings } from './type-checking.js';
@@ -30,7 +30,7 @@ export function keepPolicyStatuses(context: PolicyStatusOptions): Promise<void> 
     },
     delete() {},
   };
-  return follow({ ...context, definition, follower });
+  return followResource({ ...context, definition, follower });
 }
 
 function withTypeChecking(policy: ValidatingAdmissionPolicy, catalogue: Catalogue): KubernetesObject {

@@ -12,7 +12,7 @@ import { admissionVariables } from '../matching/admission-variables.js';
 import { compileExpression } from '../matching/evaluation.js';
 import { composeVariables } from './composition.js';
 
-/** The maximum number of kinds that a policy is type-checked against, as in Kubernetes. */
+/** The maximum number of kinds that a policy is type-checked against. Kubernetes applies this limit to each rule. */
 const typesMax = 10;
 
 /**

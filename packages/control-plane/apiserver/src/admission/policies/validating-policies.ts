@@ -1,8 +1,10 @@
-import { keepsLegacy, lenientValidatingPolicies } from '../../requests/legacy-behaviors.js';
+import type { Clock } from '@flotilla/base';
+import { keepsLegacy, lenientValidatingPolicies } from '../../legacy-behaviors.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../admission.js';
 import type { Access } from '../matching/access-memo.js';
-import { CompiledOnce } from '../matching/compilation-cache.js';
+import { CompilationCache } from '../matching/compilation-cache.js';
 import { isExempt } from '../matching/rules.js';
+import type { RecordFailedCheck } from '../policy-metrics.js';
 import {
   type Binding,
   boundPolicies,
@@ -12,12 +14,19 @@ import {
   validatingResources,
 } from './bound-policies.js';
 import { type CompiledPolicy, compilePolicy } from './compiled-policy.js';
-import { type Findings, findingsOf } from './decisions.js';
-import { Outcomes } from './outcomes.js';
+import type { Subject } from './composition.js';
+import { findingsOf } from './decisions.js';
+import { PolicyDecisions } from './outcomes.js';
+
+interface Tools {
+  readonly access: Access;
+  readonly clock: Clock;
+  readonly record: RecordFailedCheck | undefined;
+}
 
 /** Evaluates ValidatingAdmissionPolicies according to their bindings. */
-export function validatingPolicies(access: Access): AdmissionPlugin {
-  const compiled = new CompiledOnce(compilePolicy);
+export function validatingPolicies(tools: Tools): AdmissionPlugin {
+  const compiled = new CompilationCache(compilePolicy);
   return {
     name: 'ValidatingAdmissionPolicy',
     handles: isSubjectToPolicies,
@@ -25,8 +34,8 @@ export function validatingPolicies(access: Access): AdmissionPlugin {
     async validate(request, reads) {
       const bound = await boundPolicies(validatingResources, compiled, reads);
       if (bound.length === 0 || (isExempt(request) && (await keepsLegacy(reads, lenientValidatingPolicies)))) return;
-      const outcomes = new Outcomes(request);
-      for (const { policy, bindings } of bound) await applyPolicy(policy, bindings, request, reads, access, outcomes);
+      const outcomes = new PolicyDecisions(request);
+      for (const { policy, bindings } of bound) await applyPolicy(policy, bindings, request, reads, tools, outcomes);
       outcomes.conclude();
     },
   };
@@ -37,8 +46,8 @@ async function applyPolicy(
   bindings: readonly Binding[],
   request: AdmissionRequest,
   reads: AdmissionReads,
-  access: Access,
-  outcomes: Outcomes,
+  tools: Tools,
+  outcomes: PolicyDecisions,
 ): Promise<void> {
   const { spec, name } = policy;
   const fail = (binding: string | undefined, message: string) => {
@@ -47,7 +56,7 @@ async function applyPolicy(
   try {
     for await (const match of matchBindings(spec, bindings, request, reads)) {
       if ('error' in match) fail(match.binding.name, match.error);
-      else report(policy, match.binding, await findingsOf(policy, match.subject, access), outcomes);
+      else await check(policy, match.binding, match.subject, tools, outcomes);
     }
   } catch (error) {
     if (!isConfigurationError(error)) throw error;
@@ -56,15 +65,28 @@ async function applyPolicy(
   outcomes.publishAnnotations(name);
 }
 
-function report(policy: CompiledPolicy, binding: Binding, findings: Findings, outcomes: Outcomes): void {
+async function check(
+  policy: CompiledPolicy,
+  binding: Binding,
+  subject: Subject,
+  { access, clock, record }: Tools,
+  outcomes: PolicyDecisions,
+): Promise<void> {
+  const startMs = clock.monotonicMs();
+  const findings = await findingsOf(policy, subject, access);
+  const checked = { policy: policy.name, binding: binding.name, seconds: (clock.monotonicMs() - startMs) / 1_000 };
   const { validationActions = [] } = binding;
   for (const denial of findings.denials) {
-    for (const action of validationActions) {
+    for (const action of denial.isIgnored ? ['Allow'] : validationActions) {
+      record?.({ ...checked, action, message: denial.message });
       if (action === 'Deny') outcomes.deny(policy.name, binding.name, denial);
       else if (action === 'Warn') outcomes.warn(policy.name, binding.name, denial.message);
       else if (action === 'Audit') outcomes.audit(policy.name, binding.name, denial, validationActions);
     }
   }
   for (const { key, value } of findings.annotations) outcomes.annotate(key, value);
-  for (const message of findings.annotationErrors) outcomes.deny(policy.name, binding.name, { message });
+  for (const message of findings.annotationErrors) {
+    record?.({ ...checked, action: 'Deny', message });
+    outcomes.deny(policy.name, binding.name, { message });
+  }
 }

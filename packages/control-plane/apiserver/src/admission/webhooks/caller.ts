@@ -1,21 +1,26 @@
-import { type Definition, statusErrors } from '@flotilla/api';
+import { type Definition, qualifiedNameProblems, statusErrors } from '@flotilla/api';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
+import { lenientWebhooks } from '../../legacy-behaviors.js';
 import { webhookTimeoutByDefaultMs } from '../../limits.js';
 import { HttpStatusError } from '../../webhooks/http-status-error.js';
 import type { WebhookClient } from '../../webhooks/webhook-client.js';
+import type { WebhookCredentials } from '../../webhooks/webhook-credentials.js';
 import type { AdmissionReads, AdmissionRequest } from '../admission.js';
 import type { AdmissionMetrics, WebhookCall } from '../admission-metrics.js';
+import { allowsLegacy } from '../allows-legacy.js';
 import { type Access, AccessMemo } from '../matching/access-memo.js';
-import { admissionActivation } from '../matching/admission-variables.js';
+import { admissionActivation, matchConditionVariables } from '../matching/admission-variables.js';
 import { conditionsHold } from '../matching/match-conditions.js';
-import { shownObjects } from '../matching/review-request.js';
+import { versionedObjects } from '../matching/review-request.js';
 import { matchRules } from '../matching/rules.js';
 import { namespaceMatches, objectMatches } from '../matching/selectors.js';
 import type { Hook } from './hook-source.js';
+import { malformedField } from './malformed-field.js';
 import { type AdmissionResponse, createReview, readAdmissionResponse, rejection, UnsupportedPatchError } from './review.js';
 
 export interface WebhookTools {
   readonly client: WebhookClient;
+  readonly credentials?: WebhookCredentials | undefined;
   readonly access: Access;
   readonly clock: Clock;
   readonly log: Logger;
@@ -46,7 +51,11 @@ export async function matchHook(
   if (shown === undefined || !(await namespaceMatches(webhook.namespaceSelector, request, reads))) return undefined;
   if (conditions.length === 0) return shown;
   const memo = new AccessMemo(access, request.user);
-  const activation = admissionActivation(request, shown, await shownObjects(request, shown), memo);
+  const activation = matchConditionVariables(
+    admissionActivation(request, shown, await versionedObjects(request, shown), memo),
+    request,
+    shown,
+  );
   const held = await conditionsHold(conditions, webhook.failurePolicy, activation, memo);
   if ('error' in held) {
     const { group, plural: resource } = request.definition;
@@ -80,7 +89,11 @@ export async function callWebhook(
   try {
     const verdict = await call(hook, request, shown, reads, tools, mutating);
     for (const warning of verdict.warnings) request.notes?.warn(warning);
-    for (const [key, value] of Object.entries(verdict.auditAnnotations)) request.notes?.annotate(`${webhook.name}/${key}`, value);
+    for (const [key, value] of Object.entries(verdict.auditAnnotations)) {
+      const name = `${webhook.name}/${key}`;
+      if (qualifiedNameProblems(name).length === 0) request.notes?.annotate(name, value);
+      else tools.log.warn({ webhook: webhook.name, key }, 'dropping an audit annotation whose key is not a qualified name');
+    }
     if (verdict.allowed) {
       count(200, undefined);
       return verdict;
@@ -105,7 +118,7 @@ async function call(
   request: AdmissionRequest,
   shown: Definition,
   reads: AdmissionReads,
-  { client }: WebhookTools,
+  { client, credentials, clock, log }: WebhookTools,
   mutating: boolean,
 ): Promise<AdmissionResponse> {
   const { name, sideEffects, admissionReviewVersions, clientConfig, timeoutSeconds } = webhook;
@@ -120,13 +133,25 @@ async function call(
   const timeoutMs = timeoutSeconds === undefined ? webhookTimeoutByDefaultMs : timeoutSeconds * 1_000;
   let answer: unknown;
   try {
-    answer = await client.call(clientConfig, review, timeoutMs, reads, request.signal);
+    const credentialFor = (url: URL) => credentials?.find(url, { clock, log });
+    answer = await client.call(
+      { ...clientConfig, credentialFor, deadlineMs: request.notes?.deadlineMs },
+      review,
+      timeoutMs,
+      reads,
+      request.signal,
+    );
   } catch (error) {
     if (request.signal.aborted) throw request.signal.reason;
     throw new CallError(`failed to call webhook: ${errorMessage(error)}`, { cause: error });
   }
   try {
-    return readAdmissionResponse(review, answer, mutating);
+    const response = readAdmissionResponse(review, answer, mutating);
+    // A malformed denial still denies: as a failed call, `failurePolicy: Ignore` would admit the request.
+    const field = response.allowed ? malformedField(answer) : undefined;
+    if (field !== undefined && !(await allowsLegacy(request, reads, lenientWebhooks)))
+      throw new TypeError(`response.${field} is malformed`);
+    return response;
   } catch (error) {
     if (error instanceof UnsupportedPatchError) throw new CallError(error.message);
     throw new CallError(`received invalid webhook response: ${errorMessage(error)}`);

@@ -1,7 +1,7 @@
 import type { KubernetesObject, MutatingWebhook, ValidatingWebhook } from '@flotilla/api';
 import type { AdmissionReads } from '../admission.js';
 import { admissionVariables } from '../matching/admission-variables.js';
-import { CompiledOnce } from '../matching/compilation-cache.js';
+import { CompilationCache } from '../matching/compilation-cache.js';
 import { type Conditions, compileConditions } from '../matching/match-conditions.js';
 
 /** One webhook of a configuration, ready to be matched. */
@@ -22,7 +22,7 @@ const variables = admissionVariables({ authorizer: true });
 /** The webhooks of all configurations, in the order of the configurations' names. */
 export class HookSource {
   readonly #plural: string;
-  readonly #compiled = new CompiledOnce(hooksOf);
+  readonly #compiled = new CompilationCache(hooksOf);
 
   constructor(plural: 'mutatingwebhookconfigurations' | 'validatingwebhookconfigurations') {
     this.#plural = plural;
@@ -30,7 +30,7 @@ export class HookSource {
 
   async hooks(reads: AdmissionReads): Promise<readonly Hook[]> {
     const configurations = await reads.cached({ group: 'admissionregistration.k8s.io', plural: this.#plural });
-    return [...configurations.list()].flatMap((object) => this.#compiled.of(object));
+    return [...configurations.list()].flatMap((object, _index, all) => this.#compiled.of(object, all.length));
   }
 }
 

@@ -46,7 +46,7 @@ async function runHook(
   let mutated = false;
   try {
     const asking = callWebhook(hook, request, shown, reads, tools, true);
-    const verdict = await (notes?.elsewhere(asking) ?? asking);
+    const verdict = await (notes?.elsewhere(asking, 'mutating-webhook') ?? asking);
     if (verdict === undefined) {
       notes?.annotate(`failed-open.mutation.webhook.admission.k8s.io/${place}`, webhook.name);
     } else if (verdict.patch.length > 0) {

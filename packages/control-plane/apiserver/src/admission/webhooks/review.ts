@@ -10,7 +10,7 @@ import {
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { AdmissionRequest } from '../admission.js';
-import { reviewRequest, type ShownObjects, shownObjects } from '../matching/review-request.js';
+import { reviewRequest, type VersionedObjects, versionedObjects } from '../matching/review-request.js';
 
 const versions: readonly string[] = ['v1', 'v1beta1'];
 
@@ -18,7 +18,7 @@ const versions: readonly string[] = ['v1', 'v1beta1'];
 export interface Review {
   readonly apiVersion: string;
   readonly kind: 'AdmissionReview';
-  readonly request: ShownObjects & { readonly uid: string };
+  readonly request: VersionedObjects & { readonly uid: string };
 }
 
 /** @returns undefined if the webhook accepts no supported AdmissionReview version */
@@ -32,7 +32,7 @@ export async function createReview(
   return {
     kind: 'AdmissionReview',
     apiVersion: `admission.k8s.io/${version}`,
-    request: { uid: randomUUID(), ...reviewRequest(request, shown), ...(await shownObjects(request, shown)) },
+    request: { uid: randomUUID(), ...reviewRequest(request, shown), ...(await versionedObjects(request, shown)) },
   };
 }
 
@@ -43,7 +43,7 @@ export interface AdmissionResponse {
   /** The operations of a JSON Patch. Empty in a denial. */
   readonly patch: readonly unknown[];
   /** The object that was sent. `patch` applies to it, because another conversion may order lists differently. */
-  readonly reviewed: ShownObjects['object'];
+  readonly reviewed: VersionedObjects['object'];
   readonly warnings: readonly string[];
   readonly auditAnnotations: Readonly<Record<string, string>>;
 }
@@ -157,7 +157,10 @@ function gvkText(apiVersion: unknown, kind: unknown): string {
   return groupVersionKindText({ ...parseApiVersion(String(apiVersion ?? '')), kind: String(kind ?? '') });
 }
 
-/** Returns the error that the client gets when a webhook denies its request. */
+/**
+ * Returns the error that the client gets when a webhook denies its request.
+ * Kubernetes passes on a code above 599, which HTTP does not define.
+ */
 export function rejection(name: string, status: Rejection | undefined): StatusError {
   const deniedBy = `admission webhook ${JSON.stringify(name)} denied the request`;
   const { code, message, reason, details } = status ?? { code: 0, message: '', reason: '', details: undefined };

@@ -24,7 +24,8 @@ export function validatingWebhooks(tools: WebhookTools): AdmissionPlugin {
       }
       if (calls.length === 0) return;
       const all = Promise.allSettled(calls.map((call) => call()));
-      const outcomes = await (request.notes?.elsewhere(all) ?? all);
+      const outcomes = await (request.notes?.elsewhere(all, 'validating-webhook') ?? all);
+      // The first denial in the webhooks' order is reported. In Kubernetes it is the first to arrive.
       for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
     },
   };

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { connect } from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { until } from '@flotilla/testing';
 import { decodeJwt } from 'jose';
@@ -62,6 +64,42 @@ describe('admission webhooks', () => {
     const list = await server.call(`/apis/admissionregistration.k8s.io/v1/${kind}webhookconfigurations`);
     assert.equal(list.json.items.length, count);
   }
+
+  async function setLegacy(name: string, value: string | null): Promise<void> {
+    await call('PATCH', '/api/v1/namespaces/kube-system', {
+      metadata: { annotations: { [`legacy.flotilla.local/${name}`]: value } },
+    });
+    await call('GET', '/api/v1/namespaces');
+  }
+
+  test('a malformed response fails the call, unless the cluster is an upgraded one', async () => {
+    const responses = [
+      { allowed: true, warnings: 'old' },
+      { allowed: true, auditAnnotations: { n: 1 } },
+      { allowed: true, status: 'ok' },
+      { allowed: true, patch: 'W10' },
+      '207 {"response":{"allowed":true}}',
+    ];
+    await withHooks('mutating', [{ admissionReviewVersions: ['v1beta1'] }], async () => {
+      for (const [legacy, code] of [
+        ['true', 201],
+        [null, 500],
+      ] as const) {
+        await setLegacy('lenient-webhooks', legacy);
+        for (const response of responses) {
+          hook.reset(() => response);
+          assert.equal((await call('POST', `${maps}?dryRun=All`, configMap('x'))).code, code, JSON.stringify(response));
+        }
+      }
+    });
+  });
+
+  test("a webhook is told the request's remaining time, and its failure Status reaches the client", async () => {
+    hook.reset((_review, path) => `503 ${JSON.stringify({ kind: 'Status', status: 'Failure', message: path })}`);
+    await withHooks('validating', [{ timeoutSeconds: 30 }], async () => {
+      assert.match((await call('POST', `${maps}?timeout=19s`, configMap('x'))).json.message, /: \/admit\?timeout=1?\ds$/);
+    });
+  });
 
   test('the AdmissionReview of a create, update and delete has the same fields as in Kubernetes', async () => {
     await withHooks('validating', [{}], async () => {
@@ -534,18 +572,25 @@ describe('admission webhooks', () => {
     });
   });
 
-  test('a patch to the options of a CONNECT request is applied or rejected, never dropped', async () => {
+  test('a patch to the options of a CONNECT request is applied or rejected, never dropped', async (t) => {
     const path = '/api/v1/namespaces/default/pods';
     await call('POST', path, pod('connected'));
     const message = async (rest: string) => (await call('GET', `${path}/connected/${rest}`)).json.message;
     await withHooks('mutating', [{ rules: rulesFor('pods/exec', 'pods/proxy') }], async () => {
       hook.reset(() => patchOf({ op: 'add', path: '/container', value: 'patched' }));
       assert.equal(await message('exec?command=ls'), 'container patched is not valid for pod connected');
+      await message('exec?command=ls&tty=false');
+      assert.deepEqual(hook.reviews[1].request.object, { kind: 'PodExecOptions', apiVersion: 'v1', command: ['ls'] });
       assert.equal(await message('exec?command=ls&dryRun=All'), 'dryRun is not supported');
       hook.reset(() => patchOf({ op: 'add', path: '/command', value: [1] }));
       assert.match(await message('exec?command=ls'), /set command to a value of the wrong type/);
       hook.reset(() => patchOf({ op: 'replace', path: '/path', value: '/other' }));
-      assert.match(await message('proxy/a/b'), /changed the path of a proxy request/);
+      const backend = createServer((request, response) => response.setHeader('connection', 'close').end(request.url));
+      await once(backend.listen(0, hook.address), 'listening');
+      t.after(() => backend.close());
+      await call('PATCH', `${path}/connected/status`, { status: { podIP: hook.address } });
+      await setLegacy('proxy-to-local-addresses', 'true');
+      assert.equal((await call('GET', `${path}/connected:${(backend.address() as AddressInfo).port}/proxy/a/b`)).text, '/other');
       assert.equal(hook.reviews[0].request.object.path, '/a/b');
     });
     hook.reset(() => ({ allowed: false }));

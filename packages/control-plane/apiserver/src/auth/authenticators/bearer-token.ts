@@ -1,7 +1,7 @@
 import { statusErrors } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
+import { bearerProtocol } from '../../http/bearer-protocol.js';
 import type { Exchange } from '../../http/exchange.js';
-import { bearerProtocol } from '../../http/watch-stream.js';
 import { tokenCacheEntriesMax, tokenCacheTtlMs } from '../../limits.js';
 import type { UserInfo } from '../../requests/user-info.js';
 import { type Authenticator, type TokenAuthenticator, type TokenIdentity, TokenRejectedError } from './authenticator.js';
@@ -66,6 +66,7 @@ export async function authenticateToken(
 
 function bearerToken(exchange: Exchange): string | undefined {
   const header = exchange.request.headers.authorization;
+  // Unlike Kubernetes, accepts extra spaces after `Bearer`, as RFC 6750 allows.
   const match = header === undefined ? null : /^bearer +(\S+)/i.exec(header);
   if (match !== null) return match[1];
   if (exchange.upgrade === undefined) return undefined;

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
-import { certificateBlocks } from '../../http/certificate-blocks.js';
+import { certificateBlocks } from '../../certificate-blocks.js';
 
 /** A client certificate that the handshake has verified. */
 export interface PeerCertificate {
@@ -25,7 +25,7 @@ export interface PeerCertificate {
  * Whether a certificate chains to one particular CA bundle. The TLS handshake cannot tell, because
  * it verifies against all bundles together.
  */
-export type Authorities = (certificate: PeerCertificate) => boolean;
+export type CaVerifier = (certificate: PeerCertificate) => boolean;
 
 /** The subject attribute in which Kubernetes expects a user's UID. */
 const uidAttribute = '1.3.6.1.4.1.57683.2';
@@ -43,7 +43,7 @@ export function peerCertificate(socket: Socket): PeerCertificate | 'none' | 'inv
 }
 
 /** @param pem returns the current CA bundle, which is parsed again only when the Buffer changes */
-export function authoritiesOf(pem: () => Buffer | undefined): Authorities {
+export function caVerifierOf(pem: () => Buffer | undefined): CaVerifier {
   let parsed: Buffer | undefined;
   let authorities: readonly X509Certificate[] = [];
   let verdicts = new WeakMap<PeerCertificate, boolean>();

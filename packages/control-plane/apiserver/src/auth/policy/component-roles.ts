@@ -60,7 +60,7 @@ export const componentRoles: readonly RoleSpec[] = [
     rules: [
       allow('list watch', 'core', 'nodes services'),
       allow('list watch', 'discovery.k8s.io', 'endpointslices'),
-      allow('list', 'networking.k8s.io', 'servicecidrs'),
+      allow('list watch', 'networking.k8s.io', 'servicecidrs'),
       allow('create patch update', 'core', 'events'),
       ...networkPolicyRules,
     ],

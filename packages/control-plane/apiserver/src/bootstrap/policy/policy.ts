@@ -7,7 +7,7 @@ import { autoupdate } from './reconcile.js';
 import { userRoles } from './user-roles.js';
 
 /** A default object that bootstrapping must create. */
-export interface Wanted {
+export interface BootstrapObject {
   readonly definition: Definition;
   readonly object: object & { readonly metadata: { readonly name: string; readonly namespace?: string } };
 }
@@ -23,7 +23,7 @@ const metadataOf = (name: string, namespace?: string, labels: Readonly<Record<st
 });
 
 /** Every default role and binding, roles first. */
-export function defaultPolicy(): readonly Wanted[] {
+export function defaultPolicy(): readonly BootstrapObject[] {
   // The cast widens each kind's definition to the generic type.
   const definitions = kinds as unknown as Readonly<Record<keyof typeof kinds, Definition>>;
   return [

@@ -1,7 +1,7 @@
 import { HealthMetrics, runChecks } from '@flotilla/process';
 import type { FastifyInstance } from 'fastify';
-import type { HealthChecks } from '../../http/health.js';
-import { respondText } from '../../http/respond.js';
+import { respondText } from '../../encoding/respond.js';
+import type { HealthChecks } from '../../health/health.js';
 
 /**
  * Registers `/healthz`, `/livez` and `/readyz`, the routes of their individual checks, such as

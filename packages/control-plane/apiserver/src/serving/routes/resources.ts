@@ -1,6 +1,6 @@
 import { statusErrors } from '@flotilla/api';
 import type { FastifyInstance } from 'fastify';
-import type { Discovery } from '../discovery.js';
+import type { Discovery } from '../../discovery/discovery.js';
 import { respondNotFound } from './discovery.js';
 
 /**

@@ -1,9 +1,8 @@
-import { type Metrics, metricsText, type ZPages } from '@flotilla/process';
+import { type Metrics, metricsText, versionInfo, type ZPages } from '@flotilla/process';
 import type { FastifyInstance } from 'fastify';
 import type { IssuerDocuments } from '../../auth/issuer-documents.js';
-import { plainJson } from '../../http/negotiation.js';
-import { respondText, respondValue, sendBytes } from '../../http/respond.js';
-import { versionInfo } from '../../version.js';
+import { plainJson } from '../../encoding/negotiation.js';
+import { respondText, respondValue, sendBytes } from '../../encoding/respond.js';
 
 interface ServerInfoOptions {
   readonly metrics: Metrics;

@@ -38,6 +38,7 @@ export function readEncryptionConfig(path: string, clock: Clock): EncryptionConf
   const plugins = new Map<string, KmsPlugin>();
   const entries = nodes.map((node) => entryOf(node, (provider) => providerOf(provider, plugins, clock)));
   document.end();
+  // Kubernetes rejects a resource that one entry covers twice. Both matches have the same providers, so it is accepted.
   const patterns = [...new Set(entries.flatMap(({ resources }) => resources))];
   const rules = patterns.map((pattern) => {
     // A resource that several entries list is decrypted with the providers of all of them.

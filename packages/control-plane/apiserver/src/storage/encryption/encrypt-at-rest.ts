@@ -1,12 +1,14 @@
-import { definitions } from '@flotilla/api';
+import { definitions, groupResourceText } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import type { Metrics } from '@flotilla/process';
 import type { KeyValueStore } from '@flotilla/store-client';
+import type { ReportMistake } from '../../config-mistakes.js';
 import type { EncryptionConfig } from './config.js';
 import { currentEncryptionConfig } from './current-config.js';
 import { encryptedStore, StaleValues, type TransformerOfKey } from './encrypted-store.js';
 import { withRemoteKeys } from './remote-keys.js';
 import { resourceOfKey } from './resource-of-key.js';
+import { type InstrumentTransformer, transformationMetrics } from './transformation-metrics.js';
 
 /**
  * Wraps the store with encryption at rest if `--encryption-provider-config` is set.
@@ -24,20 +26,28 @@ export function encryptAtRest(
   log?: Logger,
   signal?: AbortSignal,
   metrics?: Metrics,
+  reportMistake?: ReportMistake,
 ): { readonly store: KeyValueStore; readonly staleValues: StaleValues | undefined } {
   if (flags.encryptionProviderConfig === undefined) return { store, staleValues: undefined };
   const reloads = flags.encryptionProviderConfigAutomaticReload === true;
-  const config = currentEncryptionConfig(flags.encryptionProviderConfig, reloads, { clock, log, signal, metrics });
+  const config = currentEncryptionConfig(flags.encryptionProviderConfig, reloads, { clock, log, signal, metrics, reportMistake });
   const staleValues = new StaleValues();
-  const transformerOf = transformersByKey(config, flags.etcdPrefix);
+  const transformerOf = transformersByKey(config, flags.etcdPrefix, metrics && transformationMetrics(metrics, clock));
   const keyed = withRemoteKeys(store, transformerOf, () => config().kmsPlugins.length > 0);
   return { store: encryptedStore(keyed, transformerOf, staleValues), staleValues };
 }
 
-export function transformersByKey(config: () => EncryptionConfig, etcdPrefix: string): TransformerOfKey {
+export function transformersByKey(
+  config: () => EncryptionConfig,
+  etcdPrefix: string,
+  measure?: InstrumentTransformer,
+): TransformerOfKey {
   const resourceOf = resourceOfKey(etcdPrefix, definitions);
   return (key) => {
     const resource = resourceOf(key);
-    return resource === undefined ? undefined : config().transformerFor(resource.group, resource.plural);
+    if (resource === undefined) return undefined;
+    const { group, plural } = resource;
+    const transformer = config().transformerFor(group, plural);
+    return transformer && measure ? measure(transformer, groupResourceText({ group, resource: plural })) : transformer;
   };
 }

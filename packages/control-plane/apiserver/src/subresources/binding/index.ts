@@ -13,11 +13,11 @@ import {
   timeText,
   validateLabels,
 } from '@flotilla/api';
+import { decodeBody, matchBodyToUrl } from '../../field-validation/decode-body.js';
 import { admissionRequest } from '../../registry/admission-request.js';
 import { createdStatus } from '../../registry/answers.js';
 import { writeOptionsObject } from '../../registry/options-object.js';
 import { writeLoop } from '../../registry/write-loop.js';
-import { decodeBody, fitToTarget } from '../../requests/decode-body.js';
 import { checkName, handler } from '../subresource.js';
 
 const bindingDefinition = { group: '', version: 'v1', kind: 'Binding', model: 'Binding' } as const;
@@ -27,7 +27,7 @@ export const binding = handler({
   async create(context, definition, request) {
     const { options, name = '' } = request;
     const draft = decodeBody(bindingDefinition, request.body, request);
-    fitToTarget(draft, definition, { namespace: request.namespace });
+    matchBodyToUrl(draft, definition, { namespace: request.namespace });
     const wanted = draft as Draft<Binding>; // The cast is safe, because the body was decoded as a Binding.
     const admitted = admissionRequest(definition, request, {
       operation: 'CREATE',

@@ -2,6 +2,7 @@ import {
   type Condition,
   cloneJson,
   type Definition,
+  isReady,
   kinds,
   matchesLabelSelector,
   type Pod,
@@ -28,7 +29,7 @@ const retryAfterSeconds = 10;
  * @returns `exempt-by-status` if the eviction is allowed only while the pod is pending or unready
  * @throws StatusError TooManyRequests if the budget allows no disruption
  */
-export async function spendDisruption(
+export async function decrementDisruptionBudget(
   context: RegistryContext,
   pod: Pod,
   request: Target,
@@ -67,10 +68,6 @@ async function budgetsOf(context: RegistryContext, pod: Pod, { namespace, signal
     if (selector !== undefined && matchesLabelSelector(selector, pod.metadata.labels ?? {})) found.push(budget);
   }
   return found;
-}
-
-function isReady({ status }: Pod): boolean {
-  return status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') ?? false;
 }
 
 function allowsUnreadyEviction({ spec, status }: PodDisruptionBudget): boolean {

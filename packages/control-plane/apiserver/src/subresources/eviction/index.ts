@@ -11,7 +11,7 @@ import {
   statusErrors,
   timeText,
 } from '@flotilla/api';
-import { checkedDeleteOptions } from '../../http/delete-options.js';
+import { decodeBody, matchBodyToUrl } from '../../field-validation/decode-body.js';
 import { updateAttemptsMax } from '../../limits.js';
 import { admissionRequest } from '../../registry/admission-request.js';
 import { createdStatus } from '../../registry/answers.js';
@@ -21,10 +21,10 @@ import { getObject } from '../../registry/get.js';
 import { writeOptionsObject } from '../../registry/options-object.js';
 import type { RegistryContext } from '../../registry/registry-context.js';
 import { writeLoop } from '../../registry/write-loop.js';
-import { decodeBody, fitToTarget } from '../../requests/decode-body.js';
+import { checkedDeleteOptions } from '../../request-options/delete-options.js';
 import type { DeleteOptions, Target } from '../../requests/registry.js';
 import { checkName, handler } from '../subresource.js';
-import { spendDisruption } from './disruption-budget.js';
+import { decrementDisruptionBudget } from './disruption-budget.js';
 
 const evictionDefinition = { group: 'policy', version: 'v1', kind: 'Eviction', model: 'Eviction' };
 
@@ -39,7 +39,7 @@ export const eviction = handler({
   async create(context, definition, request) {
     const { options, name = '' } = request;
     const draft = decodeBody(definitionOf(request.body), request.body, request);
-    fitToTarget(draft, definition, { namespace: request.namespace });
+    matchBodyToUrl(draft, definition, { namespace: request.namespace });
     const admitted = admissionRequest(definition, request, {
       operation: 'CREATE',
       kind: evictionDefinition,
@@ -76,7 +76,7 @@ async function tryEviction(
   const { object } = await getObject(context, definition, { ...target, resourceVersion: '' });
   checkPreconditions(definition, object, options);
   // The cast is safe, because only pods can be evicted.
-  const outcome = await spendDisruption(context, object as Pod, target, options.dryRun);
+  const outcome = await decrementDisruptionBudget(context, object as Pod, target, options.dryRun);
   const { uid, resourceVersion } = object.metadata;
   const preconditions = {
     uid,

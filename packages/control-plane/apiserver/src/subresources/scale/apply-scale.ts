@@ -1,10 +1,10 @@
 import { applySchemaOfModel, type Definition, type Draft, type KubernetesObject, type Scale } from '@flotilla/api';
-import { plainAnswer } from '../../registry/answers.js';
+import { unstoredObjectResponse } from '../../registry/answers.js';
 import { appliedDraft, checkedConfig } from '../../registry/apply.js';
 import type { RegistryContext } from '../../registry/registry-context.js';
 import { updateStep } from '../../registry/update.js';
 import { writeLoop } from '../../registry/write-loop.js';
-import type { ObjectAnswer, PatchRequest } from '../../requests/registry.js';
+import type { ObjectResponse, PatchRequest } from '../../requests/registry.js';
 import { admitScale } from './admit-scale.js';
 import { checkScale, configOfScale, scaleDefinition, scaleOf, withReplicas } from './scale.js';
 
@@ -12,7 +12,11 @@ import { checkScale, configOfScale, scaleDefinition, scaleOf, withReplicas } fro
  * Server-side apply of a Scale. The field manager becomes the owner of the object's replicas field
  * through the `scale` subresource, and conflicts with managers that own it on the main resource.
  */
-export async function applyScale(context: RegistryContext, definition: Definition, request: PatchRequest): Promise<ObjectAnswer> {
+export async function applyScale(
+  context: RegistryContext,
+  definition: Definition,
+  request: PatchRequest,
+): Promise<ObjectResponse> {
   const scale = checkedConfig(scaleDefinition, applySchemaOfModel(scaleDefinition.model), request.body);
   checkScale(scale as Draft<Scale>, request.name); // The cast is safe, because checkedConfig has checked the schema.
   const config = configOfScale(definition, scale);
@@ -29,5 +33,5 @@ export async function applyScale(context: RegistryContext, definition: Definitio
       target.spec?.replicas === replicas ? (applied as Draft<KubernetesObject>) : withReplicas(definition, applied, target);
     return updateStep(context, definition, { ...main, admitted: true }, draft, old, 'decided');
   });
-  return plainAnswer(200, scaleOf(definition, written.object));
+  return unstoredObjectResponse(200, scaleOf(definition, written.object));
 }

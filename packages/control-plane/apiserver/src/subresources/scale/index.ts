@@ -7,14 +7,14 @@ import {
   type Scale,
   statusErrors,
 } from '@flotilla/api';
-import { plainAnswer, shownAnswer } from '../../registry/answers.js';
+import { decodeBody, matchBodyToUrl } from '../../field-validation/decode-body.js';
+import { storedObjectResponse, unstoredObjectResponse } from '../../registry/answers.js';
 import { readObject } from '../../registry/get.js';
-import { patched, patchType } from '../../registry/patch.js';
+import { patchAndDecode, patchType } from '../../registry/patch.js';
 import { type RegistryContext, resourceOf } from '../../registry/registry-context.js';
 import { updateStep } from '../../registry/update.js';
 import { writeLoop } from '../../registry/write-loop.js';
-import { decodeBody, fitToTarget } from '../../requests/decode-body.js';
-import type { NamedTarget, ObjectAnswer, WriteOptions } from '../../requests/registry.js';
+import type { NamedTarget, ObjectResponse, WriteOptions } from '../../requests/registry.js';
 import { handler } from '../subresource.js';
 import { admitScale } from './admit-scale.js';
 import { applyScale } from './apply-scale.js';
@@ -26,13 +26,13 @@ export const scale = handler({
   async get(context, definition, request) {
     const stored = await readObject(context, definition, request);
     if (stored === undefined) throw statusErrors.notFound(resourceOf(definition), request.name);
-    const shown = await shownAnswer(200, context.caches.view(definition), stored);
-    return plainAnswer(200, scaleOf(definition, shown.object));
+    const shown = await storedObjectResponse(200, context.caches.view(definition), stored);
+    return unstoredObjectResponse(200, scaleOf(definition, shown.object));
   },
 
   async update(context, definition, request) {
     const object = decodeBody(scaleDefinition, request.body, request);
-    fitToTarget(object, definition, request);
+    matchBodyToUrl(object, definition, request);
     return write(context, definition, request, () => object);
   },
 
@@ -41,8 +41,8 @@ export const scale = handler({
     const type = patchType(request.contentType, definition);
     return write(context, definition, request, (old) =>
       patchScale(definition, old, (current) => {
-        const result = patched(scaleDefinition, type, current, request);
-        fitToTarget(result, definition, request);
+        const result = patchAndDecode(scaleDefinition, type, current, request);
+        matchBodyToUrl(result, definition, request);
         return result;
       }),
     );
@@ -54,7 +54,7 @@ async function write(
   definition: Definition,
   request: NamedTarget & { readonly options: WriteOptions },
   wanted: (old: KubernetesObject) => Draft<Scale>,
-): Promise<ObjectAnswer> {
+): Promise<ObjectResponse> {
   const written = await writeLoop(context, definition, request, request.options.dryRun, async (old) => {
     const target = cloneJson(wanted(old)) as Draft<Scale>; // The cast is safe, because cloning preserves the type.
     await admitScale(context, definition, request, target, old);
@@ -65,5 +65,5 @@ async function write(
       adjust: (scaled) => releaseReplicas(scaled, old, target),
     });
   });
-  return plainAnswer(200, scaleOf(definition, written.object as KubernetesObject));
+  return unstoredObjectResponse(200, scaleOf(definition, written.object as KubernetesObject));
 }

@@ -7,7 +7,7 @@ import {
   isRecord,
   type KubernetesObject,
   type Scale,
-  setMember,
+  setOwnProperty,
   statusErrors,
 } from '@flotilla/api';
 
@@ -113,10 +113,10 @@ function setAt(object: object, path: string, value: number): void {
   for (const name of names) {
     const next = Object.hasOwn(target, name) ? target[name] : undefined;
     const record = isRecord(next) ? next : {};
-    setMember(target, name, record);
+    setOwnProperty(target, name, record);
     target = record;
   }
-  setMember(target, last, value);
+  setOwnProperty(target, last, value);
 }
 
 /** Splits a path such as `.spec.replicas` into its field names, `['spec', 'replicas']`. */

@@ -1,6 +1,6 @@
 import type { Draft, Pod } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 
 const lists = ['initContainers', 'containers', 'ephemeralContainers'] as const;
 
@@ -28,7 +28,10 @@ export function alwaysPullImages(): AdmissionPlugin {
         ...imageVolumes(request).map(({ image, path }) => ({ policy: image.pullPolicy, path: `${path}.pullPolicy` })),
       ].find(({ policy }) => policy !== 'Always');
       if (found === undefined) return;
-      throw refused(request, `${found.path}: Unsupported value: ${JSON.stringify(found.policy)}: supported values: "Always"`);
+      throw admissionDenied(
+        request,
+        `${found.path}: Unsupported value: ${JSON.stringify(found.policy)}: supported values: "Always"`,
+      );
     },
   };
 }

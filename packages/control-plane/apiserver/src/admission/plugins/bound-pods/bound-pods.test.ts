@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { kinds } from '@flotilla/api';
-import { legacyAnnotation, legacyNamespace, nominateBoundPod } from '../../../requests/legacy-behaviors.js';
+import { legacyAnnotation, legacyNamespace, nominateBoundPod } from '../../../legacy-behaviors.js';
 import { failure, type Loose, pod, Registries } from '../../../testing/registries.js';
 import { nodeDeclaredFeatureValidator } from './index.js';
 

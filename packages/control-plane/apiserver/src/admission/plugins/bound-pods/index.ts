@@ -1,10 +1,10 @@
 // Plugins that validate an update of a pod against the node that it is bound to.
 import { featuresToUpdate, forbidden, resourceTypes, statusErrors, undeclaredFeatures } from '@flotilla/api';
-import { nominateBoundPod } from '../../../requests/legacy-behaviors.js';
+import { nominateBoundPod } from '../../../legacy-behaviors.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../allows-legacy.js';
+import { allowsLegacy } from '../../allows-legacy.js';
 import { forKind } from '../for-kind.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
 
 /** Rejects an update that needs a feature which the pod's kubelet does not declare. */
@@ -19,10 +19,10 @@ export function nodeDeclaredFeatureValidator(): AdmissionPlugin {
       if (needed.length === 0) return;
       const node = await getObject(reads, resourceTypes.nodes, '', old.spec.nodeName);
       const name = JSON.stringify(old.spec.nodeName);
-      if (node === undefined) throw refused(request, `node ${name} not found`);
+      if (node === undefined) throw admissionDenied(request, `node ${name} not found`);
       const lacking = undeclaredFeatures(node, needed).join(', ');
       if (lacking !== '')
-        throw refused(request, `pod update requires features ${lacking} which are not available on node ${name}`);
+        throw admissionDenied(request, `pod update requires features ${lacking} which are not available on node ${name}`);
     },
   });
 }

@@ -2,7 +2,7 @@ import { resourceTypes } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionPlugin } from '../../admission.js';
 import { forKind } from '../for-kind.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { isAuthorizedForSigner } from './signing-request.js';
 
 /**
@@ -17,7 +17,7 @@ export function certificateApproval(authorizer: Authorizer): AdmissionPlugin {
       const signer = old.spec.signerName;
       if (await isAuthorizedForSigner(user, 'approve', signer, authorizer)) return;
       const why = `user not permitted to approve requests with signerName ${JSON.stringify(signer)}`;
-      throw refused(request, why);
+      throw admissionDenied(request, why);
     },
   });
 }

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { parsePkcs10 } from '@flotilla/pki';
 import { fileRequires, program, until } from '@flotilla/testing';
-import { certificateBlocks } from '../../../http/certificate-blocks.js';
+import { certificateBlocks } from '../../../certificate-blocks.js';
 import { type Call, TestServer } from '../../../testing/api-servers.js';
 import { serverPair } from '../../../testing/certificates.js';
 import type { Loose } from '../../../testing/registries.js';
 import { patchOf, WebhookServer } from '../../../testing/webhook-server.js';
 import { certificatesProblem } from './issued-certificate.js';
-import { parsePkcs10 } from './pkcs10.js';
 import { certificateSignedRequest } from './signed-request.js';
 
 const { after, before, test } = fileRequires(program('openssl'));
@@ -78,14 +78,26 @@ function forged(): string {
   return wrapped(der);
 }
 
-for (const key of ['rsa:2048', 'ec -pkeyopt ec_paramgen_curve:secp384r1', 'ed25519']) {
+for (const key of [
+  'rsa:2048',
+  'ed25519',
+  ...['P-224', 'P-384', 'P-521'].map((curve) => `ec -pkeyopt ec_paramgen_curve:${curve}`),
+]) {
   test(`verifies a CSR signed with ${key}`, () => assert.equal(parsePkcs10(pem('/CN=zoe', key)).signatureProblem(), undefined));
 }
 
 const unsignedTable: readonly (readonly [string, () => string, string])[] = [
   ['forged', forged, 'x509: signature verification failure'],
-  ['empty', () => wrapped(Buffer.from([0x30, 0])), "asn1: structure error: tags don't match"],
-  ['truncated', () => wrapped(Buffer.from([0x30, 0x82, 1])), 'asn1: syntax error: data truncated'],
+  [
+    'empty',
+    () => wrapped(Buffer.from([0x30, 0])),
+    'x509: malformed certificate request: Data does not match to CertificationRequest ASN1 schema. Inconsistent object length',
+  ],
+  [
+    'truncated',
+    () => wrapped(Buffer.from([0x30, 0x82, 1])),
+    'x509: malformed certificate request: End of input reached before message was fully decoded',
+  ],
   [
     'in the wrong type of PEM block',
     () => pem('/CN=zoe').replaceAll('CERTIFICATE REQUEST', 'NEW THING'),
@@ -270,5 +282,26 @@ test('rejects a CSR with several requests or PEM headers, except in an upgraded 
     };
     await assert.rejects(validate({}), /exactly one CERTIFICATE REQUEST/);
     await validate({ 'legacy.flotilla.local/ambiguous-csrs': 'true' });
+  }
+});
+
+test('accepts a CSR with extensions and a non-ASCII, multi-valued subject', () => {
+  const options =
+    'ed25519 -utf8 -multivalue-rdn -addext subjectAltName=DNS:a.example,IP:::1 -addext keyUsage=critical,keyAgreement';
+  const request = parsePkcs10(pem('/DC=example/O=b+O=ä😀/CN=zoë/emailAddress=z@example.org', options));
+  assert.deepEqual([request.organizations, request.commonNames, request.signatureProblem()], [['b', 'ä😀'], ['zoë'], undefined]);
+});
+
+test('rejects a CSR with trailing data, or with any byte changed or cut off', () => {
+  const der = Buffer.from(pem('/O=devs/CN=zoe', 'ed25519').replace(/-----[^-]+-----/g, ''), 'base64');
+  assert.throws(() => parsePkcs10(wrapped(Buffer.concat([der, Buffer.from([5, 0])]))), /trailing data/);
+  for (const at of der.keys()) {
+    assert.throws(() => parsePkcs10(wrapped(der.subarray(0, at))), RangeError);
+    const changed = wrapped(Buffer.from(der.map((byte, i) => (i === at ? byte ^ 0x81 : byte))));
+    try {
+      assert.notEqual(parsePkcs10(changed).signatureProblem(), undefined, `byte ${at}`);
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+    }
   }
 });

@@ -1,5 +1,5 @@
 import { invalid, resourceTypes, statusErrors } from '@flotilla/api';
-import { isCertificate } from '../../../http/certificate-blocks.js';
+import { isCertificate } from '../../../certificate-blocks.js';
 import type { AdmissionPlugin } from '../../admission.js';
 import { forKind } from '../for-kind.js';
 

@@ -1,9 +1,9 @@
 import { invalid, resourceTypes, statusErrors } from '@flotilla/api';
-import { ambiguousCsrs } from '../../../requests/legacy-behaviors.js';
+import { ambiguousCsrs } from '../../../legacy-behaviors.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../allows-legacy.js';
+import { allowsLegacy } from '../../allows-legacy.js';
 import { forKind } from '../for-kind.js';
-import { parsePkcs10 } from './pkcs10.js';
+import { parseSpecRequest } from './pkcs10.js';
 
 /**
  * Rejects a CSR whose `spec.request` is not a PKCS #10 request signed by its own key. Always
@@ -17,7 +17,7 @@ export function certificateSignedRequest(): AdmissionPlugin {
       const { object, definition, name } = attributes;
       const { request } = object.spec;
       const pem = Buffer.from(request, 'base64').toString('latin1');
-      let problem = problemOf(pem);
+      let problem = await problemOf(request);
       if (problem === undefined && isAmbiguous(pem) && !(await allowsLegacy(attributes, reads, ambiguousCsrs))) {
         problem = 'must contain exactly one CERTIFICATE REQUEST block, without PEM headers';
       }
@@ -33,9 +33,9 @@ function isAmbiguous(pem: string): boolean {
   return preamble.includes('-----BEGIN ') || blocks.length > 1 || blocks.some((block) => /^[^-]*:/.test(block));
 }
 
-function problemOf(pem: string): string | undefined {
+async function problemOf(request: string): Promise<string | undefined> {
   try {
-    return parsePkcs10(pem).signatureProblem();
+    return (await parseSpecRequest(request)).signatureProblem();
   } catch (error) {
     if (error instanceof RangeError) return error.message;
     throw error;

@@ -2,7 +2,7 @@ import { type CertificateSigningRequest, equalJson, resourceTypes } from '@floti
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionPlugin } from '../../admission.js';
 import { forKind } from '../for-kind.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { isAuthorizedForSigner } from './signing-request.js';
 
 /** Changing a CSR's `status.certificate` or conditions requires the `sign` verb on its signer. */
@@ -16,7 +16,7 @@ export function certificateSigning(authorizer: Authorizer): AdmissionPlugin {
       const signer = old.spec.signerName;
       if (await isAuthorizedForSigner(user, 'sign', signer, authorizer)) return;
       const why = `user not permitted to sign requests with signerName ${JSON.stringify(signer)}`;
-      throw refused(request, why);
+      throw admissionDenied(request, why);
     },
   });
 }

@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import type { AdmissionPlugin } from '../../admission.js';
 import { forKind } from '../for-kind.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 
 /** Rejects new `spec.externalIPs`, with which a Service can intercept traffic to any address. */
 export function denyServiceExternalIps(): AdmissionPlugin {
@@ -11,7 +11,7 @@ export function denyServiceExternalIps(): AdmissionPlugin {
     validate(request) {
       const stored = new Set(request.old?.spec?.externalIPs);
       if (request.object.spec?.externalIPs?.some((address) => !stored.has(address))) {
-        throw refused(request, 'Use of external IPs is denied by admission control');
+        throw admissionDenied(request, 'Use of external IPs is denied by admission control');
       }
     },
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import type { Attributes } from '../../../auth/authorizers/authorizer.js';
-import { coarseClaimStatus, legacyAnnotation, legacyNamespace } from '../../../requests/legacy-behaviors.js';
+import { coarseClaimStatus, legacyAnnotation, legacyNamespace } from '../../../legacy-behaviors.js';
 import { failure, type Loose, noted, Registries } from '../../../testing/registries.js';
 
 /** Permissions as `verb subresource namespace/name`. */

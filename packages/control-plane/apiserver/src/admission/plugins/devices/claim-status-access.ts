@@ -1,10 +1,17 @@
-import { equalButEmptyLists, type FieldError, forbidden, type ResourceClaim, resourceTypes, statusErrors } from '@flotilla/api';
+import {
+  equalIgnoringEmptyLists,
+  type FieldError,
+  forbidden,
+  type ResourceClaim,
+  resourceTypes,
+  statusErrors,
+} from '@flotilla/api';
 import type { Attributes, Authorizer } from '../../../auth/authorizers/authorizer.js';
 import { forbiddenError } from '../../../auth/forbidden.js';
-import { coarseClaimStatus } from '../../../requests/legacy-behaviors.js';
+import { coarseClaimStatus } from '../../../legacy-behaviors.js';
 import type { UserInfo } from '../../../requests/user-info.js';
 import type { AdmissionAttributes, AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../allows-legacy.js';
+import { allowsLegacy } from '../../allows-legacy.js';
 import { forKind, type TypedRequest } from '../for-kind.js';
 
 type Status = NonNullable<ResourceClaim['status']>;
@@ -46,7 +53,7 @@ function neededPermissions({
   const before = old.status ?? {};
   const verb = isPatch === true ? 'patch' : 'update';
   const needed: Permission[] = [];
-  if (!equalButEmptyLists(bindingOf(after), bindingOf(before))) {
+  if (!equalIgnoringEmptyLists(bindingOf(after), bindingOf(before))) {
     const requirement = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${verb}"`;
     needed.push({ field: 'status.allocation', subresource: 'binding', namespace: '', name: '', verbs: [verb], requirement });
   }
@@ -67,7 +74,7 @@ function bindingOf({ allocation, reservedFor }: Status): object {
 /** The drivers with a device status that was added, changed or removed. */
 function changedDrivers({ devices: after = [] }: Status, { devices: before = [] }: Status): readonly string[] {
   const without = (these: typeof after, those: typeof after) =>
-    these.filter((device) => !those.some((other) => equalButEmptyLists(device, other)));
+    these.filter((device) => !those.some((other) => equalIgnoringEmptyLists(device, other)));
   return [...new Set([...without(after, before), ...without(before, after)].map(({ driver }) => driver))].sort();
 }
 
@@ -76,7 +83,7 @@ function runsOnAllocatedNode({ username, extra }: UserInfo, { allocation }: Stat
   const nodes = extra['authentication.kubernetes.io/node-name'] ?? [];
   if (!/^system:serviceaccount:[^:]+:[^:]+$/.test(username) || nodes.length !== 1) return false;
   const onlyThatNode = [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: nodes }] }];
-  return equalButEmptyLists(allocation?.nodeSelector?.nodeSelectorTerms ?? [], onlyThatNode);
+  return equalIgnoringEmptyLists(allocation?.nodeSelector?.nodeSelectorTerms ?? [], onlyThatNode);
 }
 
 async function check(permission: Permission, request: AdmissionAttributes, authorizer: Authorizer): Promise<FieldError[]> {

@@ -9,7 +9,7 @@ import {
 import type { Clock } from '@flotilla/base';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { RecentNames } from '../recent-names.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { listCached } from '../typed-reads.js';
 import { applyLimitDefaults } from './defaults.js';
 import { claimLimitProblems, podLimitProblems } from './problems.js';
@@ -57,7 +57,8 @@ export function limitRanger(clock: Clock): AdmissionPlugin {
       const ranges = await rangesOf(request, reads);
       for (const range of ranges) {
         const problems = [...new Set(problemsOf(request.object, request.definition.storagePath, range))];
-        if (problems.length > 0) throw refused(request, problems.length === 1 ? problems.join() : `[${problems.join(', ')}]`);
+        if (problems.length > 0)
+          throw admissionDenied(request, problems.length === 1 ? problems.join() : `[${problems.join(', ')}]`);
       }
     },
   };

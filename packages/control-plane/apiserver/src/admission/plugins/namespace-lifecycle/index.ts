@@ -2,7 +2,7 @@ import { type Namespace, StatusError, statusErrors } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
 import { RecentNames } from '../recent-names.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 
 /** System namespaces that cannot be deleted. */
 const undeletable: ReadonlySet<string> = new Set(['default', 'kube-system', 'kube-public']);
@@ -37,7 +37,7 @@ async function checkExists(request: AdmissionRequest, reads: AdmissionReads, isC
   const found = (cached ?? (await reads.live(namespaces, '', name))) as Namespace | undefined;
   if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'namespaces' }, name);
   if (found.metadata.deletionTimestamp === undefined && found.status?.phase !== 'Terminating') return;
-  const refusal = refused(request, `unable to create new content in namespace ${name} because it is being terminated`);
+  const refusal = admissionDenied(request, `unable to create new content in namespace ${name} because it is being terminated`);
   const cause = { reason: 'NamespaceTerminating', message: `namespace ${name} is being terminated`, field: 'metadata.namespace' };
   throw new StatusError(refusal.code, refusal.reason, refusal.message, { ...refusal.details, causes: [cause] });
 }

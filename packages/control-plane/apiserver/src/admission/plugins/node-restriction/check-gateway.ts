@@ -1,6 +1,6 @@
 import { equalJson, type Service } from '@flotilla/api';
 import type { AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 
 const ownName = /^gateway-.+-[0-9a-f]{6}$/;
 
@@ -13,7 +13,7 @@ export function checkGateway(request: AdmissionRequest): void {
   if (subresource === 'status') {
     const fields = ['annotations', 'labels', 'ownerReferences', 'finalizers'] as const;
     const changed = fields.find((field) => !equalJson(object?.metadata?.[field], old?.metadata[field]));
-    if (changed !== undefined) throw refused(request, `a gateway cannot change metadata.${changed}`);
+    if (changed !== undefined) throw admissionDenied(request, `a gateway cannot change metadata.${changed}`);
     return;
   }
   if (definition.kind !== 'Service' && definition.kind !== 'EndpointSlice') return;
@@ -21,9 +21,10 @@ export function checkGateway(request: AdmissionRequest): void {
     const { name = '', labels = {} } = metadata ?? {};
     const isMarked =
       definition.kind === 'Service' ? 'flotilla.local/gateway-uid' in labels : labels['kubernetes.io/service-name'] === name;
-    if (!isMarked || !ownName.test(name)) throw refused(request, `a gateway can only write the ${definition.kind} of a Gateway`);
+    if (!isMarked || !ownName.test(name))
+      throw admissionDenied(request, `a gateway can only write the ${definition.kind} of a Gateway`);
   }
   // The cast is safe, because an EndpointSlice has no spec.
   const [now, before] = [object, old].map((one) => (one as Partial<Service> | undefined)?.spec?.externalIPs ?? []);
-  if (now?.some((ip) => !before?.includes(ip))) throw refused(request, 'a gateway cannot add spec.externalIPs');
+  if (now?.some((ip) => !before?.includes(ip))) throw admissionDenied(request, 'a gateway cannot add spec.externalIPs');
 }

@@ -1,6 +1,6 @@
 import { type Draft, equalJson, type Node } from '@flotilla/api';
 import type { AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 
 /** Labels in the `kubernetes.io` domain that a kubelet may set on its node. */
 const kubeletLabels: ReadonlySet<string> = new Set([
@@ -17,31 +17,31 @@ export function checkNode(request: AdmissionRequest, node: string): void {
   const { operation } = request;
   const name = request.name || (request.object?.metadata?.name ?? '');
   const shown = `node ${JSON.stringify(node)}`;
-  if (name !== node) throw refused(request, `${shown} is not allowed to modify node ${JSON.stringify(name)}`);
+  if (name !== node) throw admissionDenied(request, `${shown} is not allowed to modify node ${JSON.stringify(name)}`);
   if (operation === 'DELETE') return;
   // The cast is safe, because this check runs only for Node requests.
   const now = request.object as Draft<Node>;
   const old = request.old as Node | undefined;
   checkConfigSource(request, shown, now, old);
   if (old !== undefined && !equalJson(now.spec?.taints ?? [], old.spec?.taints ?? [])) {
-    throw refused(request, `${shown} is not allowed to modify taints`);
+    throw admissionDenied(request, `${shown} is not allowed to modify taints`);
   }
   if (old !== undefined && !equalJson(now.metadata?.ownerReferences ?? [], old.metadata.ownerReferences ?? [])) {
-    throw refused(request, `${shown} is not allowed to modify ownerReferences`);
+    throw admissionDenied(request, `${shown} is not allowed to modify ownerReferences`);
   }
   const forbidden = changedLabels(now.metadata?.labels ?? {}, old?.metadata.labels ?? {}).filter(isForbidden);
   if (forbidden.length === 0) return;
   const labels = forbidden.sort().join(', ');
-  if (old === undefined) throw refused(request, `${shown} is not allowed to set the following labels: ${labels}`);
-  throw refused(request, `is not allowed to modify labels: ${labels}`);
+  if (old === undefined) throw admissionDenied(request, `${shown} is not allowed to set the following labels: ${labels}`);
+  throw admissionDenied(request, `is not allowed to modify labels: ${labels}`);
 }
 
 /** A node may read the ConfigMap in its `configSource`, so it must not set that field itself. */
 function checkConfigSource(request: AdmissionRequest, shown: string, now: Draft<Node>, old: Node | undefined): void {
   const source = now.spec?.configSource;
   if (source === undefined || equalJson(source, old?.spec?.configSource)) return;
-  if (old === undefined) throw refused(request, `${shown} is not allowed to create pods with a non-nil configSource`);
-  throw refused(request, `${shown} is not allowed to update configSource to a new non-nil configSource`);
+  if (old === undefined) throw admissionDenied(request, `${shown} is not allowed to create pods with a non-nil configSource`);
+  throw admissionDenied(request, `${shown} is not allowed to update configSource to a new non-nil configSource`);
 }
 
 type Labels = Readonly<Record<string, string | undefined>>;

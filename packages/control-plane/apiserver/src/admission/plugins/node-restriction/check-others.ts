@@ -7,17 +7,17 @@ import {
 } from '@flotilla/api';
 import { nodeUserPrefix } from '../../../requests/user-info.js';
 import type { AdmissionRequest } from '../../admission.js';
-import { parsePkcs10 } from '../certificates/pkcs10.js';
-import { refused } from '../rejection.js';
+import { parseSpecRequest } from '../certificates/pkcs10.js';
+import { admissionDenied } from '../rejection.js';
 
 const leaseNamespace = 'kube-node-lease';
 
 /** A kubelet may update only the PVC status fields that report volume expansion. */
 export function checkClaim(request: AdmissionRequest, node: string): void {
-  if (request.subresource !== 'status') throw refused(request, 'may only update PVC status');
-  if (request.operation !== 'UPDATE') throw refused(request, `unexpected operation "${request.operation}"`);
+  if (request.subresource !== 'status') throw admissionDenied(request, 'may only update PVC status');
+  if (request.operation !== 'UPDATE') throw admissionDenied(request, `unexpected operation "${request.operation}"`);
   if (equalJson(fixed(request.object), fixed(request.old))) return;
-  throw refused(
+  throw admissionDenied(
     request,
     `node ${JSON.stringify(node)} is not allowed to update fields other than status.capacity and status.conditions`,
   );
@@ -33,13 +33,15 @@ function fixed(object: AdmissionRequest['object'] | AdmissionRequest['old']): ob
 
 export function checkLease(request: AdmissionRequest, node: string): void {
   if (request.namespace !== leaseNamespace) {
-    throw refused(request, `can only access leases in the "${leaseNamespace}" system namespace`);
+    throw admissionDenied(request, `can only access leases in the "${leaseNamespace}" system namespace`);
   }
-  if (nameOf(request) !== node) throw refused(request, 'can only access node lease with the same name as the requesting node');
+  if (nameOf(request) !== node)
+    throw admissionDenied(request, 'can only access node lease with the same name as the requesting node');
 }
 
 export function checkCsiNode(request: AdmissionRequest, node: string): void {
-  if (nameOf(request) !== node) throw refused(request, 'can only access CSINode with the same name as the requesting node');
+  if (nameOf(request) !== node)
+    throw admissionDenied(request, 'can only access CSINode with the same name as the requesting node');
 }
 
 /**
@@ -52,26 +54,29 @@ export function checkResourceSlice(request: AdmissionRequest, node: string): voi
   // The cast is safe, because this check runs only for ResourceSlice requests.
   const slice = (operation === 'CREATE' ? object : old) as Draft<ResourceSlice> | undefined;
   if (slice?.spec?.nodeName === node) return;
-  throw refused(request, `can only ${operation.toLowerCase()} ResourceSlice with the same NodeName as the requesting node`);
+  throw admissionDenied(
+    request,
+    `can only ${operation.toLowerCase()} ResourceSlice with the same NodeName as the requesting node`,
+  );
 }
 
 const kubeletSigners = ['kubernetes.io/kubelet-serving', 'kubernetes.io/kube-apiserver-client-kubelet'];
 
 /** A node requests kubelet certificates only in its own name. */
-export function checkSigningRequest(request: AdmissionRequest, node: string): void {
+export async function checkSigningRequest(request: AdmissionRequest, node: string): Promise<void> {
   if (request.operation !== 'CREATE') return;
   // The cast is safe, because this check runs only for CertificateSigningRequests.
   const { spec } = request.object as Draft<CertificateSigningRequest>;
   if (!kubeletSigners.includes(spec?.signerName ?? '')) return;
   let commonNames: readonly string[];
   try {
-    ({ commonNames } = parsePkcs10(Buffer.from(spec?.request ?? '', 'base64').toString('latin1')));
+    ({ commonNames } = await parseSpecRequest(spec?.request ?? ''));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw refused(request, `unable to parse csr: ${error.message}`);
+    throw admissionDenied(request, `unable to parse csr: ${error.message}`);
   }
   const own = `${nodeUserPrefix}${node}`;
-  if (!equalJson(commonNames, [own])) throw refused(request, `can only create a node CSR with CN=${own}`);
+  if (!equalJson(commonNames, [own])) throw admissionDenied(request, `can only create a node CSR with CN=${own}`);
 }
 
 function nameOf({ name, object, old }: AdmissionRequest): string {

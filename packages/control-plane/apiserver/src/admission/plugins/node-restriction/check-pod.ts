@@ -1,6 +1,6 @@
 import { type Draft, equalJson, isMirror, mirrorAnnotation, type Pod, statusErrors } from '@flotilla/api';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { apiReferenceOf } from './mirror-references.js';
 
 const pods = { group: '', plural: 'pods' } as const;
@@ -15,7 +15,7 @@ export async function checkPod(request: AdmissionRequest, node: string, reads: A
     case 'eviction':
       return checkEviction(request, node, reads);
     default:
-      throw refused(
+      throw admissionDenied(
         request,
         `unexpected pod subresource ${JSON.stringify(request.subresource)}, only 'status' and 'eviction' are allowed`,
       );
@@ -27,9 +27,9 @@ async function checkObject(request: AdmissionRequest, node: string, reads: Admis
   if (operation === 'CREATE') return checkMirrorPod(request, node, reads);
   const shown = JSON.stringify(node);
   if (operation !== 'DELETE') {
-    throw refused(request, `unexpected operation "${operation}", node ${shown} can only create and delete mirror pods`);
+    throw admissionDenied(request, `unexpected operation "${operation}", node ${shown} can only create and delete mirror pods`);
   }
-  if (nodeOf(old) !== node) throw refused(request, `node ${shown} can only delete pods with spec.nodeName set to itself`);
+  if (nodeOf(old) !== node) throw admissionDenied(request, `node ${shown} can only delete pods with spec.nodeName set to itself`);
 }
 
 /**
@@ -40,32 +40,34 @@ async function checkMirrorPod(request: AdmissionRequest, node: string, reads: Ad
   const pod = request.object as Draft<Pod>; // The cast is safe, because this check runs only for pods.
   const shown = `node ${JSON.stringify(node)}`;
   if (!isMirror(pod)) {
-    throw refused(request, `pod does not have "${mirrorAnnotation}" annotation, ${shown} can only create mirror pods`);
+    throw admissionDenied(request, `pod does not have "${mirrorAnnotation}" annotation, ${shown} can only create mirror pods`);
   }
-  if (pod.spec?.nodeName !== node) throw refused(request, `${shown} can only create pods with spec.nodeName set to itself`);
+  if (pod.spec?.nodeName !== node)
+    throw admissionDenied(request, `${shown} can only create pods with spec.nodeName set to itself`);
   await checkOwner(request, pod, node, reads);
   const reference = apiReferenceOf(pod as Pod); // the cast is safe: missing fields are tolerated
-  if (reference !== undefined) throw refused(request, `${shown} can not create pods that reference ${reference}`);
+  if (reference !== undefined) throw admissionDenied(request, `${shown} can not create pods that reference ${reference}`);
 }
 
 async function checkOwner(request: AdmissionRequest, pod: Draft<Pod>, node: string, reads: AdmissionReads): Promise<void> {
   const shown = `node ${JSON.stringify(node)}`;
   const owners = pod.metadata?.ownerReferences ?? [];
   const [owner] = owners;
-  if (owners.length > 1) throw refused(request, `${shown} can only create pods with a single owner reference set to itself`);
+  if (owners.length > 1)
+    throw admissionDenied(request, `${shown} can only create pods with a single owner reference set to itself`);
   if (owner === undefined || owner.apiVersion !== 'v1' || owner.kind !== 'Node' || owner.name !== node) {
-    throw refused(request, `${shown} can only create pods with an owner reference set to itself`);
+    throw admissionDenied(request, `${shown} can only create pods with an owner reference set to itself`);
   }
   if (owner.controller !== true) {
-    throw refused(request, `${shown} can only create pods with a controller owner reference set to itself`);
+    throw admissionDenied(request, `${shown} can only create pods with a controller owner reference set to itself`);
   }
   if (owner.blockOwnerDeletion === true) {
-    throw refused(request, `${shown} must not set blockOwnerDeletion on an owner reference`);
+    throw admissionDenied(request, `${shown} must not set blockOwnerDeletion on an owner reference`);
   }
   const found = (await reads.cached(nodes)).get('', node) ?? (await reads.live(nodes, '', node));
   if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'nodes' }, node);
   if (found.metadata.uid !== owner.uid) {
-    throw refused(request, `node ${node} UID mismatch: expected ${owner.uid ?? ''} got ${found.metadata.uid ?? ''}`);
+    throw admissionDenied(request, `node ${node} UID mismatch: expected ${owner.uid ?? ''} got ${found.metadata.uid ?? ''}`);
   }
 }
 
@@ -74,24 +76,24 @@ function checkStatus(request: AdmissionRequest, node: string): void {
   const old = request.old as Pod; // The cast is safe, because a pod update always has an old object.
   const shown = `node ${JSON.stringify(node)}`;
   if (nodeOf(old) !== node)
-    throw refused(request, `${shown} can only update pod status for pods with spec.nodeName set to itself`);
+    throw admissionDenied(request, `${shown} can only update pod status for pods with spec.nodeName set to itself`);
   if (!equalJson(pod.metadata?.labels ?? {}, old.metadata.labels ?? {})) {
-    throw refused(request, `${shown} cannot update labels through pod status`);
+    throw admissionDenied(request, `${shown} cannot update labels through pod status`);
   }
   if (!equalJson(pod.status?.resourceClaimStatuses ?? [], old.status?.resourceClaimStatuses ?? [])) {
-    throw refused(request, `${shown} cannot update resource claim statues`);
+    throw admissionDenied(request, `${shown} cannot update resource claim statues`);
   }
   if (!equalJson(pod.status?.extendedResourceClaimStatus, old.status?.extendedResourceClaimStatus)) {
-    throw refused(request, `${shown} cannot update extended resource claim status`);
+    throw admissionDenied(request, `${shown} cannot update extended resource claim status`);
   }
 }
 
 async function checkEviction(request: AdmissionRequest, node: string, reads: AdmissionReads): Promise<void> {
   const name = request.name || (request.object?.metadata?.name ?? '');
-  if (name === '') throw refused(request, 'could not determine pod from request data');
+  if (name === '') throw admissionDenied(request, 'could not determine pod from request data');
   const found = (await reads.cached(pods)).get(request.namespace, name) ?? (await reads.live(pods, request.namespace, name));
   if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'pods' }, name);
-  if (nodeOf(found) !== node) throw refused(request, `node ${node} can only evict pods with spec.nodeName set to itself`);
+  if (nodeOf(found) !== node) throw admissionDenied(request, `node ${node} can only evict pods with spec.nodeName set to itself`);
 }
 
 function nodeOf(pod: object | undefined): string | undefined {

@@ -1,7 +1,7 @@
 import { type Pod, statusErrors } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { checkAudience } from './token-audience.js';
 
 const pods = { group: '', plural: 'pods' } as const;
@@ -30,16 +30,17 @@ export async function checkToken(
   const spec = (request.object as BoundToken | undefined)?.spec;
   const { apiVersion, kind, name = '', uid = '' } = spec?.boundObjectRef ?? {};
   if (apiVersion !== 'v1' || kind !== 'Pod' || name === '') {
-    throw refused(request, 'node requested token not bound to a pod');
+    throw admissionDenied(request, 'node requested token not bound to a pod');
   }
-  if (uid === '') throw refused(request, 'node requested token with a pod binding without a uid');
+  if (uid === '') throw admissionDenied(request, 'node requested token with a pod binding without a uid');
   const found = (await reads.cached(pods)).get(request.namespace, name) ?? (await reads.live(pods, request.namespace, name));
   if (found === undefined) throw statusErrors.notFound({ group: '', resource: 'pods' }, name);
   if (found.metadata.uid !== uid) {
     const why = 'The object might have been deleted and then recreated';
-    throw refused(request, `the UID in the bound object reference (${uid}) does not match the UID in record. ${why}`);
+    throw admissionDenied(request, `the UID in the bound object reference (${uid}) does not match the UID in record. ${why}`);
   }
   const pod = found as Pod; // The cast is safe, because the object was read from `pods`.
-  if (pod.spec.nodeName !== node) throw refused(request, 'node requested token bound to a pod scheduled on a different node');
+  if (pod.spec.nodeName !== node)
+    throw admissionDenied(request, 'node requested token bound to a pod scheduled on a different node');
   await checkAudience(request, { pod, audiences: spec?.audiences ?? [], reads, authorizer });
 }

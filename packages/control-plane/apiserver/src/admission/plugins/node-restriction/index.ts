@@ -2,7 +2,7 @@ import { gatewayIdentity } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import { nodeOf } from '../../../auth/authorizers/node/index.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { checkGateway } from './check-gateway.js';
 import { checkNode } from './check-node.js';
 import { checkClaim, checkCsiNode, checkLease, checkResourceSlice, checkSigningRequest } from './check-others.js';
@@ -35,7 +35,7 @@ export function nodeRestriction(authorizer: Authorizer): AdmissionPlugin {
       const { user, definition } = request;
       const node = nodeOf(user);
       if (node === undefined) return checkGateway(request);
-      if (node === '') throw refused(request, `could not determine node from user ${JSON.stringify(user.username)}`);
+      if (node === '') throw admissionDenied(request, `could not determine node from user ${JSON.stringify(user.username)}`);
       await checks.get(`${definition.group}/${definition.plural}`)?.(request, node, reads, authorizer);
     },
   };

@@ -9,7 +9,7 @@ import {
 } from '@flotilla/api';
 import type { Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 
 const claims = { group: '', plural: 'persistentvolumeclaims' } as const;
 const volumes = { group: '', plural: 'persistentvolumes' } as const;
@@ -41,7 +41,7 @@ export async function checkAudience(
   request: AdmissionRequest,
   { pod, audiences, reads, authorizer }: AudienceCheck,
 ): Promise<void> {
-  if (audiences.length > 1) throw refused(request, 'node may only request 0 or 1 audiences');
+  if (audiences.length > 1) throw admissionDenied(request, 'node may only request 0 or 1 audiences');
   const [audience = ''] = audiences;
   if (await usesAudience(pod, audience, reads)) return;
   const { user, namespace, name } = request;
@@ -59,7 +59,7 @@ export async function checkAudience(
     fieldSelector: '',
   });
   if (verdict === 'allow') return;
-  throw refused(
+  throw admissionDenied(
     request,
     `audience ${JSON.stringify(audience)} not found in pod spec volume, ${user.username} is not authorized to request tokens for this audience`,
   );

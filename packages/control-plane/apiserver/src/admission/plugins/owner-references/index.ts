@@ -1,7 +1,7 @@
 import { type Definition, equalJson, type OwnerReference, parseApiVersion } from '@flotilla/api';
 import type { Attributes, Authorizer } from '../../../auth/authorizers/authorizer.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 
 /**
  * Changing `ownerReferences` can get an object garbage collected, so it requires `delete` on the
@@ -21,7 +21,7 @@ export function ownerReferencesPermissionEnforcement(authorizer: Authorizer): Ad
         const { definition, namespace, name, subresource } = request;
         const reason = await denial(authorizer, request, { definition, namespace, name, subresource, verb: 'delete' });
         if (reason !== undefined) {
-          throw refused(request, `cannot set an ownerRef on a resource you can't delete: ${reason}, <nil>`);
+          throw admissionDenied(request, `cannot set an ownerRef on a resource you can't delete: ${reason}, <nil>`);
         }
       }
       const blocking = newBlocking(owners, before);
@@ -57,14 +57,14 @@ async function checkBlocking(
   const definition = catalogue.ofKind({ ...parseApiVersion(apiVersion), kind });
   if (definition === undefined) {
     const where = `for APIVersion ${apiVersion} Kind ${kind}: no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}`;
-    throw refused(request, `cannot set blockOwnerDeletion in this case because cannot find RESTMapping ${where}`);
+    throw admissionDenied(request, `cannot set blockOwnerDeletion in this case because cannot find RESTMapping ${where}`);
   }
   const namespace = definition.namespaced ? request.namespace : '';
   const target = { definition, namespace, name, subresource: 'finalizers', verb: 'update' };
   const reason = await denial(authorizer, request, target);
   if (reason === undefined) return;
   const what = "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on";
-  throw refused(request, `${what}: ${reason}, <nil>`);
+  throw admissionDenied(request, `${what}: ${reason}, <nil>`);
 }
 
 interface Target extends Pick<Attributes, 'namespace' | 'name' | 'subresource' | 'verb'> {

@@ -1,7 +1,7 @@
 import { type Draft, type Pod, resourceTypes } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
 import { forKind, type TypedRequest } from '../for-kind.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
 import { type Labels, type NodeSelectorConfig, parseLabels } from './config.js';
 
@@ -20,9 +20,9 @@ export function podNodeSelector(config: NodeSelectorConfig = new Map()): Admissi
     const labels =
       text === undefined ? (config.get('clusterDefaultNodeSelector') ?? new Map<string, string>()) : parseLabels(text);
     if (labels === undefined)
-      throw refused(request, `the annotation ${annotation} of namespace ${name} is invalid, want labels such as a=b,c=d`);
+      throw admissionDenied(request, `the annotation ${annotation} of namespace ${name} is invalid, want labels such as a=b,c=d`);
     if (selectorOf(request).some(([key, value]) => labels.has(key) && labels.get(key) !== value))
-      throw refused(request, 'pod node label selector conflicts with its namespace node label selector');
+      throw admissionDenied(request, 'pod node label selector conflicts with its namespace node label selector');
     return labels;
   }
 
@@ -40,7 +40,7 @@ export function podNodeSelector(config: NodeSelectorConfig = new Map()): Admissi
       await namespaceSelector(request, reads);
       const allowed = config.get(request.namespace);
       if (allowed !== undefined && allowed.size > 0 && selectorOf(request).some(([key, value]) => allowed.get(key) !== value))
-        throw refused(request, 'pod node label selector labels conflict with its namespace whitelist');
+        throw admissionDenied(request, 'pod node label selector labels conflict with its namespace whitelist');
     },
   });
 }

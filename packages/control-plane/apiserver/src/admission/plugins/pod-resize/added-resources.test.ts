@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
-import { legacyAnnotation, legacyNamespace, resizeAddsResources } from '../../../requests/legacy-behaviors.js';
+import { legacyAnnotation, legacyNamespace, resizeAddsResources } from '../../../legacy-behaviors.js';
 import { failure, Registries } from '../../../testing/registries.js';
 
 test('a resize that adds a resource other than CPU or memory is rejected, unless an upgraded cluster retains that legacy behavior', async (t) => {

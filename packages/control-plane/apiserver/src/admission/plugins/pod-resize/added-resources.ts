@@ -1,7 +1,7 @@
 import { type Container, forbidden, resourceTypes, statusErrors } from '@flotilla/api';
-import { resizeAddsResources } from '../../../requests/legacy-behaviors.js';
+import { resizeAddsResources } from '../../../legacy-behaviors.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../allows-legacy.js';
+import { allowsLegacy } from '../../allows-legacy.js';
 import { forKind } from '../for-kind.js';
 
 /** Rejects a resize that adds a resource other than CPU or memory to a container. Always enabled. */

@@ -9,11 +9,11 @@ import {
   resourceTypes,
   StatusError,
 } from '@flotilla/api';
-import { infeasibleResize } from '../../../requests/legacy-behaviors.js';
+import { infeasibleResize } from '../../../legacy-behaviors.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../allows-legacy.js';
+import { allowsLegacy } from '../../allows-legacy.js';
 import { forKind } from '../for-kind.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
 
 interface Problem {
@@ -35,7 +35,7 @@ export function podResizeValidator(): AdmissionPlugin {
       const node = await getObject(reads, resourceTypes.nodes, '', name);
       const problem: Problem | undefined = node === undefined ? { message: `node "${name}" not found` } : problemOf(pod, node);
       if (problem === undefined || (await allowsLegacy(request, reads, infeasibleResize))) return;
-      const { code, reason, message, details } = refused(request, problem.message);
+      const { code, reason, message, details } = admissionDenied(request, problem.message);
       throw new StatusError(code, reason, message, { ...details, ...(problem.cause && { causes: [{ reason: problem.cause }] }) });
     },
   });

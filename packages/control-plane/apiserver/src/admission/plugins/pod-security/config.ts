@@ -1,5 +1,6 @@
-import { type PodSecurityPolicy, podSecurityPolicyOf } from '@flotilla/api';
+import { dns1123LabelProblems, dns1123SubdomainProblems, type PodSecurityPolicy, podSecurityPolicyOf } from '@flotilla/api';
 import type { ConfigNode } from '../../../config-document.js';
+import { type ReportMistake, reportDuplicates } from '../../../config-mistakes.js';
 
 /** A `PodSecurityConfiguration`. */
 export interface PodSecurityConfig {
@@ -11,7 +12,7 @@ export interface PodSecurityConfig {
 }
 
 /** @throws ConfigError */
-export function readPodSecurityConfig(settings: ConfigNode): PodSecurityConfig {
+export function readPodSecurityConfig(settings: ConfigNode, report: ReportMistake): PodSecurityConfig {
   const isKnownVersion = /^pod-security\.admission\.config\.k8s\.io\/v1(alpha1|beta1)?$/.test(
     settings.requiredText('apiVersion'),
   );
@@ -26,10 +27,17 @@ export function readPodSecurityConfig(settings: ConfigNode): PodSecurityConfig {
   const { policy, errors } = podSecurityPolicyOf(Object.fromEntries(labels));
   const [error] = errors;
   if (error !== undefined) throw settings.problem(`defaults.${/([\w-]+)\]$/.exec(error.field)?.[1]}: ${error.message}`);
+  const exempt = (field: string, problemsOf: (name: string) => readonly string[]) => {
+    const names = exemptions?.texts(field) ?? [];
+    const where = `${exemptions?.where}.${field}`;
+    reportDuplicates(report, where, names);
+    for (const name of names) for (const problem of problemsOf(name)) report(`${where}: Invalid value: "${name}": ${problem}`);
+    return names;
+  };
   return {
     defaults: policy,
-    exemptUsernames: exemptions?.texts('usernames') ?? [],
-    exemptRuntimeClasses: exemptions?.texts('runtimeClasses') ?? [],
-    exemptNamespaces: exemptions?.texts('namespaces') ?? [],
+    exemptUsernames: exempt('usernames', (name) => (name === '' ? ['must not be empty'] : [])),
+    exemptRuntimeClasses: exempt('runtimeClasses', dns1123SubdomainProblems),
+    exemptNamespaces: exempt('namespaces', dns1123LabelProblems),
   };
 }

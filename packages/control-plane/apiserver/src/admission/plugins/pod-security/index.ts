@@ -15,8 +15,9 @@ import {
 } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { podPartsOf, templateHolders } from '../pod-templates.js';
-import { refused } from '../rejection.js';
+import type { PodSecurityMetrics } from '../../pod-security-metrics.js';
+import { podPartsOf, podTemplateResources } from '../pod-templates.js';
+import { admissionDenied } from '../rejection.js';
 import type { PodSecurityConfig } from './config.js';
 import { warningsOnPods } from './existing-pod-warnings.js';
 import { isSignificantUpdate } from './pod-update.js';
@@ -36,20 +37,21 @@ const otherSubresources: ReadonlySet<string> = new Set([
  * Enforces the Pod Security Standards that a namespace's labels select, and warns about workloads
  * whose pod templates violate them.
  */
-export function podSecurity(clock: Clock, config?: PodSecurityConfig): AdmissionPlugin {
+export function podSecurity(clock: Clock, config?: PodSecurityConfig, metrics?: PodSecurityMetrics): AdmissionPlugin {
   return {
     name: 'PodSecurity',
     handles({ operation, definition, subresource }) {
       if (operation !== 'CREATE' && operation !== 'UPDATE') return false;
       if (definition.storagePath === 'pods') return !otherSubresources.has(subresource);
-      return subresource === '' && (definition.storagePath === 'namespaces' || templateHolders.has(definition.storagePath));
+      return subresource === '' && (definition.storagePath === 'namespaces' || podTemplateResources.has(definition.storagePath));
     },
 
     async validate(request, reads) {
       if (request.definition.storagePath === 'namespaces') return checkNamespace(request, reads, clock, config);
       const exemption = config === undefined ? undefined : exemptionOf(request, config);
-      if (exemption !== undefined) request.notes?.annotate(`${annotationPrefix}exempt`, exemption);
-      else await checkPod(request, reads, config?.defaults);
+      if (exemption === undefined) return checkPod(request, reads, config?.defaults, metrics);
+      request.notes?.annotate(`${annotationPrefix}exempt`, exemption);
+      metrics?.exempted(request);
     },
   };
 }
@@ -99,7 +101,12 @@ async function checkNamespace(
   for (const warning of await warningsOnPods(name, policy.enforce, list(), clock)) notes?.warn(warning);
 }
 
-async function checkPod(request: AdmissionRequest, reads: AdmissionReads, defaults?: PodSecurityPolicy): Promise<void> {
+async function checkPod(
+  request: AdmissionRequest,
+  reads: AdmissionReads,
+  defaults?: PodSecurityPolicy,
+  metrics?: PodSecurityMetrics,
+): Promise<void> {
   const enforces = request.definition.storagePath === 'pods';
   const namespace = (await reads.cached(namespaces)).get('', request.namespace);
   // On a cache miss, read the store: another API server may have just created the namespace.
@@ -109,10 +116,13 @@ async function checkPod(request: AdmissionRequest, reads: AdmissionReads, defaul
   const { object, old, definition, notes } = request;
   // A pod may outlive its namespace. Its level is then unknown, so it must not get new containers.
   if (found === undefined && enforces && object !== undefined && old !== undefined && isSignificantUpdate(object, old)) {
+    metrics?.failed(request, true);
     throw statusErrors.notFound({ group: '', resource: 'namespaces' }, request.namespace);
   }
   if (errors.length === 0 && modes.every(({ level }) => level === 'privileged')) {
-    if (enforces) notes?.annotate(enforcedPolicy, 'privileged:latest');
+    if (!enforces) return;
+    notes?.annotate(enforcedPolicy, 'privileged:latest');
+    metrics?.evaluated(request, 'enforce', policy.enforce, 'allow');
     return;
   }
   // The cast is safe, because an update always has an object.
@@ -120,13 +130,20 @@ async function checkPod(request: AdmissionRequest, reads: AdmissionReads, defaul
   const pod = podPartsOf(definition.storagePath, object);
   if (pod === undefined) return;
   if (errors.length > 0) {
+    metrics?.failed(request, false);
     const told = errors.map(({ field, message }) => `${field}: ${message}`).join(', ');
     notes?.annotate(`${annotationPrefix}error`, `Failed to parse policy: ${told}`);
   }
-  evaluatePod(request, policy, pod, enforces);
+  evaluatePod(request, policy, pod, enforces, metrics);
 }
 
-function evaluatePod(request: AdmissionRequest, policy: PodSecurityPolicy, pod: PodParts, enforces: boolean): void {
+function evaluatePod(
+  request: AdmissionRequest,
+  policy: PodSecurityPolicy,
+  pod: PodParts,
+  enforces: boolean,
+  metrics?: PodSecurityMetrics,
+): void {
   const { notes } = request;
   const known = new Map<string, readonly Violation[]>();
   const violations = (level: LevelVersion) => {
@@ -138,9 +155,13 @@ function evaluatePod(request: AdmissionRequest, policy: PodSecurityPolicy, pod: 
   const sentence = (level: LevelVersion) =>
     `PodSecurity ${JSON.stringify(levelVersionText(level))}: ${violationDetails(violations(level))}`;
   if (enforces) notes?.annotate(enforcedPolicy, levelVersionText(policy.enforce));
+  if (enforces) metrics?.evaluated(request, 'enforce', policy.enforce, violations(policy.enforce).length > 0 ? 'deny' : 'allow');
   if (violations(policy.audit).length > 0) {
+    metrics?.evaluated(request, 'audit', policy.audit, 'deny');
     notes?.annotate(`${annotationPrefix}audit-violations`, `would violate ${sentence(policy.audit)}`);
   }
-  if (enforces && violations(policy.enforce).length > 0) throw refused(request, `violates ${sentence(policy.enforce)}`);
-  if (violations(policy.warn).length > 0) notes?.warn(`would violate ${sentence(policy.warn)}`);
+  if (enforces && violations(policy.enforce).length > 0) throw admissionDenied(request, `violates ${sentence(policy.enforce)}`);
+  if (violations(policy.warn).length === 0) return;
+  metrics?.evaluated(request, 'warn', policy.warn, 'deny');
+  notes?.warn(`would violate ${sentence(policy.warn)}`);
 }

@@ -1,6 +1,6 @@
 import { type Draft, type Pod, type PodSpec, type PriorityClass, systemPriorityClasses } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 
 const priorityClasses = { group: 'scheduling.k8s.io', plural: 'priorityclasses' } as const;
 
@@ -12,25 +12,21 @@ export function priority(): AdmissionPlugin {
   return {
     name: 'Priority',
     handles({ operation, definition, subresource }) {
-      if (subresource !== '' || operation === 'CONNECT') return false;
-      return definition.storagePath === 'priorityclasses' || (definition.storagePath === 'pods' && operation !== 'DELETE');
+      if (subresource !== '' || operation === 'CONNECT' || operation === 'DELETE') return false;
+      return definition.storagePath === 'priorityclasses' || definition.storagePath === 'pods';
     },
 
     /**
-     * Protects the system classes and rejects a second global default. The latter is best effort:
+     * Rejects a second global default. This is best effort:
      * concurrent requests may each create one.
      */
     async validate(request, reads) {
       if (request.definition.storagePath !== 'priorityclasses') return;
-      if (request.operation === 'DELETE') {
-        if (!systemPriorityClasses.has(request.name)) return;
-        throw refused(request, 'this is a system priority class and cannot be deleted');
-      }
       const wanted = request.object as Draft<PriorityClass>; // The cast is safe, because the request is for a PriorityClass.
       if (wanted.globalDefault !== true) return;
       const { className } = await defaultClass(reads);
       if (className === '' || className === wanted.metadata?.name) return;
-      throw refused(request, `PriorityClass ${className} is already marked as default. Only one default can exist`);
+      throw admissionDenied(request, `PriorityClass ${className} is already marked as default. Only one default can exist`);
     },
 
     async mutate(request, reads) {
@@ -40,7 +36,7 @@ export function priority(): AdmissionPlugin {
       pod.spec ??= {};
       const { spec } = pod;
       if (old !== undefined) return keepPriority(spec, (old as Pod).spec);
-      const refuse = (why: string) => refused(request, why);
+      const refuse = (why: string) => admissionDenied(request, why);
       const named = spec.priorityClassName ?? '';
       const found = named === '' ? await defaultClass(reads) : await classOf(named, reads);
       if (found === undefined) throw refuse(`no PriorityClass with name ${named} was found`);
@@ -58,6 +54,18 @@ export function priority(): AdmissionPlugin {
       if (className !== '') spec.priorityClassName = className;
       spec.priority = value;
       spec.preemptionPolicy = preemptionPolicy;
+    },
+  };
+}
+
+/** Keeps the system classes from being deleted. Always enabled. */
+export function systemPriorityClassProtection(): AdmissionPlugin {
+  return {
+    name: 'SystemPriorityClassProtection',
+    handles: ({ operation, definition, name }) =>
+      operation === 'DELETE' && definition.storagePath === 'priorityclasses' && systemPriorityClasses.has(name),
+    validate(request) {
+      throw admissionDenied(request, 'this is a system priority class and cannot be deleted');
     },
   };
 }

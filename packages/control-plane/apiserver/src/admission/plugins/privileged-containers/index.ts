@@ -1,11 +1,12 @@
 import { forbidden, type PodParts, statusErrors } from '@flotilla/api';
 import type { AdmissionPlugin } from '../../admission.js';
-import { podPartsOf, podSpecPath, templateHolders } from '../pod-templates.js';
+import { podPartsOf, podSpecPath, podTemplateResources } from '../pod-templates.js';
 
 const lists = ['containers', 'initContainers', 'ephemeralContainers'] as const;
 
 /**
  * Implements `--allow-privileged=false`: rejects privileged containers in pods and pod templates.
+ * Kubernetes also rejects `hostProcess` containers, which only Windows nodes run.
  */
 export function privilegedContainers(): AdmissionPlugin {
   return {
@@ -14,7 +15,7 @@ export function privilegedContainers(): AdmissionPlugin {
       (operation === 'CREATE' || operation === 'UPDATE') &&
       (storagePath === 'pods'
         ? subresource === '' || subresource === 'ephemeralcontainers'
-        : subresource === '' && templateHolders.has(storagePath)),
+        : subresource === '' && podTemplateResources.has(storagePath)),
 
     validate({ definition, object, name }) {
       const { storagePath } = definition;

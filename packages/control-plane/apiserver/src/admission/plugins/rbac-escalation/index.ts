@@ -6,7 +6,10 @@ import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../ad
 import { heldRules } from './held-rules.js';
 
 const group = 'rbac.authorization.k8s.io';
-/** The maximum number of missing permissions that an error message lists. */
+/**
+ * The maximum number of missing permissions that an error message lists.
+ * Kubernetes lists all of them.
+ */
 const reportedRulesMax = 1_000;
 
 interface RoleLike extends KubernetesObject {
@@ -26,6 +29,7 @@ const everything: readonly PolicyRule[] = [
 /**
  * Prevents privilege escalation: a user who writes or binds a role must hold all its permissions,
  * or have the `escalate` or `bind` verb. Always enabled.
+ * It runs after validation, so a role that is also invalid gets 422, where Kubernetes returns 403.
  */
 export function rbacEscalation(authorizer: Authorizer): AdmissionPlugin {
   return {

@@ -1,6 +1,7 @@
 import {
   chargeQuotas,
   type KubernetesObject,
+  type QuotaRequest,
   type ResourceQuota,
   resourceTypes,
   type StatusError,
@@ -9,8 +10,9 @@ import {
 import type { Clock } from '@flotilla/base';
 import { quotaAttemptsMax } from '../../../limits.js';
 import type { AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { listCached } from '../typed-reads.js';
+import { type LimitedResource, missingQuota } from './limited-resources.js';
 
 const { resourceQuotas } = resourceTypes;
 /**
@@ -35,11 +37,13 @@ interface Waiting {
  */
 export class QuotaLedger {
   readonly #clock: Clock;
+  readonly #limits: readonly LimitedResource[] | undefined;
   readonly #waiting = new Map<string, Waiting[]>();
   /** Quotas that this server wrote and the cache may not have yet, by namespace and then UID. */
   readonly #written = new Map<string, Map<string, ResourceQuota>>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, limits?: readonly LimitedResource[]) {
+    this.#limits = limits;
     this.#clock = clock;
   }
 
@@ -49,8 +53,10 @@ export class QuotaLedger {
    */
   async charge(request: AdmissionRequest, reads: AdmissionReads): Promise<void> {
     const cached = await listCached(reads, resourceQuotas, request.namespace);
+    const missing = this.#limits && missingQuota(this.#limits, cached, quotaRequestOf(request), this.#clock.wallMs());
+    if (missing !== undefined) throw admissionDenied(request, missing);
     if (cached.length === 0) return;
-    const result = chargeRequest(cached, request, this.#clock.wallMs());
+    const result = chargeQuotas(cached, quotaRequestOf(request), this.#clock.wallMs());
     // Return early if the request consumes no quota, so that it neither waits for a batch of quota updates nor fails with it.
     if ('quotas' in result && result.quotas.every((quota, index) => quota === cached[index])) return;
     return this.#enqueue(request, reads);
@@ -106,8 +112,8 @@ export class QuotaLedger {
     const nowMs = this.#clock.wallMs();
     let charged = quotas;
     for (const waiting of batch) {
-      const result = chargeRequest(charged, waiting.request, nowMs);
-      if ('refusal' in result) refusals.set(waiting, refused(waiting.request, result.refusal));
+      const result = chargeQuotas(charged, quotaRequestOf(waiting.request), nowMs);
+      if ('refusal' in result) refusals.set(waiting, admissionDenied(waiting.request, result.refusal));
       else if (!waiting.request.dryRun) charged = result.quotas;
     }
     return { refusals, charged };
@@ -163,9 +169,8 @@ export class QuotaLedger {
   }
 }
 
-function chargeRequest(quotas: readonly ResourceQuota[], { definition, object, old }: AdmissionRequest, nowMs: number) {
-  const resource = { group: definition.group, resource: definition.plural };
-  return chargeQuotas(quotas, { resource, object: object ?? {}, old }, nowMs);
+function quotaRequestOf({ definition, object = {}, old }: AdmissionRequest): QuotaRequest {
+  return { resource: { group: definition.group, resource: definition.plural }, object, old };
 }
 
 function settle({ resolve, reject }: Waiting, refusal: StatusError | undefined): void {

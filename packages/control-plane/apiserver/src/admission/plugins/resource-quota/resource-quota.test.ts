@@ -44,6 +44,22 @@ describe('ResourceQuota', () => {
     assert.deepEqual(await usedOf(namespace), { pods: '1', 'requests.cpu': '100m' });
   });
 
+  test('charges the storage that a status update allocates to a claim', async () => {
+    const namespace = await limited({ 'requests.storage': '3Gi' });
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+    await client.create(kinds.persistentVolumeClaims, { metadata: { name: 'c' }, spec }, { namespace });
+    const allocate = (storage: string) =>
+      client.patch(
+        kinds.persistentVolumeClaims,
+        'c',
+        { status: { allocatedResources: { storage } } },
+        { namespace, subresource: 'status' },
+      );
+    await allocate('2Gi');
+    assert.deepEqual(await usedOf(namespace), { 'requests.storage': '2Gi' });
+    assert.match(await failure(allocate('4Gi')), /exceeded quota/);
+  });
+
   test('checks a dry run against the quota without charging it', async () => {
     const namespace = await limited({ configmaps: '1', 'count/deployments.apps': '0' });
     const options = { dryRun: true, fieldValidation: 'Strict', fieldManager: 't' };

@@ -9,7 +9,7 @@ import {
 } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
 import { forKind, type TypedRequest } from '../for-kind.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
 
 /** Applies a RuntimeClass's overhead, node selector and tolerations to new pods. */
@@ -31,9 +31,9 @@ export function runtimeClass(): AdmissionPlugin {
       const { podFixed = {} } = (await classOf(request, reads))?.overhead ?? {};
       if (Object.keys(podFixed).length === 0) {
         if (Object.keys(spec.overhead ?? {}).length === 0) return;
-        throw refused(request, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');
+        throw admissionDenied(request, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');
       }
-      if (!sameAmounts(podFixed, spec.overhead ?? {})) throw refused(request, mismatch);
+      if (!sameAmounts(podFixed, spec.overhead ?? {})) throw admissionDenied(request, mismatch);
     },
   });
 }
@@ -44,7 +44,7 @@ async function classOf(request: TypedRequest<Draft<Pod> | Pod>, reads: Admission
   const { runtimeClassName: name } = request.object.spec ?? {};
   if (name === undefined) return undefined;
   const found = await getObject(reads, resourceTypes.runtimeClasses, '', name);
-  if (found === undefined) throw refused(request, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
+  if (found === undefined) throw admissionDenied(request, `pod rejected: RuntimeClass ${JSON.stringify(name)} not found`);
   return found;
 }
 
@@ -61,7 +61,7 @@ function sameAmounts(a: Amounts, b: Amounts): boolean {
 function addOverhead(request: TypedRequest<Draft<Pod> | Pod>, pod: Draft<Pod>, { overhead }: RuntimeClass): void {
   if (overhead === undefined) return;
   const own = pod.spec?.overhead ?? {};
-  if (Object.keys(own).length > 0 && !sameAmounts(overhead.podFixed ?? {}, own)) throw refused(request, mismatch);
+  if (Object.keys(own).length > 0 && !sameAmounts(overhead.podFixed ?? {}, own)) throw admissionDenied(request, mismatch);
   pod.spec = { ...pod.spec, overhead: cloneJson(overhead.podFixed ?? {}) };
 }
 
@@ -74,7 +74,7 @@ function addScheduling(request: TypedRequest<Draft<Pod> | Pod>, pod: Draft<Pod>,
     const own = Object.hasOwn(nodeSelector, key) ? nodeSelector[key] : undefined;
     if (own !== undefined && own !== value) {
       const wants = `runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${own}`;
-      throw refused(request, `conflict: ${wants}`);
+      throw admissionDenied(request, `conflict: ${wants}`);
     }
     nodeSelector[key] = value;
   }

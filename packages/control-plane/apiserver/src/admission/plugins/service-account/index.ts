@@ -3,7 +3,7 @@ import { type Clock, type Random, sleep } from '@flotilla/base';
 import { defaultAccountAttempts, defaultAccountRetryMaxMs, defaultAccountRetryMinMs } from '../../../limits.js';
 import { generateName } from '../../../storage/identity.js';
 import type { AdmissionPlugin, AdmissionReads, AdmissionRequest } from '../../admission.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { mountToken, tokenVolumePrefix } from './mount-token.js';
 import { mirrorPodProblem, unlistedSecret, wantsToken } from './rules.js';
 
@@ -49,18 +49,18 @@ export function serviceAccount({ clock, random }: Tools): AdmissionPlugin {
       if (request.operation === 'CREATE' && isMirror(pod)) return checkMirror(request, pod);
       const { serviceAccountName: name = '' } = pod.spec ?? {};
       if (name === '') {
-        throw refused(request, `no service account specified for pod ${request.namespace}/${pod.metadata?.name ?? ''}`);
+        throw admissionDenied(request, `no service account specified for pod ${request.namespace}/${pod.metadata?.name ?? ''}`);
       }
       const account = await accountOf(request, name, reads, { clock, random });
       const problem = unlistedSecret(account, pod, request.operation === 'UPDATE');
-      if (problem !== undefined) throw refused(request, problem);
+      if (problem !== undefined) throw admissionDenied(request, problem);
     },
   };
 }
 
 function checkMirror(request: AdmissionRequest, pod: Draft<Pod>): void {
   const problem = mirrorPodProblem(pod);
-  if (problem !== undefined) throw refused(request, problem);
+  if (problem !== undefined) throw admissionDenied(request, problem);
 }
 
 /**
@@ -86,5 +86,5 @@ async function accountOf(
     await sleep(clock, delayMs, signal);
   }
   const why = `serviceaccount ${JSON.stringify(name)} not found`;
-  throw refused(request, `error looking up service account ${namespace}/${name}: ${why}`);
+  throw admissionDenied(request, `error looking up service account ${namespace}/${name}: ${why}`);
 }

@@ -1,5 +1,5 @@
 import { cidrAmbiguity, ipAmbiguity, isRecord } from '@flotilla/api';
-import { podSpecPath, templateHolders } from '../pod-templates.js';
+import { podSpecPath, podTemplateResources } from '../pod-templates.js';
 
 /** An IP or CIDR field that predates strict IP validation. */
 export interface AddressField {
@@ -19,7 +19,7 @@ const ofLoadBalancer = ips('status.loadBalancer.ingress[].ip');
 
 /** The IP and CIDR fields to validate strictly, by the storage path of their resource. */
 export const addressFields: ReadonlyMap<string, readonly AddressField[]> = new Map([
-  ...[...templateHolders].map((holder) => [holder, ofPodSpec(podSpecPath(holder))] as const),
+  ...[...podTemplateResources].map((holder) => [holder, ofPodSpec(podSpecPath(holder))] as const),
   ['pods', [...ofPodSpec('spec'), ...ips('status.podIPs[].ip', 'status.hostIPs[].ip')]],
   [
     'services/specs',
@@ -36,7 +36,7 @@ export const addressFields: ReadonlyMap<string, readonly AddressField[]> = new M
 const stepsByPath = new Map<string, readonly string[]>();
 
 /** Calls `visit` with every string at the path, and a function that returns its field path. */
-export function visitTexts(object: unknown, path: string, visit: (text: string, field: () => string) => void): void {
+export function visitStringsAtPath(object: unknown, path: string, visit: (text: string, field: () => string) => void): void {
   const steps = stepsByPath.get(path) ?? path.match(/\w+|\[\]/g) ?? [];
   stepsByPath.set(path, steps);
   const indexes: number[] = [];

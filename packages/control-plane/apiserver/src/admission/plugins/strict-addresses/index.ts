@@ -1,8 +1,8 @@
 import { cidrAmbiguity, type FieldError, invalid, statusErrors } from '@flotilla/api';
-import { ambiguousIps } from '../../../requests/legacy-behaviors.js';
+import { ambiguousIps } from '../../../legacy-behaviors.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.js';
-import { allowsLegacy } from '../allows-legacy.js';
-import { addressFields, visitTexts } from './address-fields.js';
+import { allowsLegacy } from '../../allows-legacy.js';
+import { addressFields, visitStringsAtPath } from './address-fields.js';
 
 const errorsMax = 1_000;
 const rangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
@@ -33,10 +33,10 @@ export function strictAddresses(enabled: boolean | undefined): AdmissionPlugin {
 function inFields({ definition, object, old }: AdmissionRequest): readonly FieldError[] {
   const fields = addressFields.get(definition.storagePath) ?? [];
   const stored = new Set<string>();
-  for (const { path } of fields) visitTexts(old, path, (text) => stored.add(text));
+  for (const { path } of fields) visitStringsAtPath(old, path, (text) => stored.add(text));
   const errors: FieldError[] = [];
   for (const { path, ambiguity } of fields) {
-    visitTexts(object, path, (text, field) => {
+    visitStringsAtPath(object, path, (text, field) => {
       const problem = stored.has(text) ? undefined : ambiguity(text);
       if (problem !== undefined && errors.length < errorsMax) errors.push(invalid(field(), text, problem));
     });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
-import { legacyAnnotation, loopbackEndpoints } from '../../../requests/legacy-behaviors.js';
+import { legacyAnnotation, loopbackEndpoints } from '../../../legacy-behaviors.js';
 import type { Loose } from '../../../testing/registries.js';
 import { loopbackEndpointPlugins } from './loopback-endpoints.js';
 

@@ -1,9 +1,9 @@
 import { invalid, kinds, statusErrors } from '@flotilla/api';
 import { addressText, parseAddress } from '@flotilla/base';
-import { loopbackEndpoints } from '../../../requests/legacy-behaviors.js';
+import { loopbackEndpoints } from '../../../legacy-behaviors.js';
 import type { AdmissionPlugin } from '../../admission.js';
-import { allowsLegacy } from '../allows-legacy.js';
-import { addressFields, visitTexts } from './address-fields.js';
+import { allowsLegacy } from '../../allows-legacy.js';
+import { addressFields, visitStringsAtPath } from './address-fields.js';
 
 const storagePaths = [kinds.endpoints.storagePath, kinds.endpointSlices.storagePath];
 
@@ -43,7 +43,7 @@ const plugin: AdmissionPlugin = {
 function loopbackFields(storagePath: string, object: unknown): ReadonlyMap<string, string> {
   const fields = new Map<string, string>();
   for (const { path } of addressFields.get(storagePath) ?? []) {
-    visitTexts(object, path, (text, field) => {
+    visitStringsAtPath(object, path, (text, field) => {
       if (isLoopback(text)) fields.set(text, field());
     });
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { type Definition, definitions, kinds, modelSchema, type Schema } from '@flotilla/api';
-import { ambiguousIps, legacyAnnotation, legacyNamespace } from '../../../requests/legacy-behaviors.js';
+import { ambiguousIps, legacyAnnotation, legacyNamespace } from '../../../legacy-behaviors.js';
 import { failure, type Loose, pod, Registries } from '../../../testing/registries.js';
 import { addressFields } from './address-fields.js';
 import { strictAddresses } from './index.js';

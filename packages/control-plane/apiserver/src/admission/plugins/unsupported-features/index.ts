@@ -1,6 +1,5 @@
-import type { Draft, Service } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.js';
-import { podPartsOf, podSpecPath, templateHolders } from '../pod-templates.js';
+import { podPartsOf, podSpecPath, podTemplateResources } from '../pod-templates.js';
 import { networkAddOnWarnings } from './network-add-on.js';
 
 const noAllocation = 'dynamic resource allocation is not supported by Flotilla';
@@ -12,14 +11,11 @@ export function unsupportedFeatures(): AdmissionPlugin {
     handles: ({ operation, subresource, definition: { group, storagePath } }) =>
       operation === 'CREATE' &&
       subresource === '' &&
-      (group === 'resource.k8s.io' ||
-        storagePath === 'services/specs' ||
-        storagePath === 'pods' ||
-        templateHolders.has(storagePath)),
+      (group === 'resource.k8s.io' || storagePath === 'pods' || podTemplateResources.has(storagePath)),
 
     async validate(request, reads) {
       const { storagePath } = request.definition;
-      const hasPods = storagePath === 'pods' || templateHolders.has(storagePath);
+      const hasPods = storagePath === 'pods' || podTemplateResources.has(storagePath);
       const spec = hasPods ? podPartsOf(storagePath, request.object)?.spec : undefined;
       const addOn = spec === undefined ? [] : await networkAddOnWarnings(spec, podSpecPath(storagePath), reads);
       for (const warning of [...warningsOf(request), ...addOn]) request.notes?.warn(warning);
@@ -29,21 +25,7 @@ export function unsupportedFeatures(): AdmissionPlugin {
 
 function warningsOf({ definition: { group, storagePath }, object }: AdmissionRequest): readonly string[] {
   if (group === 'resource.k8s.io') return [`${noAllocation}: the object is stored, but its scheduler allocates no devices`];
-  if (storagePath === 'services/specs') {
-    const { spec } = object as Draft<Service>; // The cast is safe, because the request is for a Service.
-    return spec?.ipFamilyPolicy === 'PreferDualStack'
-      ? ['spec.ipFamilyPolicy: dual-stack is not supported by Flotilla; the Service is IPv4 only']
-      : [];
-  }
-  const { resourceClaims = [], volumes = [] } = podPartsOf(storagePath, object)?.spec ?? {};
+  const { resourceClaims = [] } = podPartsOf(storagePath, object)?.spec ?? {};
   const path = podSpecPath(storagePath);
-  const plugin = volumes.findIndex(({ hostPath }) => /\/kubelet\/device-plugins(\/|$)/.test(hostPath?.path ?? ''));
-  return [
-    ...(resourceClaims.length > 0 ? [`${path}.resourceClaims: ${noAllocation}; its kubelet does not start such pods`] : []),
-    ...(plugin >= 0
-      ? [
-          `${path}.volumes[${plugin}].hostPath: device plugins are not supported by Flotilla; they cannot register with its kubelet`,
-        ]
-      : []),
-  ];
+  return resourceClaims.length > 0 ? [`${path}.resourceClaims: ${noAllocation}; its kubelet does not start such pods`] : [];
 }

@@ -1,7 +1,7 @@
 import { compareQuantities, type PersistentVolumeClaim, resourceTypes, storageClassOf } from '@flotilla/api';
 import type { AdmissionPlugin, AdmissionReads } from '../../admission.js';
 import { forKind } from '../for-kind.js';
-import { refused } from '../rejection.js';
+import { admissionDenied } from '../rejection.js';
 import { getObject } from '../typed-reads.js';
 
 /** Allows expanding a PVC only if it is bound and its StorageClass sets `allowVolumeExpansion`. */
@@ -14,9 +14,9 @@ export function persistentVolumeClaimResize(): AdmissionPlugin {
       const { object: claim, old } = request;
       const size = ({ spec }: typeof claim) => spec?.resources?.requests?.['storage'] ?? '0';
       if (compareQuantities(size(claim), size(old)) <= 0) return;
-      if (old.status?.phase !== 'Bound') throw refused(request, 'Only bound persistent volume claims can be expanded');
+      if (old.status?.phase !== 'Bound') throw admissionDenied(request, 'Only bound persistent volume claims can be expanded');
       if (await allowsExpansion(claim, old, reads)) return;
-      throw refused(
+      throw admissionDenied(
         request,
         'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize',
       );

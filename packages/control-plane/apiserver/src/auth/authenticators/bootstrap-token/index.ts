@@ -20,6 +20,7 @@ export interface BootstrapTokenOptions {
 /**
  * Authenticates the `id.secret` tokens that a joining node uses until it has a client certificate.
  * Each is stored in a Secret `bootstrap-token-<id>`.
+ * Unlike in Kubernetes, spaces around a token's groups are ignored.
  */
 export function bootstrapTokenAuthenticator({ clock, secret }: BootstrapTokenOptions): TokenAuthenticator {
   return {

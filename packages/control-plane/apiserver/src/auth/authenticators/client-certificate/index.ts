@@ -3,7 +3,7 @@ import { statusErrors } from '@flotilla/api';
 import type { Clock } from '@flotilla/base';
 import { credentialIdKey, type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 import type { Authenticator } from '../authenticator.js';
-import { type Authorities, type PeerCertificate, peerCertificate } from '../peer-certificate.js';
+import { type CaVerifier, type PeerCertificate, peerCertificate } from '../peer-certificate.js';
 
 /**
  * Authenticates a certificate signed by `--client-ca-file`. The common name is the username, and
@@ -11,7 +11,7 @@ import { type Authorities, type PeerCertificate, peerCertificate } from '../peer
  * @param used called for each request with the certificate's remaining lifetime in seconds
  */
 export function clientCertificateAuthenticator(
-  isSignedByClientCa: Authorities,
+  isSignedByClientCa: CaVerifier,
   clock: Pick<Clock, 'wallMs'>,
   used: (remainingSeconds: number) => void = () => undefined,
 ): Authenticator {

@@ -6,7 +6,7 @@ import type { Request } from '../../../http/message.js';
 import { type UserInfo, withAuthenticatedGroup } from '../../../requests/user-info.js';
 import { unescapeKey } from '../../unescape-key.js';
 import type { Authenticator } from '../authenticator.js';
-import { authoritiesOf, peerCertificate } from '../peer-certificate.js';
+import { caVerifierOf, peerCertificate } from '../peer-certificate.js';
 
 /** The `--requestheader-…` flags. */
 export interface FrontProxyOptions {
@@ -26,7 +26,7 @@ export interface FrontProxyOptions {
  * authenticator must be the first.
  */
 export function frontProxyAuthenticator(options: FrontProxyOptions, clock: Pick<Clock, 'wallMs'>): Authenticator {
-  const isProxy = authoritiesOf(() => options.authority.current());
+  const isProxy = caVerifierOf(() => options.authority.current());
   const lower = (names: readonly string[]) => names.map((name) => name.toLowerCase());
   const headers = {
     username: lower(options.usernameHeaders),

@@ -6,8 +6,12 @@ import type { Egress } from '../../../webhooks/egress.js';
 import { type TokenAuthenticator, type TokenIdentity, TokenRejectedError } from '../authenticator.js';
 import { unverifiedPart } from '../jwt-parts.js';
 import { type ClaimMapping, userOfClaims } from './claims.js';
+import { withDistributedGroups } from './distributed-groups.js';
 import type { IssuerKeys } from './issuer-keys.js';
 import { jwksMetrics } from './jwks-metrics.js';
+
+/** Bounds the memory that the endpoints of distributed claims can occupy. */
+const cachedIssuersMax = 100;
 
 /** One issuer: the `--oidc-…` flags, or an entry of `jwt` in `--authentication-config`. */
 export interface OidcOptions {
@@ -39,26 +43,39 @@ export interface OidcAuthenticator extends TokenAuthenticator {
  */
 export function oidcAuthenticator(options: OidcOptions, { clock, log, metrics, egress }: OidcTools): OidcAuthenticator {
   const { issuerUrl: url, discoveryUrl, authority } = options;
-  let keys: Promise<IssuerKeys> | undefined;
+
   const onFetch = metrics && jwksMetrics(metrics).observe;
-  const load = async () =>
-    new (await import('./issuer-keys.js')).IssuerKeys({ url, discoveryUrl, authority, clock, egress, onFetch });
+  /** The keys of this issuer and of the issuers of its distributed claims, each set up on first use. */
+  const known = new Map<string, IssuerKeys>();
+  const keysOf = async (issuer: string) => {
+    const module = await import('./issuer-keys.js');
+    const own = issuer === url ? { discoveryUrl, onFetch } : { discoveryUrl: undefined };
+    const keys = known.get(issuer) ?? new module.IssuerKeys({ url: issuer, authority, clock, egress, ...own });
+    if (known.size < cachedIssuersMax) known.set(issuer, keys);
+    return keys;
+  };
+  const verify = async (token: string, issuerUrl: string) =>
+    verifiedClaims(token, await keysOf(issuerUrl), { ...options, issuerUrl }, clock);
+  // The verified ID token names the endpoint, so the endpoint may name any issuer.
+  const fetchClaims = async (endpoint: string, accessToken: string | undefined) => {
+    const jwt = await (await keysOf(url)).get(endpoint, (text) => text.trim(), accessToken);
+    return verify(jwt, String(unverifiedPart(jwt, 1)?.['iss']));
+  };
   return {
     name: 'oidc',
     async fetchKeys() {
-      keys ??= load();
-      await (await keys).refresh();
+      await (await keysOf(url)).refresh();
     },
     async authenticateToken(token): Promise<TokenIdentity | undefined> {
       const issuer = unverifiedPart(token, 1)?.['iss'];
       if (!namesOf(url).some((name) => name === issuer)) return undefined;
-      keys ??= load(); // set up the issuer's key cache when its first token arrives
-      const claims = await verifiedClaims(token, await keys, options, clock).catch((error: unknown) => {
+      try {
+        const { claims, ...notes } = await withDistributedGroups(await verify(token, url), options.mapping, fetchClaims);
+        return { user: userOfClaims(claims, options.mapping), audiences: [], ...notes };
+      } catch (error) {
         log.warn({ err: error, issuer: url }, 'token not accepted');
-        throw new TokenRejectedError(`oidc: verify token: ${errorMessage(error)}`);
-      });
-      const user = userOfClaims(claims, options.mapping);
-      return user === undefined ? undefined : { user, audiences: [] };
+        throw error instanceof TokenRejectedError ? error : new TokenRejectedError(`oidc: verify token: ${errorMessage(error)}`);
+      }
     },
   };
 }

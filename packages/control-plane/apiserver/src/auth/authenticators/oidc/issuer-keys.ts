@@ -7,7 +7,7 @@ import {
   oidcKeysMaxAgeMs,
   oidcKeysRefreshMinMs,
   oidcRequestTimeoutMs,
-  webhookAnswerBytesMax,
+  webhookResponseBytesMax,
 } from '../../../limits.js';
 import type { Egress } from '../../../webhooks/egress.js';
 import { webhookHttpClient } from '../../../webhooks/http-client.js';
@@ -40,7 +40,7 @@ export class IssuerKeys {
   constructor(options: IssuerOptions) {
     this.#options = options;
     const tls = options.authority === undefined ? {} : { ca: options.authority, allowPartialTrustChain: true };
-    this.#client = webhookHttpClient(tls, options.egress?.router, { maxResponseSize: webhookAnswerBytesMax });
+    this.#client = webhookHttpClient(tls, options.egress?.router, { maxResponseSize: webhookResponseBytesMax });
   }
 
   /**
@@ -97,18 +97,25 @@ export class IssuerKeys {
     return keysUrl;
   }
 
-  /** Uses only HTTPS: a plaintext hop could choose where the keys come from. */
-  async #json(address: string): Promise<Record<string, unknown>> {
+  #json(address: string): Promise<Record<string, unknown>> {
+    return this.get(address, (text) => {
+      const value: unknown = JSON.parse(text);
+      if (!isRecord(value)) throw new Error('not an object');
+      return value;
+    });
+  }
+
+  /** Fetches a document with the issuer's CA. Uses only HTTPS: a plaintext hop could choose where the keys come from. */
+  async get<T>(address: string, parse: (text: string) => T, accessToken?: string): Promise<T> {
     const signal = AbortSignal.timeout(oidcRequestTimeoutMs);
     try {
       const url = new URL(address);
       if (url.protocol !== 'https:') throw new Error('the URL is not https');
-      const { statusCode, body } = await followRedirects(this.#client, url, { signal, requiresTls: true });
+      const authorization = ({ origin }: URL) => (accessToken && origin === url.origin ? `Bearer ${accessToken}` : undefined);
+      const { statusCode, body } = await followRedirects(this.#client, url, { signal, requiresTls: true, authorization });
       const text = await body.text();
       if (statusCode < 200 || statusCode > 299) throw new Error(String(statusCode));
-      const value: unknown = JSON.parse(text);
-      if (!isRecord(value)) throw new Error('not an object');
-      return value;
+      return parse(text);
     } catch (error) {
       throw new Error(`oidc: ${address}: ${networkErrorText(error)}`);
     }

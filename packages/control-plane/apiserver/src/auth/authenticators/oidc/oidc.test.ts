@@ -18,7 +18,6 @@ test('OIDC authentication keeps working after a key rotation, without key IDs an
   const mapping = {
     username: { claim: 'sub', prefix: '' },
     groups: { claim: 'groups', prefix: '' },
-    uidClaim: undefined,
     required: {},
   };
   const authority = readFileSync(issuer.caFile, 'utf8');
@@ -60,7 +59,7 @@ for (const [what, provider, path, claims] of providers) {
       audiences: ['flotilla'],
       authority: readFileSync(issuer.caFile, 'utf8'),
       algorithms: ['RS256'],
-      mapping: { username: { claim: 'sub', prefix: '' }, groups: undefined, uidClaim: undefined, required: {} },
+      mapping: { username: { claim: 'sub', prefix: '' }, groups: undefined, required: {} },
     };
     const { authenticateToken } = oidcAuthenticator(options, { clock: new ManualClock(), log: silentLogger });
     assert.equal((await authenticateToken(await issuer.sign(claims), []))?.user.username, 'u-1');

@@ -5,11 +5,11 @@ import { TokenRejectedError } from '../authenticator.js';
 /** The private claims of a bound service-account token. */
 export interface BoundClaims {
   readonly namespace: string;
-  readonly serviceAccount: Bound;
-  readonly pod: Bound | undefined;
-  readonly secret: Bound | undefined;
+  readonly serviceAccount: BoundObjectRef;
+  readonly pod: BoundObjectRef | undefined;
+  readonly secret: BoundObjectRef | undefined;
   /** The node that the token is bound to. In a pod-bound token, it is the pod's node and is only informational. */
-  readonly node: Bound | undefined;
+  readonly node: BoundObjectRef | undefined;
   /**
    * The requested expiry in seconds since the epoch, if the API server issued the token with a longer
    * lifetime than requested.
@@ -17,7 +17,7 @@ export interface BoundClaims {
   readonly warnAfter: number | undefined;
 }
 
-export interface Bound {
+export interface BoundObjectRef {
   readonly name: string;
   /** Empty only for a node that did not exist when the token was issued. */
   readonly uid: string;
@@ -45,7 +45,7 @@ export function readClaims(payload: Readonly<Record<string, unknown>>): BoundCla
   };
 }
 
-function bound(value: unknown): Bound | undefined {
+function bound(value: unknown): BoundObjectRef | undefined {
   if (!isRecord(value) || typeof value['name'] !== 'string') return undefined;
   return { name: value['name'], uid: typeof value['uid'] === 'string' ? value['uid'] : '' };
 }
@@ -72,7 +72,7 @@ export async function checkBoundObjects(claims: BoundClaims, objects: BoundObjec
 
 function problemOf(
   resource: BoundResource,
-  reference: Bound,
+  reference: BoundObjectRef,
   object: KubernetesObject | undefined,
   nowMs: number,
 ): string | undefined {

@@ -4,10 +4,10 @@ import {
   serviceAccountUserPrefix,
   type UserInfo,
 } from '../../../requests/user-info.js';
-import type { Bound } from './claims.js';
+import type { BoundObjectRef } from './claims.js';
 
 /** The user that a service account acts as. */
-export function serviceAccountUser(namespace: string, { name, uid }: Bound, extra: UserInfo['extra']): UserInfo {
+export function serviceAccountUser(namespace: string, { name, uid }: BoundObjectRef, extra: UserInfo['extra']): UserInfo {
   return {
     username: `${serviceAccountUserPrefix}${namespace}:${name}`,
     uid,

@@ -13,12 +13,12 @@ export function webhookAuthenticator(client: ReviewClient, apiAudiences: readonl
       const wanted = requested.length === 0 ? apiAudiences : requested;
       const status = await client.review({ token, audiences: wanted }).catch((error: unknown) => {
         log.error({ error: errorMessage(error) }, 'the authentication webhook failed');
-        return undefined;
+        throw new TokenRejectedError(errorMessage(error));
       });
-      const reason = text(status?.['error']);
-      if (status?.['authenticated'] !== true && reason !== '') throw new TokenRejectedError(reason);
-      const user = status?.['user'];
-      if (status?.['authenticated'] !== true || !isRecord(user) || text(user['username']) === '') return undefined;
+      const reason = text(status['error']);
+      if (status['authenticated'] !== true && reason !== '') throw new TokenRejectedError(reason);
+      const user = status['user'];
+      if (status['authenticated'] !== true || !isRecord(user) || text(user['username']) === '') return undefined;
       // If the webhook returns no audiences, the token is valid for those of the API server.
       const reported = texts(status['audiences']);
       const audiences = (reported.length === 0 ? apiAudiences : reported).filter((audience) => wanted.includes(audience));

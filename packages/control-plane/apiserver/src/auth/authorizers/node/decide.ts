@@ -1,7 +1,7 @@
 import { parseFieldSelector, SelectorError } from '@flotilla/api';
 import type { Attributes } from '../authorizer.js';
 import type { NodeGraph } from './node-graph.js';
-import type { Referable } from './references.js';
+import type { PodReferencedResource } from './references.js';
 
 /** `allow`, or a human-readable reason for not allowing the request. */
 export type NodeDecision = 'allow' | { readonly reason: string };
@@ -11,7 +11,7 @@ type Decide = (node: string, attributes: Attributes, graph: NodeGraph) => NodeDe
 const refuse = (reason: string): NodeDecision => ({ reason });
 
 /** @returns undefined if the resource has no per-node check, so the static node rules apply */
-export function decideFor(node: string, attributes: Attributes, graph: NodeGraph): NodeDecision | undefined {
+export function decideNodeAccess(node: string, attributes: Attributes, graph: NodeGraph): NodeDecision | undefined {
   return deciders.get(`${attributes.apiGroup}/${attributes.resource}`)?.(node, attributes, graph);
 }
 
@@ -35,7 +35,7 @@ function related(node: string, found: boolean, name: string): NodeDecision {
   return found ? 'allow' : refuse(`no relationship found between node '${node}' and this object`);
 }
 
-function readNamespaced(kind: Referable): Decide {
+function readNamespaced(kind: PodReferencedResource): Decide {
   return (node, { verb, subresource, namespace, name }, graph) => {
     if (verb !== 'get' && verb !== 'list' && verb !== 'watch') return refuse('can only read resources of this type');
     if (subresource !== '') return refuse('cannot read subresource');
@@ -44,7 +44,7 @@ function readNamespaced(kind: Referable): Decide {
   };
 }
 
-function getOnly(kind: Referable): Decide {
+function getOnly(kind: PodReferencedResource): Decide {
   return (node, attributes, graph) =>
     notGet(attributes) ?? related(node, graph.needs(node, kind, attributes.namespace, attributes.name), attributes.name);
 }

@@ -2,7 +2,7 @@ import { nodesGroup, nodeUserPrefix, type UserInfo } from '../../../requests/use
 import { componentRoles } from '../../policy/component-roles.js';
 import { type Attributes, type Authorizer, type Decision, noOpinion, noRules, type RuleSet } from '../authorizer.js';
 import { ruleAllows } from '../rbac/rule-matching.js';
-import { decideFor } from './decide.js';
+import { decideNodeAccess } from './decide.js';
 import type { NodeGraph } from './node-graph.js';
 
 const allowed: Decision = { verdict: 'allow', reason: '' };
@@ -26,7 +26,7 @@ export function nodeAuthorizer(graph: NodeGraph): Authorizer {
       if (node === '') {
         return { verdict: 'no-opinion', reason: `unknown node for user ${JSON.stringify(attributes.user.username)}` };
       }
-      const special = attributes.isResourceRequest ? decideFor(node, attributes, graph) : undefined;
+      const special = attributes.isResourceRequest ? decideNodeAccess(node, attributes, graph) : undefined;
       if (special !== undefined) return special === 'allow' ? allowed : { verdict: 'no-opinion', reason: special.reason };
       return nodeRules.some((rule) => ruleAllows(rule, attributes)) ? allowed : noOpinion;
     },

@@ -1,12 +1,12 @@
 import type { PersistentVolume, Pod } from '@flotilla/api';
-import { grantsOfPod, type Referable, secretsOfVolume } from './references.js';
+import { grantsOfPod, type PodReferencedResource, secretsOfVolume } from './references.js';
 
 interface Named {
   readonly metadata?: { readonly namespace?: string | undefined; readonly name?: string | undefined };
 }
 
 /** Cluster-scoped resources whose `spec.nodeName` assigns each object to one node. */
-export type NodeBound = 'volumeattachments' | 'resourceslices';
+export type NodeBoundResource = 'volumeattachments' | 'resourceslices';
 
 interface Placed {
   readonly node: string;
@@ -88,18 +88,18 @@ export class NodeGraph {
   }
 
   /** @param node undefined if the object was deleted or belongs to no node */
-  setBound(resource: NodeBound, { metadata }: Named, node: string | undefined): void {
+  setBound(resource: NodeBoundResource, { metadata }: Named, node: string | undefined): void {
     const key = `${resource}/${metadata?.name ?? ''}`;
     if (node === undefined) this.#bound.delete(key);
     else this.#bound.set(key, node);
   }
 
-  isBound(node: string, resource: NodeBound, name: string): boolean {
+  isBound(node: string, resource: NodeBoundResource, name: string): boolean {
     return this.#bound.get(`${resource}/${name}`) === node;
   }
 
   /** Whether a pod on the node references the object. */
-  needs(node: string, resource: Referable, namespace: string, name: string): boolean {
+  needs(node: string, resource: PodReferencedResource, namespace: string, name: string): boolean {
     const reference = `${resource}/${namespace}/${name}`;
     if (this.#needs.get(reference)?.has(node) === true) return true;
     for (const volume of this.#volumesBySecret.get(reference) ?? []) if (this.needsVolume(node, volume)) return true;

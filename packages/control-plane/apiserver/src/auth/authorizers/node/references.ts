@@ -1,8 +1,8 @@
 import { type Container, claimNameOf, isMirror, type PersistentVolume, type Pod } from '@flotilla/api';
 
-export type Referable = 'secrets' | 'configmaps' | 'persistentvolumeclaims' | 'serviceaccounts' | 'resourceclaims';
+export type PodReferencedResource = 'secrets' | 'configmaps' | 'persistentvolumeclaims' | 'serviceaccounts' | 'resourceclaims';
 
-type Add = (resource: Referable, name: string | undefined) => void;
+type Add = (resource: PodReferencedResource, name: string | undefined) => void;
 
 /**
  * The objects that a pod entitles its node to read. A mirror pod grants nothing, because the node

@@ -1,5 +1,5 @@
 import type { PolicyRule } from '../authorizer.js';
-import { hasOrAll, pathMatches } from './rule-matching.js';
+import { includesOrWildcard, pathMatches } from './rule-matching.js';
 
 /**
  * Returns the wanted rules that the owned ones do not cover, split into one verb and resource each.
@@ -51,7 +51,7 @@ function productsOf({
 }: PolicyRule): readonly (readonly Axis[])[] {
   const hasAllNames = (owned: PolicyRule) => (owned.resourceNames ?? []).length === 0;
   const hasName = (owned: PolicyRule, name: string) => hasAllNames(owned) || owned.resourceNames?.includes(name) === true;
-  const verbAxis: Axis = { field: 'verbs', values: verbs, covers: (owned, verb) => hasOrAll(owned.verbs, verb) };
+  const verbAxis: Axis = { field: 'verbs', values: verbs, covers: (owned, verb) => includesOrWildcard(owned.verbs, verb) };
   return [
     [
       verbAxis,
@@ -59,7 +59,7 @@ function productsOf({
     ],
     [
       verbAxis,
-      { field: 'apiGroups', values: apiGroups, covers: (owned, group) => hasOrAll(owned.apiGroups, group) },
+      { field: 'apiGroups', values: apiGroups, covers: (owned, group) => includesOrWildcard(owned.apiGroups, group) },
       { field: 'resources', values: resources, covers: (owned, resource) => coversResource(owned.resources ?? [], resource) },
       resourceNames.length === 0
         ? { values: [''], covers: hasAllNames }

@@ -1,5 +1,5 @@
 import { type Definition, type KubernetesObject, kinds } from '@flotilla/api';
-import { type FollowOptions, follow, type GoneObject } from '../../followed-resource.js';
+import { type FollowOptions, followResource, type Tombstone } from '../../followed-resource.js';
 import type { PolicyIndex, StoredBinding, StoredRole } from './policy-index.js';
 
 /** Keeps the index in sync with the stored roles and bindings. Resolves after the initial sync. */
@@ -7,11 +7,11 @@ export async function followPolicy(policy: PolicyIndex, options: Omit<FollowOpti
   // The casts are safe: the registry returns decoded and validated objects of each kind.
   const role = {
     set: (object: KubernetesObject) => policy.setRole(object as StoredRole),
-    delete: (gone: GoneObject) => policy.deleteRole(gone),
+    delete: (gone: Tombstone) => policy.deleteRole(gone),
   };
   const binding = {
     set: (object: KubernetesObject) => policy.setBinding(object as unknown as StoredBinding),
-    delete: (gone: GoneObject) => policy.deleteBinding(gone),
+    delete: (gone: Tombstone) => policy.deleteBinding(gone),
   };
   const followed = [
     { definition: kinds.clusterRoles, follower: role },
@@ -20,6 +20,8 @@ export async function followPolicy(policy: PolicyIndex, options: Omit<FollowOpti
     { definition: kinds.roleBindings, follower: binding },
   ];
   await Promise.all(
-    followed.map(({ definition, follower }) => follow({ ...options, follower, definition: definition as unknown as Definition })),
+    followed.map(({ definition, follower }) =>
+      followResource({ ...options, follower, definition: definition as unknown as Definition }),
+    ),
   );
 }

@@ -2,16 +2,16 @@ import type { Attributes, PolicyRule } from '../authorizer.js';
 
 /** Whether one rule covers the request (RBAC reference, "Referring to resources"). */
 export function ruleAllows(rule: PolicyRule, attributes: Attributes): boolean {
-  if (!hasOrAll(rule.verbs, attributes.verb)) return false;
+  if (!includesOrWildcard(rule.verbs, attributes.verb)) return false;
   if (!attributes.isResourceRequest) return pathMatches(rule.nonResourceURLs, attributes.path);
   return (
-    hasOrAll(rule.apiGroups, attributes.apiGroup) &&
+    includesOrWildcard(rule.apiGroups, attributes.apiGroup) &&
     resourceMatches(rule.resources, attributes.resource, attributes.subresource) &&
     nameMatches(rule.resourceNames, attributes.name)
   );
 }
 
-export function hasOrAll(allowed: readonly string[] | undefined, wanted: string): boolean {
+export function includesOrWildcard(allowed: readonly string[] | undefined, wanted: string): boolean {
   return allowed !== undefined && (allowed.includes('*') || allowed.includes(wanted));
 }
 

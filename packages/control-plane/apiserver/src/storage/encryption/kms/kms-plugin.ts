@@ -7,6 +7,8 @@ import type { ProviderKey } from '../transformer.js';
 import { encryptedObject, kmsService } from './kms-service.js';
 
 const seedBytes = 32;
+/** After this time a cached seed is decrypted again, so that revoking its key takes effect without a restart. */
+const seedTtlMs = 24 * 3_600_000;
 /**
  * Length of the random HKDF info that precedes each value. The DEK is derived from it and the seed.
  */
@@ -40,6 +42,9 @@ export class KmsPlugin implements ProviderKey {
   #check: Promise<void> | undefined;
   #hasCheckFailed = false;
   #failure = '';
+  #health = 'ok';
+  /** When the plugin last decrypted or confirmed each cached seed. */
+  readonly #verifiedMs = new Map<string, number>();
 
   constructor(name: string, socketPath: string, timeoutMs: number, clock: Clock) {
     this.name = name;
@@ -70,6 +75,8 @@ export class KmsPlugin implements ProviderKey {
         if (!signal.aborted) log?.warn({ err: error }, 'the status check of a KMS plugin failed');
       });
       if (signal.aborted) return;
+      if (this.#health !== 'ok')
+        log?.warn({ plugin: this.name, healthz: this.#health }, 'a KMS plugin reports that it is unhealthy');
       cancel = this.#clock.after(Math.max(0, this.#nextCheckMs - this.#clock.monotonicMs()), () => void run());
     };
     signal.addEventListener('abort', () => cancel?.(), { once: true });
@@ -83,14 +90,16 @@ export class KmsPlugin implements ProviderKey {
     const id = idOf(encryptedSeed);
     // If the seed is cached or already being decrypted, only wait for it. The call that started the
     // decryption records any failure.
-    if (this.#seeds.has(id)) return void (await Promise.resolve(this.#seeds.get(id)).catch(() => {}));
+    const isFresh = this.#clock.monotonicMs() - (this.#verifiedMs.get(id) ?? 0) < seedTtlMs;
+    if (this.#seeds.has(id) && isFresh) return void (await Promise.resolve(this.#seeds.get(id)).catch(() => {}));
     const seed = this.#decryptSeed(encryptedSeed, seeded);
-    this.#cacheSeed(id, seed);
+    // An expired seed stays until the plugin responds, because reads in flight have already fetched it.
+    this.#cacheSeed(id, this.#seeds.get(id) ?? seed);
     await seed.then(
       (known) => this.#seeds.set(id, known),
       (error: unknown) => {
         this.#failure = errorMessage(error);
-        this.#seeds.delete(id);
+        this.#evictSeed(id);
       },
     );
   }
@@ -152,14 +161,14 @@ export class KmsPlugin implements ProviderKey {
   async #confirmSeed(): Promise<void> {
     const { version, healthz, keyId } = await this.#client.call(kmsService.status, {}, this.#options);
     if (version !== 'v2' && version !== 'v2beta1') throw new Error(`expected KMS API version v2, got ${version}`);
-    if (healthz !== 'ok') throw new Error(`unexpected healthz status: ${healthz}`);
+    if (keyId === '' && healthz !== 'ok') throw new Error(`unexpected healthz status: ${healthz}`);
+    // An unhealthy plugin that still names its key confirms the seed, so writes continue.
+    this.#health = healthz;
     const next = this.#current?.keyId === keyId ? this.#current : await this.#generateSeed();
     // The plugin's Encrypt call may still use the old key after Status reports a new one. Keep the current
     // seed then, because another one would cost every reader a Decrypt call.
-    if (next.keyId !== this.#current?.keyId) {
-      this.#current = next;
-      this.#cacheSeed(idOf(next), next.seed);
-    }
+    if (next.keyId !== this.#current?.keyId) this.#current = next;
+    if (next === this.#current) this.#cacheSeed(idOf(next), next.seed);
     this.#hasCheckFailed = false;
     this.#confirmedMs = this.#clock.monotonicMs();
     this.#nextCheckMs = this.#confirmedMs + kmsStatusPeriodMs;
@@ -187,8 +196,14 @@ export class KmsPlugin implements ProviderKey {
 
   #cacheSeed(id: string, seed: Promise<Buffer> | Buffer): void {
     const [oldest] = this.#seeds.keys();
-    if (this.#seeds.size >= kmsSeedsMax && oldest !== undefined) this.#seeds.delete(oldest);
+    if (!this.#seeds.has(id) && this.#seeds.size >= kmsSeedsMax && oldest !== undefined) this.#evictSeed(oldest);
     this.#seeds.set(id, seed);
+    this.#verifiedMs.set(id, this.#clock.monotonicMs());
+  }
+
+  #evictSeed(id: string): void {
+    this.#seeds.delete(id);
+    this.#verifiedMs.delete(id);
   }
 }
 

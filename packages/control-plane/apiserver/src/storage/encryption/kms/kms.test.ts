@@ -100,11 +100,12 @@ test('after a KMS key rotation, new values use the new key and older ones are ma
   assert.equal(await isStale(), false);
 });
 
-test('while the KMS plugin is unhealthy, reads with cached seeds succeed, and writes succeed until kmsKeyUsableMs has passed', async (t) => {
+test('while the KMS plugin is unhealthy and names no key, reads with cached seeds succeed, and writes succeed until kmsKeyUsableMs has passed', async (t) => {
   const { kms, clock, open } = await setUp(t);
   const { store } = open();
   await store.put({ key, value });
   kms.health = 'sealed';
+  kms.statusKeyId = '';
   clock.advance(kmsStatusPeriodMs);
   await store.put({ key, value });
   clock.advance(kmsKeyUsableMs);
@@ -143,6 +144,7 @@ test('an idle server polls the plugin, so its first write succeeds during a shor
   });
   assert.deepEqual(kms.calls, ['Status', 'Encrypt', 'Status']);
   kms.health = 'sealed';
+  kms.statusKeyId = '';
   await store.put({ key, value });
   assert.equal(await read(store), value.toString());
 });
@@ -194,4 +196,30 @@ test('the error for a truncated value names its storage key', async (t) => {
   await store.put({ key, value });
   await plain.put({ key, value: Buffer.from((await read(plain)).slice(0, prefix.length + 5), 'latin1') });
   await assert.rejects(read(store), /unable to transform key "\/registry\/secrets\/default\/top"/);
+});
+
+test('writes continue while an unhealthy plugin still names its key', async (t) => {
+  const { kms, clock, open } = await setUp(t);
+  const { store } = open();
+  await store.put({ key, value });
+  kms.health = 'degraded';
+  clock.advance(2 * kmsKeyUsableMs);
+  await store.put({ key, value: Buffer.from('later') });
+  assert.equal(await read(store), 'later');
+});
+
+test("another server's seed is decrypted again after a day", async (t) => {
+  const { kms, clock, open } = await setUp(t);
+  await open().store.put({ key, value });
+  const { store } = open();
+  for (const [hours, calls] of [
+    [0, 1],
+    [23, 1],
+    [1, 2],
+    [1, 2],
+  ] as const) {
+    clock.advance(hours * 3_600_000);
+    assert.equal(await read(store), value.toString());
+    assert.equal(kms.calls.filter((call) => call === 'Decrypt').length, calls);
+  }
 });

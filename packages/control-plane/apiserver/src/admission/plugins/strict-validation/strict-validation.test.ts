@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { customDefinition, type Definition, kinds, strictErrors } from '@flotilla/api';
+import { ruleCheck } from '../../../crd/check-rules.js';
+import { cronTabs } from '../../../testing/custom-resources.js';
+import { failure, type Loose, noted, pod, Registries } from '../../../testing/registries.js';
+
+async function open(t: TestContext) {
+  const registries = new Registries(1, undefined, undefined, undefined, undefined, ['ServiceAccount', 'Priority']);
+  t.after(() => registries.close());
+  await registries.at().namespace();
+  return registries.at();
+}
+
+const jobTemplate = { spec: { template: { spec: { ...pod('x').spec, restartPolicy: 'Never' } } } };
+const accessModes = ['ReadWriteOnce'];
+const cases: readonly (readonly [Definition<Loose>, Loose, RegExp])[] = [
+  [kinds.cronJobs, { spec: { schedule: '@daily', timeZone: 'BST', jobTemplate } }, /unknown time zone BST/],
+  [kinds.endpoints, { subsets: [{ addresses: [{ ip: 'ff12::1' }] }] }, /link-local multicast/],
+  [
+    kinds.endpointSlices,
+    { addressType: 'IPv6', endpoints: [{ addresses: ['fd00:0::1', 'ff12::1'] }] },
+    /must be in canonical form.*link-local multicast/,
+  ],
+  [
+    kinds.services,
+    { spec: { clusterIP: 'None', ipFamilyPolicy: 'SingleStack', ipFamilies: ['IPv4', 'IPv6'] } },
+    /when multiple IP families/,
+  ],
+  [
+    kinds.persistentVolumes,
+    {
+      metadata: { annotations: { 'volume.beta.kubernetes.io/mount-options': 'ro' } },
+      spec: { accessModes, capacity: { storage: '1' }, hostPath: { path: '/a' } },
+    },
+    /may not specify mount options/,
+  ],
+  [
+    kinds.volumeAttachments,
+    { spec: { attacher: 'a', nodeName: 'n', source: { inlineVolumeSpec: { accessModes, csi: { driver: 'a' } } } } },
+    /inlineVolumeSpec.csi.volumeHandle: Required/,
+  ],
+  [
+    kinds.mutatingWebhookConfigurations,
+    {
+      webhooks: [
+        { name: 'a.example.com', sideEffects: 'None', admissionReviewVersions: ['v1'], clientConfig: { url: 'https://a:PORT' } },
+      ],
+    },
+    /valid host and port/,
+  ],
+];
+
+for (const [kind, body, message] of cases) {
+  test(`an invalid ${kind.kind} gets a warning until the opt-in, and can then still be updated and deleted`, async (t) => {
+    const client = await open(t);
+    const named = (name: string) => ({ ...body, metadata: { ...body.metadata, name } });
+    await client.create(kinds.namespaces, {
+      metadata: { name: 'kube-system', annotations: { 'legacy.flotilla.local/lenient-validation': 'true' } },
+    });
+    await client.list(kinds.namespaces);
+    const { notes, warnings } = noted();
+    await client.create(kind, named('old'), { notes });
+    assert.match(warnings.join(), message);
+    await client.patch(kinds.namespaces, 'kube-system', { metadata: { annotations: null } });
+    await client.list(kinds.namespaces);
+    assert.match(await failure(client.create(kind, named('new'))), message);
+    await client.patch(kind, 'old', { metadata: { finalizers: ['example.com/hold'] } });
+    await client.delete(kind, 'old');
+    await client.patch(kind, 'old', { metadata: { finalizers: null } });
+    assert.match(await failure(client.get(kind, 'old')), /^404/);
+  });
+}
+
+test('a stored CRD rule that does not compile rejects new values, but not unchanged or absent ones', () => {
+  const spec = { type: 'integer', 'x-kubernetes-validations': [{ rule: 'self.unknownFunction()' }] };
+  const version: Loose = { name: 'v1', schema: { openAPIV3Schema: { type: 'object', properties: { spec } } } };
+  const definition = customDefinition(cronTabs(), version, { rulesOf: ruleCheck, conversionOf() {} } as Loose);
+  const errors = (draft: Loose, old?: Loose) =>
+    strictErrors(definition, draft, old)
+      .map(({ message }) => message)
+      .join();
+  assert.match(errors({ spec: 1 }), /rule compile error/);
+  assert.match(errors({ spec: 2 }, { spec: 1 }), /rule compile error/);
+  assert.deepEqual([errors({}), errors({ spec: 1, metadata: {} }, { spec: 1 })], ['', '']);
+});
+
+test('a system PriorityClass cannot be deleted while the Priority plugin is disabled', async (t) => {
+  const client = await open(t);
+  await client.create(kinds.priorityClasses, { metadata: { name: 'system-cluster-critical' }, value: 2_000_000_000 });
+  assert.match(await failure(client.delete(kinds.priorityClasses, 'system-cluster-critical')), /^403/);
+});
+
+test('a pod gets warnings for an AppArmor annotation, and for a non-canonical IP in its status', async (t) => {
+  const client = await open(t);
+  const { notes, warnings } = noted();
+  const annotations = { 'container.apparmor.security.beta.kubernetes.io/main': 'runtime/default' };
+  await client.create(kinds.pods, pod('p', { metadata: { annotations } }), { notes });
+  await client.patch(kinds.pods, 'p', { status: { podIP: 'fd00:0::1' } }, { notes, subresource: 'status' });
+  assert.match(warnings.join(), /use the "appArmorProfile" field.*status.podIPs\[0\].ip: IPv6 address/);
+});

@@ -1,0 +1,35 @@
+import { isRecord } from '@flotilla/api';
+import { errorMessage } from '@flotilla/base';
+import type { ClaimMapping, Claims } from './claims.js';
+
+/**
+ * Adds the groups claim if the token only refers to it (OpenID Connect Core, section 5.6.2).
+ * @param fetchClaims returns the verified claims of the JWT that an endpoint serves
+ * @throws Error if the groups cannot be fetched, and validation rules may depend on them
+ */
+export async function withDistributedGroups(
+  claims: Claims,
+  { groups, claimRules = [], userRules = [] }: ClaimMapping,
+  fetchClaims: (endpoint: string, accessToken: string | undefined) => Promise<Claims>,
+): Promise<{ readonly claims: Claims; readonly warning?: string }> {
+  if (groups === undefined || !('claim' in groups) || Object.hasOwn(claims, groups.claim)) return { claims };
+  const sourceName = fieldOf(claims['_claim_names'], groups.claim);
+  if (sourceName === undefined) return { claims };
+  const source = fieldOf(claims['_claim_sources'], String(sourceName));
+  const endpoint = fieldOf(source, 'endpoint');
+  const accessToken = fieldOf(source, 'access_token');
+  try {
+    if (typeof endpoint !== 'string') throw new Error('its source has no endpoint');
+    const fetched = await fetchClaims(endpoint, typeof accessToken === 'string' ? accessToken : undefined);
+    if (!Object.hasOwn(fetched, groups.claim)) throw new Error('its endpoint did not return it');
+    return { claims: { ...claims, [groups.claim]: fetched[groups.claim] } };
+  } catch (error) {
+    const problem = `failed to fetch the distributed claim "${groups.claim}": ${errorMessage(error)}`;
+    if (claimRules.length + userRules.length > 0) throw new Error(problem);
+    return { claims, warning: `you are authenticated without your groups: ${problem}` };
+  }
+}
+
+function fieldOf(object: unknown, name: string): unknown {
+  return isRecord(object) && Object.hasOwn(object, name) ? object[name] : undefined;
+}
