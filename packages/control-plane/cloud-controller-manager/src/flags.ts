@@ -1,4 +1,4 @@
-import { parseIpv4Range } from '@flotilla/base';
+import { splitCidrs } from '@flotilla/base';
 import { type CloudController, type CloudSettings, cloudControllers } from '@flotilla/cloud-provider';
 import type { ElectedDaemonFlags } from '@flotilla/controller-kit/daemon';
 import {
@@ -123,8 +123,11 @@ export function settingsOf(flags: Flags): CloudSettings {
   if (flags.announceInterface !== undefined && !flags.announceAddresses)
     throw new ConfigError('--announce-interface requires --announce-addresses');
   const hasRoutes = flags.allocateNodeCidrs && flags.configureCloudRoutes;
-  if (hasRoutes && parseIpv4Range(flags.clusterCidr ?? '') === undefined)
-    throw new ConfigError('--configure-cloud-routes requires --cluster-cidr with one IPv4 CIDR');
+  try {
+    if (hasRoutes) splitCidrs(flags.clusterCidr ?? '');
+  } catch {
+    throw new ConfigError('--configure-cloud-routes requires --cluster-cidr with one CIDR, or one per IP family');
+  }
   return {
     clusterCidr: hasRoutes ? flags.clusterCidr : undefined,
     nodeMonitorPeriodMs: flags.nodeMonitorPeriod,

@@ -31,7 +31,12 @@ test('the leader assigns load balancer IPs, writes its Lease with a separate cli
     if (method !== 'GET' && resource !== undefined) writes.add(`${resource} by ${headers['user-agent']}`);
   });
 
-  const args = [`--kubeconfig=${cluster.writeKubeconfig(directory)}`, '--secure-port=0', '--load-balancer-addresses=127.0.0.9'];
+  const args = [
+    `--kubeconfig=${cluster.writeKubeconfig(directory)}`,
+    '--bind-address=127.0.0.9',
+    '--secure-port=10258',
+    '--load-balancer-addresses=127.0.0.9',
+  ];
   const flags = daemonCommand(daemon).parse(args, { from: 'user' }).opts();
   const tools = { clock: testClock, random: testRandom, log: silentLogger, metrics: createMetrics() };
   const running = daemon.run(flags as never, { name: daemon.name, signal: stop.signal, ...tools });
@@ -39,6 +44,7 @@ test('the leader assigns load balancer IPs, writes its Lease with a separate cli
     const { status } = await services.get('web', { namespace: 'default' });
     return status?.loadBalancer?.ingress?.[0]?.ip === '127.0.0.9';
   });
+  assert.equal(await (await fetch('http://127.0.0.9:10258/healthz/leaderElection')).text(), 'ok');
   stop.abort();
   await running;
 

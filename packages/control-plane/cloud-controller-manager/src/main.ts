@@ -1,5 +1,5 @@
 import { openLocalProvider } from '@flotilla/cloud-provider';
-import { leaseNamespace, managerContext, runWhenSynced, together } from '@flotilla/controller-kit';
+import { combineRunnables, leaseNamespace, managerContext, runWhenSynced } from '@flotilla/controller-kit';
 import { runElectedDaemon } from '@flotilla/controller-kit/daemon';
 import { defineDaemon, workQueueMetrics } from '@flotilla/process';
 import { addFlags, type Flags, flagTable, selectControllers, settingsOf } from './flags.js';
@@ -35,7 +35,7 @@ export const daemon = defineDaemon<Flags>({
       });
       const runAll = () => {
         log.info({ controllers: started.map(({ name }) => name) }, 'starting controllers');
-        return together(...started.map(({ run }) => run))(signal);
+        return combineRunnables(...started.map(({ run }) => run))(signal);
       };
       return runWhenSynced(shared.informers, runAll, signal);
     });

@@ -1,5 +1,6 @@
 import type { ManagerContext, Runnable } from '@flotilla/controller-kit';
 import type { ManagerSettings } from './settings.js';
+import type { ControllerMetrics } from './shared/metrics.js';
 import type { ServedResources } from './shared/served-resources.js';
 
 /** The dependencies that every controller receives. */
@@ -7,6 +8,7 @@ export interface ControllerContext extends ManagerContext {
   /** The resources that API discovery lists. Empty until the controllers run. */
   readonly served: ServedResources;
   readonly settings: ManagerSettings;
+  readonly metrics: ControllerMetrics;
   /** The context with another controller's credentials. Absent if all controllers share one identity. */
   forController?(name: string): ControllerContext;
 }

@@ -1,9 +1,11 @@
 // `@flotilla/controller-manager/embedded`: the controllers as a part of another program.
+
 import type { ApiClient } from '@flotilla/client';
 import { managerContext } from '@flotilla/controller-kit';
 import { selectControllers } from './controllers.js';
 import { runControllers } from './manager.js';
 import type { ManagerSettings } from './settings.js';
+import { ControllerMetrics } from './shared/metrics.js';
 import { ServedResources } from './shared/served-resources.js';
 
 /**
@@ -18,5 +20,5 @@ export function runEmbeddedControllers(
 ): Promise<void> {
   const shared = managerContext(client);
   const served = new ServedResources(client, shared.informers);
-  return runControllers(selectControllers(names), { ...shared, served, settings }, signal);
+  return runControllers(selectControllers(names), { ...shared, served, settings, metrics: new ControllerMetrics() }, signal);
 }

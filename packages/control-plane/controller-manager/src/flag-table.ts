@@ -3,22 +3,19 @@ import { controlPlaneFlagRules, type FlagTable, ignoredFlags, rejectedFlags } fr
 const workers = `cron-job daemonset deployment device-taint-eviction endpoint ephemeralvolume gc horizontal-pod-autoscaler job
   namespace rc replicaset resource-quota resourceclaim service service-endpoint
   serviceaccount-token statefulset ttl-after-finished validating-admission-policy-status`;
-const signers = 'kube-apiserver-client kubelet-client kubelet-serving legacy-unknown';
 
 /** The flags of kube-controller-manager that the controller manager does not implement. */
 export const flagTable: FlagTable = [
   ...controlPlaneFlagRules,
-  rejectedFlags(
-    'one CA signs for all signers; use --cluster-signing-cert-file and --cluster-signing-key-file',
-    signers.replace(/\S+/g, 'cluster-signing-$&-cert-file cluster-signing-$&-key-file'),
+  ignoredFlags(
+    'the certificates API rejects requests for that signer',
+    'cluster-signing-legacy-unknown-cert-file cluster-signing-legacy-unknown-key-file',
   ),
   rejectedFlags('pod CIDRs are always taken from --cluster-cidr', 'cidr-allocator-type=RangeAllocator'),
   rejectedFlags('use --controllers=*,-garbage-collector-controller', 'enable-garbage-collector=true'),
   rejectedFlags('remove the StorageClasses that must not provision volumes', 'enable-dynamic-provisioning=true'),
-  rejectedFlags('volumes of an unhealthy node are always detached after the timeout', 'disable-force-detach-on-timeout=false'),
   rejectedFlags('leader migration is not implemented', 'enable-leader-migration=false leader-migration-config'),
   rejectedFlags('only HTTPS is served', 'port=0'),
-  ignoredFlags('dual-stack is not supported, and nodes get IPv4 pod CIDRs only', 'node-cidr-mask-size-ipv6'),
   ignoredFlags(
     'it concerns cloud controllers, which run in the cloud-controller-manager',
     'cloud-config cluster-name configure-cloud-routes=false external-cloud-volume-plugin route-reconciliation-period',
@@ -37,7 +34,7 @@ export const flagTable: FlagTable = [
   ignoredFlags('the size of EndpointSlices is fixed', 'max-endpoints-per-slice=100 mirroring-max-endpoints-per-subset=1000'),
   ignoredFlags('unused legacy tokens are not deleted', 'legacy-service-account-token-clean-up-period'),
   ignoredFlags(
-    'there are no in-tree provisioners, recyclers or FlexVolume drivers',
+    'there are no in-tree provisioners or FlexVolume drivers, and the recycler pod is fixed',
     `enable-hostpath-provisioner=false flex-volume-plugin-dir pv-recycler-increment-timeout-nfs pv-recycler-minimum-timeout-hostpath
      pv-recycler-minimum-timeout-nfs pv-recycler-pod-template-filepath-hostpath pv-recycler-pod-template-filepath-nfs
      pv-recycler-timeout-increment-hostpath`,

@@ -1,4 +1,4 @@
-import { errorMessage, ipv4Range, parseIpv4Range, prefixOf } from '@flotilla/base';
+import { cidrOf, errorMessage, familyOf, parseCidr } from '@flotilla/base';
 import type { ElectedDaemonFlags } from '@flotilla/controller-kit/daemon';
 import {
   addDelegatedAccessFlags,
@@ -14,13 +14,15 @@ import {
 import { HostSet } from './controllers/certificates/host-set.js';
 import { addNodeEvictionFlags, type NodeEvictionFlags, nodeEvictionOf } from './node-eviction-flags.js';
 import type { ManagerSettings } from './settings.js';
+import { addSignerFlags, type SigningFlags, signingOf } from './signing-flags.js';
 
 type Command = Parameters<typeof booleanFlag>[0];
 
 /** The flags as they are parsed; durations are milliseconds. */
-export interface Flags extends ElectedDaemonFlags, NodeEvictionFlags {
+export interface Flags extends ElectedDaemonFlags, NodeEvictionFlags, SigningFlags {
   readonly useServiceAccountCredentials: boolean;
   readonly nodeCidrMaskSizeIpv4?: number;
+  readonly nodeCidrMaskSizeIpv6?: number;
   readonly controllers: readonly string[];
   readonly clusterCidr: readonly string[];
   readonly serviceClusterIpRange?: readonly string[];
@@ -35,9 +37,7 @@ export interface Flags extends ElectedDaemonFlags, NodeEvictionFlags {
   readonly nodeStartupGracePeriod: number;
   readonly terminatedPodGcThreshold: number;
   readonly rootCaFile?: string;
-  readonly clusterSigningCertFile?: string;
-  readonly clusterSigningKeyFile?: string;
-  readonly clusterSigningDuration: number;
+  readonly disableForceDetachOnTimeout: boolean;
   readonly reservedServingHosts?: readonly string[];
   readonly serviceAccountPrivateKeyFile?: string;
   readonly horizontalPodAutoscalerSyncPeriod: number;
@@ -59,6 +59,7 @@ export function addFlags(command: Command, lease: string): void {
     .option('--cluster-signing-cert-file <file>', 'CA certificate that signs CertificateSigningRequests')
     .option('--cluster-signing-key-file <file>', 'private key of that CA')
     .option('--service-account-private-key-file <file>', 'key that signs service account tokens');
+  addSignerFlags(command);
   addServingFlags(command, 10_257);
   addDelegatedAccessFlags(command);
   booleanFlag(command, 'use-service-account-credentials', 'each controller writes as its own service account', false);
@@ -66,10 +67,11 @@ export function addFlags(command: Command, lease: string): void {
   listFlag(command, 'controllers', "controllers to run: '*' enables the default ones, 'NAME' enables one, '-NAME' disables one", [
     '*',
   ]);
-  listFlag(command, 'cluster-cidr', 'pod CIDR of the cluster');
+  listFlag(command, 'cluster-cidr', 'pod CIDR of the cluster, or one per IP family');
   listFlag(command, 'service-cluster-ip-range', 'Service CIDR, from which no pod CIDR is allocated');
-  integerFlag(command, 'node-cidr-mask-size', "prefix length of each node's pod CIDR", 24, { min: 1, max: 32 });
+  integerFlag(command, 'node-cidr-mask-size', "prefix length of each node's IPv4 pod CIDR", 24, { min: 1, max: 32 });
   integerFlag(command, 'node-cidr-mask-size-ipv4', 'overrides --node-cidr-mask-size, unless 0', 0, { min: 0, max: 32 });
+  integerFlag(command, 'node-cidr-mask-size-ipv6', "prefix length of each node's IPv6 pod CIDR", 64, { min: 0, max: 126 });
   listFlag(command, 'load-balancer-addresses', 'address pool for LoadBalancer Services: IP, FIRST-LAST or CIDR');
   booleanFlag(command, 'node-load-balancer', "serve LoadBalancer Services on the nodes' own addresses", false);
   listFlag(command, 'node-load-balancer-reserved-ports', 'ports that no Service gets on those addresses, such as 6443/TCP');
@@ -81,6 +83,7 @@ export function addFlags(command: Command, lease: string): void {
   durationFlag(command, 'node-monitor-grace-period', 'time without heartbeats after which a node is marked Unknown', '40s');
   durationFlag(command, 'node-startup-grace-period', 'the grace period of a node that has not posted its status yet', '1m0s');
   addNodeEvictionFlags(command);
+  booleanFlag(command, 'disable-force-detach-on-timeout', 'detach a mounted volume only from an out-of-service node', false);
   const autoscaler = 'horizontal-pod-autoscaler';
   durationFlag(command, `${autoscaler}-sync-period`, 'how often autoscalers read their metrics', '15s');
   durationFlag(command, `${autoscaler}-downscale-stabilization`, 'default stabilization window for scaling down', '5m0s');
@@ -113,21 +116,24 @@ export function settingsOf(
     throw new ConfigError('--allocate-node-cidrs needs --cluster-cidr');
   }
   const nodeCidrMaskSize = flags.nodeCidrMaskSizeIpv4 || flags.nodeCidrMaskSize;
-  for (const cidr of flags.clusterCidr.filter((text) => !text.includes(':'))) {
+  const nodeCidrMaskSizeIpv6 = flags.nodeCidrMaskSizeIpv6 || 64;
+  for (const cidr of flags.clusterCidr) {
+    const [maskSize, suffix] = familyOf(cidr) === 'IPv4' ? [nodeCidrMaskSize, ''] : [nodeCidrMaskSizeIpv6, '-ipv6'];
     try {
-      if (prefixOf(ipv4Range(cidr)) > nodeCidrMaskSize) throw new RangeError(`"${cidr}" is smaller than --node-cidr-mask-size`);
+      if (cidrOf(cidr).prefix > maskSize) throw new RangeError(`"${cidr}" is smaller than --node-cidr-mask-size${suffix}`);
     } catch (error) {
       throw new ConfigError(`--cluster-cidr: ${errorMessage(error)}`);
     }
   }
   const serviceCidrs = flags.allocateNodeCidrs ? (flags.serviceClusterIpRange ?? []) : [];
-  const malformed = serviceCidrs.find((cidr) => !cidr.includes(':') && parseIpv4Range(cidr) === undefined);
+  const malformed = serviceCidrs.find((cidr) => parseCidr(cidr) === undefined);
   if (malformed !== undefined)
     throw new ConfigError(`--service-cluster-ip-range: "${malformed}" is not a CIDR such as 10.96.0.0/16`);
   return {
     clusterCidrs: flags.clusterCidr,
     serviceCidrs,
     nodeCidrMaskSize,
+    nodeCidrMaskSizeIpv6,
     loadBalancerAddresses: hasCloudController(flags.cloudProvider) ? [] : flags.loadBalancerAddresses,
     nodeLoadBalancer: nodeLoadBalancerOf(flags),
     allocateNodeCidrs: flags.allocateNodeCidrs,
@@ -140,7 +146,8 @@ export function settingsOf(
     serviceAccountKey,
     autoscaling: autoscalingOf(flags),
     reservedServingHosts: reservedHostsOf(flags),
-    signing: signingOf(flags),
+    disablesForceDetach: flags.disableForceDetachOnTimeout,
+    ...signingOf(flags),
   };
 }
 
@@ -179,12 +186,4 @@ function reservedHostsOf({ reservedServingHosts = [] }: Flags): readonly string[
     throw new ConfigError(`--reserved-serving-hosts: ${errorMessage(error)}`);
   }
   return reservedServingHosts;
-}
-
-function signingOf(flags: Flags): ManagerSettings['signing'] {
-  const { clusterSigningCertFile: certFile, clusterSigningKeyFile: keyFile, clusterSigningDuration: durationMs } = flags;
-  if (certFile === undefined && keyFile === undefined) return undefined;
-  if (certFile === undefined) throw new ConfigError('--cluster-signing-key-file needs --cluster-signing-cert-file');
-  if (keyFile === undefined) throw new ConfigError('--cluster-signing-cert-file needs --cluster-signing-key-file');
-  return { certFile, keyFile, durationMs };
 }

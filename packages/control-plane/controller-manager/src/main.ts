@@ -3,7 +3,7 @@ import { errorMessage } from '@flotilla/base';
 import { ApiClient } from '@flotilla/client';
 import { leaseNamespace, managerContext } from '@flotilla/controller-kit';
 import { loadConnection, runElectedDaemon } from '@flotilla/controller-kit/daemon';
-import { ConfigError, defineDaemon, type IgnoredSetting, warnIgnored, workQueueMetrics } from '@flotilla/process';
+import { ConfigError, defineDaemon, warnIgnored, workQueueMetrics } from '@flotilla/process';
 import { absentControllers } from './absent-controllers.js';
 import { withAccounts } from './accounts/accounts.js';
 import type { Controller, ControllerContext } from './controller.js';
@@ -11,6 +11,7 @@ import { controllers as allControllers, selectControllers } from './controllers.
 import { flagTable } from './flag-table.js';
 import { addFlags, type Flags, settingsOf } from './flags.js';
 import { runControllers } from './manager.js';
+import { ControllerMetrics } from './shared/metrics.js';
 import { ServedResources } from './shared/served-resources.js';
 
 const component = 'kube-controller-manager';
@@ -23,7 +24,7 @@ export const daemon = defineDaemon<Flags>({
   options: (command) => addFlags(command, `${leaseNamespace}/${component}`),
   async run(flags, context) {
     const controllers = chosen(flags);
-    warnIgnored(context.log, [...absentControllers(flags.controllers), ...ipv6Ranges(flags)]);
+    warnIgnored(context.log, absentControllers(flags.controllers));
     const settings = {
       ...settingsOf(flags, {
         rootCa: await readOptional('root-ca-file', flags.rootCaFile),
@@ -32,10 +33,11 @@ export const daemon = defineDaemon<Flags>({
       disabledControllers: new Set(allControllers.filter((one) => !controllers.includes(one)).map(({ name }) => name)),
     };
     const withoutCredentials = flags.useServiceAccountCredentials ? await loadConnection(flags, true) : undefined;
+    const metrics = new ControllerMetrics(context.metrics.registry);
     const observe = workQueueMetrics(context.metrics, context.clock);
     await runElectedDaemon({ component, flags, context }, async (client, signal, options) => {
       const shared = managerContext(client, context, observe);
-      const own: ControllerContext = { ...shared, served: new ServedResources(client, shared.informers), settings };
+      const own: ControllerContext = { ...shared, served: new ServedResources(client, shared.informers), settings, metrics };
       const anonymous = withoutCredentials && new ApiClient({ ...options, connection: withoutCredentials });
       try {
         await runControllers(controllers, anonymous ? withAccounts(own, { options, manager: client, anonymous }) : own, signal);
@@ -45,11 +47,6 @@ export const daemon = defineDaemon<Flags>({
     });
   },
 });
-
-function ipv6Ranges({ clusterCidr }: Flags): readonly IgnoredSetting[] {
-  const reason = 'dual-stack is not supported, and nodes get IPv4 pod CIDRs only';
-  return clusterCidr.filter((cidr) => cidr.includes(':')).map((cidr) => ({ setting: `--cluster-cidr=${cidr}`, reason }));
-}
 
 function chosen(flags: Flags): readonly Controller[] {
   try {

@@ -1,4 +1,4 @@
-import { type Runnable, runWhenSynced, together } from '@flotilla/controller-kit';
+import { combineRunnables, type Runnable, runWhenSynced } from '@flotilla/controller-kit';
 import type { Controller, ControllerContext } from './controller.js';
 
 /**
@@ -15,5 +15,5 @@ export async function runControllers(
     context.log.info({ controllers: controllers.map(({ name }) => name) }, 'caches are synced; starting controllers');
     return context.served.run(signal);
   };
-  await runWhenSynced(context.informers, together(discover, ...runs), signal);
+  await runWhenSynced(context.informers, combineRunnables(discover, ...runs), signal);
 }

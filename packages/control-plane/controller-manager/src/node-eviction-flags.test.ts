@@ -31,3 +31,17 @@ test('rejects a node eviction rate flag that is not a number', () => {
 test('a negative --terminated-pod-gc-threshold keeps all terminated pods', () => {
   assert.equal(settingsWith('--terminated-pod-gc-threshold=-1').terminatedPodsMax, 0);
 });
+
+test('forced detaching is on unless --disable-force-detach-on-timeout is set', () => {
+  assert.equal(settingsWith().disablesForceDetach, false);
+  assert.equal(settingsWith('--disable-force-detach-on-timeout').disablesForceDetach, true);
+});
+
+test("a signer's own CA needs its key, and excludes the common CA", () => {
+  const pair = (name: string) => ['cert', 'key'].map((part) => `--cluster-signing-${name}${part}-file=${name}${part}`);
+  const { signingBySigner } = settingsWith(...pair('kubelet-serving-'), ...pair('kube-apiserver-client-'));
+  for (const name of ['kubelet-serving', 'kube-apiserver-client'])
+    assert.equal(signingBySigner?.get(`kubernetes.io/${name}`)?.keyFile, `${name}-key`);
+  assert.throws(() => settingsWith('--cluster-signing-kubelet-client-cert-file=a'), /needs \S+kubelet-client-key-file/);
+  assert.throws(() => settingsWith(...pair(''), ...pair('kubelet-client-')), /cannot be combined/);
+});

@@ -15,6 +15,7 @@ export interface ManagerSettings {
   /** Ranges from which no pod CIDR is allocated. */
   readonly serviceCidrs?: readonly string[];
   readonly nodeCidrMaskSize: number;
+  readonly nodeCidrMaskSizeIpv6?: number;
   readonly allocateNodeCidrs: boolean;
   /** Names of the controllers that `--controllers` leaves off. */
   readonly disabledControllers?: ReadonlySet<string>;
@@ -39,6 +40,10 @@ export interface ManagerSettings {
   readonly autoscaling?: AutoscalingSettings;
   /** Hosts for which no kubelet serving certificate is approved automatically. */
   readonly reservedServingHosts?: readonly string[];
-  /** If undefined, no certificates are signed. */
+  /** If true, a volume that an unhealthy node may have mounted stays attached until the node is tainted out-of-service. */
+  readonly disablesForceDetach?: boolean;
+  /** The CAs of single signers, by signer name. */
+  readonly signingBySigner?: ReadonlyMap<string, SigningSettings>;
+  /** The CA of all signers. A signer without a CA signs nothing. */
   readonly signing: SigningSettings | undefined;
 }

@@ -1,4 +1,4 @@
-import type { Relayed } from '@flotilla/system';
+import type { SocketRelay } from '@flotilla/system';
 import { type ServerOptions, serverDefaults } from './server-options.js';
 
 /** `unknown` until the first health check completes. */
@@ -24,7 +24,7 @@ export interface Transition {
 export class Backend {
   readonly host: string;
   readonly port: number;
-  readonly connections = new Set<Relayed>();
+  readonly connections = new Set<SocketRelay>();
   /** The number of connection attempts in progress. */
   connecting = 0;
   options: ServerOptions;

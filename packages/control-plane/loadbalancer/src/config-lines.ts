@@ -45,7 +45,7 @@ export function splitLines(text: string, path: string, token: RegExp, unquote: (
 }
 
 /** Looks up an own property, so that a word such as "constructor" finds nothing inherited. */
-export function lookUp<T>(table: Readonly<Record<string, T>>, word: string): T | undefined {
+export function ownProperty<T>(table: Readonly<Record<string, T>>, word: string): T | undefined {
   return Object.hasOwn(table, word) ? table[word] : undefined;
 }
 

@@ -106,3 +106,13 @@ for (const [check, state] of [
     await next(() => checker.run());
     assert.equal(backend.state, state, backend.lastCheck?.detail);
   });
+
+for (const protocol of ['tls', 'https'] as const)
+  test(`a ${protocol} check follows a replaced CA bundle`, async (t) => {
+    const { backend, checker, next } = await start(t, 'the server', { protocol });
+    await next(() => checker.run());
+    assert.equal(backend.lastCheck?.outcome, 'ok');
+    checker.trust(new TestAuthority().pair.cert);
+    await next(() => checker.run());
+    assert.equal(backend.lastCheck?.outcome, 'unready');
+  });

@@ -1,5 +1,5 @@
 import { connect as connectTcp } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 import { type Cancel, type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { Client, requestWith } from '@flotilla/http';
 import type { Backend, CheckResult, Transition } from './backend.js';
@@ -23,6 +23,16 @@ export interface HealthCheck {
   readonly ca: string | undefined;
 }
 
+interface Verification {
+  readonly secureContext: SecureContext;
+  readonly rejectUnauthorized: boolean;
+}
+
+/** Parses the bundle once, since every check of a backend that is down or starting opens a connection. */
+function verificationBy(ca: string | undefined): Verification {
+  return { secureContext: createSecureContext({ ca: ca ?? [] }), rejectUnauthorized: ca !== undefined };
+}
+
 /** Checks one backend repeatedly. HTTP checks share one connection. */
 export class HealthChecker {
   readonly #backend: Backend;
@@ -30,6 +40,7 @@ export class HealthChecker {
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #onChecked: (backend: Backend, transition: Transition | undefined) => void;
+  #tls: Verification;
   #client: Client;
   #cancel: Cancel = () => {};
   #running = false;
@@ -48,21 +59,23 @@ export class HealthChecker {
     this.#clock = deps.clock;
     this.#log = deps.log;
     this.#onChecked = onChecked;
-    this.#client = this.#connectTrusting(check.ca);
+    this.#tls = verificationBy(check.ca);
+    this.#client = this.#createClient();
   }
 
   /** Replaces the PEM CA bundle that verifies the backend's certificate, starting with the next health check. */
   trust(ca: string): void {
     const before = this.#client;
-    this.#client = this.#connectTrusting(ca);
+    this.#tls = verificationBy(ca);
+    this.#client = this.#createClient();
     void before.close();
   }
 
-  #connectTrusting(ca: string | undefined): Client {
+  #createClient(): Client {
     const { timeoutMs, protocol, port = this.#backend.port } = this.#check;
     const { interMs, downinterMs = interMs } = this.#backend.options;
     return new Client(`${protocol === 'http' ? 'http' : 'https'}://${this.#backend.name.replace(/\d+$/, String(port))}`, {
-      connect: { ...(ca === undefined ? { rejectUnauthorized: false } : { ca }), timeout: timeoutMs },
+      connect: { ...this.#tls, timeout: timeoutMs },
       headersTimeout: timeoutMs,
       bodyTimeout: timeoutMs,
       keepAliveTimeout: Math.max(interMs, downinterMs) * 2 + timeoutMs,
@@ -134,12 +147,9 @@ export class HealthChecker {
    * @returns a description of the successful result
    */
   #connect(protocol: 'tcp' | 'tls'): Promise<string> {
-    const { ca, timeoutMs, port = this.#backend.port } = this.#check;
+    const { timeoutMs, port = this.#backend.port } = this.#check;
     const target = { host: this.#backend.host, port };
-    const socket =
-      protocol === 'tcp'
-        ? connectTcp(target)
-        : connectTls({ ...target, ...(ca === undefined ? { rejectUnauthorized: false } : { ca }) });
+    const socket = protocol === 'tcp' ? connectTcp(target) : connectTls({ ...target, ...this.#tls });
     const cancel = this.#clock.after(timeoutMs, () =>
       socket.destroy(new Error(`no ${protocol} connection within ${timeoutMs} ms`)),
     );

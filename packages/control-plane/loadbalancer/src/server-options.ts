@@ -1,5 +1,5 @@
 import { ConfigError, parseDuration } from '@flotilla/process';
-import { lookUp } from './config-lines.js';
+import { ownProperty } from './config-lines.js';
 
 /** Per-server options, with HAProxy's names and semantics. */
 export interface ServerOptions {
@@ -70,8 +70,8 @@ export function parseServerOptions(where: string, words: readonly string[], base
       continue;
     }
     const value = words[++i] ?? '';
-    const count = lookUp(counts, word);
-    const time = lookUp(times, word);
+    const count = ownProperty(counts, word);
+    const time = ownProperty(times, word);
     if (count !== undefined) changes[count[0]] = readCount(where, word, value, count[1], count[2]);
     else if (time !== undefined) changes[time[0]] = readTime(where, word, value, time[1]);
     else {

@@ -18,7 +18,7 @@ export function readLogin(where: string, text: string): Login {
 }
 
 /** Checks HTTP basic authentication. Without logins, access is public. */
-export function mayRead({ headers }: IncomingMessage, logins: readonly Login[]): boolean {
+export function mayReadStats({ headers }: IncomingMessage, logins: readonly Login[]): boolean {
   const hash = (text: string) => createHash('sha256').update(text).digest();
   const matches = ({ user, password }: Login) =>
     timingSafeEqual(hash(headers.authorization ?? ''), hash(`Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`));

@@ -7,7 +7,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Address } from './address.js';
 import type { StatsListener } from './haproxy/directives.js';
 import type { Stats } from './stats.js';
-import { type Login, mayRead } from './stats-login.js';
+import { type Login, mayReadStats } from './stats-login.js';
 import { renderPage } from './stats-page.js';
 
 export interface StatsServerDeps {
@@ -43,7 +43,7 @@ const healthPaths = ['/healthz', '/livez', '/readyz'];
 export function serveStats(address: Address, { read, checks, metrics, log, login }: StatsServerDeps): Promise<StatsServer> {
   const app = statsApp(log, ({ method, routeOptions, raw }) => {
     if (method !== 'GET' && method !== 'HEAD') throw new Rejection(405, 'method not allowed');
-    if (login !== undefined && !healthPaths.includes(routeOptions.url ?? '') && !mayRead(raw, [login]))
+    if (login !== undefined && !healthPaths.includes(routeOptions.url ?? '') && !mayReadStats(raw, [login]))
       throw new Rejection(401, 'login required');
   });
   app.setNotFoundHandler(() => Promise.reject(new Rejection(404, '404 page not found')));
@@ -72,7 +72,7 @@ export function serveStatsListener(
   const app = statsApp(log, ({ url, raw }) => {
     if (url === monitorUri) return;
     if (uri === undefined || !url.startsWith(uri)) throw new Rejection(503, 'no server for this path');
-    if (!mayRead(raw, logins)) throw new Rejection(401, 'login required');
+    if (!mayReadStats(raw, logins)) throw new Rejection(401, 'login required');
   });
   app.all('/*', async ({ url }, reply) => {
     if (url === monitorUri) return reply.type('text/plain').send('ok\n');

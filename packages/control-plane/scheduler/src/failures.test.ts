@@ -117,7 +117,10 @@ test('preemption on a node clears the nominations of lower-priority pods to that
   cluster.create(makePod('high', { cpu: '4', spec: { priority: 9 } }));
   await cluster.settle();
   assert.deepEqual(cluster.displaced, ['middle']);
-  assert.equal(cluster.scheduler.queue.sizes.backoff, 1);
+  assert.deepEqual(
+    cluster.failures.map(({ pod, nominated }) => `${pod}:${nominated}`),
+    ['middle:a', 'high:a', 'middle:'],
+  );
 });
 
 for (const [title, reason, unschedulable, evicted] of [
@@ -345,7 +348,10 @@ test('a pod stops waiting if its chosen volume is deleted just as its claim is b
   await eventually('the volume is reserved', () => cluster.storage.asked.length === 1);
   cluster.storage.volume = () => undefined;
   cluster.storage.bind('data', 'disk');
-  await eventually('the binding fails', () => cluster.failures[0]?.message === 'persistentvolume "disk" not found');
+  await eventually(
+    'the binding fails',
+    () => cluster.failures[0]?.message === 'running PreBind plugin "VolumeBinding": persistentvolume "disk" not found',
+  );
 });
 
 test('a pod with a ResourceClaim is not bound and preempts nothing', async (t) => {

@@ -13,11 +13,13 @@ import {
   type Snapshot,
   withNode,
 } from '@flotilla/scheduling';
+import { extenderPlugin } from './extenders/extender.js';
+import type { ExtenderFilterResult } from './extenders/extenders.js';
 import { feasibleNodesMin, feasiblePercentMin } from './limits.js';
 import type { Nominator } from './nominator.js';
 
 /** No node is feasible. Preemption on one of the rejected nodes may help. */
-export interface NoFit {
+export interface NoFeasibleNode {
   readonly rejections: ReadonlyMap<string, NamedRejection>;
   readonly error: FitError;
 }
@@ -41,7 +43,17 @@ export class NodeFinder {
     this.#random = random;
   }
 
-  find(state: CycleState, pod: PodInfo, snapshot: Snapshot): NodeInfo | NoFit {
+  /** The feasible nodes to offer to extenders. */
+  shortlist(pod: PodInfo, snapshot: Snapshot): readonly NodeInfo[] {
+    const state = new CycleState();
+    const { rejection, nodeNames } = this.#framework.preFilter(state, pod, snapshot);
+    if (rejection !== undefined || snapshot.nodes.length === 0) return [];
+    const feasible = this.#feasible(state, pod, nodeNames, snapshot, new Map());
+    const nominated = this.#nominatedNode(state, pod, snapshot);
+    return nominated === undefined || feasible.includes(nominated) ? feasible : [nominated, ...feasible];
+  }
+
+  find(state: CycleState, pod: PodInfo, snapshot: Snapshot, verdict?: ExtenderFilterResult): NodeInfo | NoFeasibleNode {
     if (snapshot.nodes.length === 0) return { rejections: new Map(), error: new FitError(noNodesMessage, new Set()) };
     const outcome = this.#framework.preFilter(state, pod, snapshot);
     const rejections = new Map<string, NamedRejection>();
@@ -54,16 +66,15 @@ export class NodeFinder {
       };
     }
     const nominated = this.#nominatedNode(state, pod, snapshot);
-    if (nominated !== undefined) return nominated;
-    const { nodeNames } = outcome;
-    const candidates = nodeNames === undefined ? snapshot.nodes : snapshot.nodes.filter(({ name }) => nodeNames.has(name));
-    const feasible = this.#feasible(state, pod, candidates, snapshot, rejections);
-    if (feasible.length > 0) return this.#best(state, pod, feasible, snapshot);
+    if (nominated !== undefined && verdict?.rejection(nominated.name) === undefined) return nominated;
+    const feasible = this.#feasible(state, pod, outcome.nodeNames, snapshot, rejections, verdict);
+    if (feasible.length > 0) return this.#best(state, pod, feasible, snapshot, verdict);
     const rejectedBy = new Set([...rejections.values()].map(({ plugin }) => plugin).concat(outcome.narrowedBy));
     for (const { name } of snapshot.nodes) {
       if (rejections.has(name)) continue;
       rejections.set(name, preFilterRejection(outcome.narrowedBy));
     }
+    if (rejectedBy.has(extenderPlugin)) rejectedBy.clear(); // extenders have no queueing hints, so any event retries the pod
     return { rejections, error: new FitError(fitMessage(snapshot.nodes.length, rejections), rejectedBy) };
   }
 
@@ -106,10 +117,12 @@ export class NodeFinder {
   #feasible(
     state: CycleState,
     pod: PodInfo,
-    nodes: readonly NodeInfo[],
+    nodeNames: ReadonlySet<string> | undefined,
     snapshot: Snapshot,
     rejections: Map<string, NamedRejection>,
+    verdict?: ExtenderFilterResult,
   ): readonly NodeInfo[] {
+    const nodes = nodeNames === undefined ? snapshot.nodes : snapshot.nodes.filter(({ name }) => nodeNames.has(name));
     const enough = nodesToFind(nodes.length, this.#percentageToScore);
     const feasible: NodeInfo[] = [];
     const rejected: [string, NamedRejection][] = [];
@@ -117,7 +130,7 @@ export class NodeFinder {
     for (; looked < nodes.length && feasible.length < enough; looked++) {
       const node = nodes[(this.#start + looked) % nodes.length];
       if (node === undefined) continue;
-      const rejection = this.#filter(state, pod, node, snapshot);
+      const rejection = this.#filter(state, pod, node, snapshot) ?? verdict?.rejection(node.name);
       if (rejection === undefined) feasible.push(node);
       else rejected.push([node.name, rejection]);
     }
@@ -126,14 +139,20 @@ export class NodeFinder {
     return feasible;
   }
 
-  #best(state: CycleState, pod: PodInfo, feasible: readonly NodeInfo[], snapshot: Snapshot): NodeInfo {
+  #best(
+    state: CycleState,
+    pod: PodInfo,
+    feasible: readonly NodeInfo[],
+    snapshot: Snapshot,
+    verdict?: ExtenderFilterResult,
+  ): NodeInfo {
     const [only] = feasible;
     if (feasible.length === 1 && only !== undefined) return only;
     const scores = this.#framework.score(state, pod, feasible, snapshot);
-    let max = -1;
+    let max = Number.NEGATIVE_INFINITY;
     let best: NodeInfo[] = [];
     for (const [i, node] of feasible.entries()) {
-      const score = scores[i] ?? 0;
+      const score = (scores[i] ?? 0) + (verdict?.score(node.name) ?? 0);
       if (score > max) {
         max = score;
         best = [];

@@ -4,7 +4,7 @@ import type { Namespace, Node, Persisted, Pod } from '@flotilla/api';
 import { defined } from '@flotilla/base';
 import type { InformerHandler } from '@flotilla/client';
 import { makeNode, makePod, placed } from '@flotilla/scheduling/testing';
-import { feed, type Inputs } from './informers.js';
+import { addEventHandlers, type SchedulerEventHandlers } from './informers.js';
 
 function setUp() {
   const told: string[] = [];
@@ -12,7 +12,7 @@ function setUp() {
   let podHandler: InformerHandler<Pod> | undefined;
   let nodeHandler: InformerHandler<Node> | undefined;
   let namespaceHandler: InformerHandler<Namespace> | undefined;
-  const inputs: Inputs = {
+  const inputs: SchedulerEventHandlers = {
     podAppeared: tell('podAppeared'),
     podChanged: tell('podChanged'),
     podVanished: tell('podVanished'),
@@ -24,7 +24,7 @@ function setUp() {
     nodeVanished: tell('nodeVanished'),
     namespacesChanged: tell('namespacesChanged'),
   };
-  feed(
+  addEventHandlers(
     {
       pods: {
         addHandler(handler) {

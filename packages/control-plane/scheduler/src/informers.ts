@@ -5,7 +5,7 @@ import { defaultSchedulerName } from './config/read-config.js';
 import type { Scheduler } from './scheduler.js';
 
 /** The scheduler's event handlers. */
-export type Inputs = Pick<
+export type SchedulerEventHandlers = Pick<
   Scheduler,
   | 'podAppeared'
   | 'podChanged'
@@ -29,7 +29,11 @@ interface Sources {
  * Routes informer events to the scheduler: assigned pods to its cache, unassigned pods to its
  * queue.
  */
-export function feed({ pods, nodes, namespaces }: Sources, scheduler: Inputs, schedulerNames: readonly string[]): void {
+export function addEventHandlers(
+  { pods, nodes, namespaces }: Sources,
+  scheduler: SchedulerEventHandlers,
+  schedulerNames: readonly string[],
+): void {
   const isOurs = (pod: Pod) => schedulerNames.includes(pod.spec.schedulerName || defaultSchedulerName);
   const added = (pod: Persisted<Pod>) => {
     if (podIsTerminal(pod)) return;

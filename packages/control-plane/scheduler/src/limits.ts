@@ -1,15 +1,12 @@
-import { assert } from '@flotilla/base';
+export interface QueueTiming {
+  /** The backoff after the first failed attempt. It doubles up to `maxBackoffMs`. */
+  readonly initialBackoffMs: number;
+  readonly maxBackoffMs: number;
+  /** An unschedulable pod is retried after this long without an event, in case a queueing hint is wrong. */
+  readonly unschedulableMaxMs: number;
+}
 
-/**
- * Backoff after a failed attempt, doubling each time. Corresponds to podInitialBackoffSeconds and
- * podMaxBackoffSeconds.
- */
-export const podBackoff = { initialMs: 1_000, maxMs: 10_000 };
-/**
- * An unschedulable pod is retried after this long without an event, in case a queueing hint is
- * wrong.
- */
-export const unschedulableMaxMs = 5 * 60_000;
+export const defaultTiming: QueueTiming = { initialBackoffMs: 1_000, maxBackoffMs: 10_000, unschedulableMaxMs: 5 * 60_000 };
 /** Interval of the check for `unschedulableMaxMs`, while there are unschedulable pods. */
 export const unschedulableFlushMs = 30_000;
 /** Maximum number of binding requests in flight. Scheduling pauses at this limit. */
@@ -26,5 +23,3 @@ export const podsPerTurnMax = 16;
 export const feasibleNodesMin = 100;
 /** Minimum percentage of nodes to find feasible, however large the cluster. */
 export const feasiblePercentMin = 5;
-
-assert(podBackoff.initialMs < podBackoff.maxMs, 'backoff grows');

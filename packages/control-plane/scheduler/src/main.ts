@@ -8,11 +8,13 @@ import {
   addServingFlags,
   type DaemonContext,
   defineDaemon,
+  durationFlag,
 } from '@flotilla/process';
 import type { Tracer } from '@flotilla/tracing';
 import { checkProfiles } from './config/profiles.js';
 import { configKind, readSchedulerConfig } from './config/read-config.js';
 import { componentConfig, flagTable } from './flag-table.js';
+import { defaultTiming } from './limits.js';
 import { SchedulerMetrics } from './metrics.js';
 import { schedule } from './schedule.js';
 
@@ -22,6 +24,7 @@ const component = 'kube-scheduler';
 
 interface Flags extends ElectedDaemonFlags {
   readonly config?: string;
+  readonly podMaxInUnschedulablePodsDuration: number;
   readonly tracingConfigFile?: string;
 }
 
@@ -40,12 +43,20 @@ export const daemon = defineDaemon<Flags>({
         '--tracing-config-file <file>',
         'TracingConfiguration file, as for the API server; exports a span per scheduling decision',
       );
+    durationFlag(
+      command,
+      'pod-max-in-unschedulable-pods-duration',
+      'time after which an unschedulable pod is retried without an event',
+      '5m0s',
+    );
     addServingFlags(command, 10_259);
     addDelegatedAccessFlags(command);
     addLeaderElectionFlags(command, `${leaseNamespace}/${component}`);
   },
   async run(flags, context) {
-    const config = await readSchedulerConfig(flags.config);
+    const read = await readSchedulerConfig(flags.config);
+    const timing = { ...defaultTiming, ...read.timing, unschedulableMaxMs: flags.podMaxInUnschedulablePodsDuration };
+    const config = { ...read, timing };
     checkProfiles(config);
     const tracer = await tracerOf(flags, context);
     const metrics = new SchedulerMetrics(context.metrics);

@@ -12,6 +12,9 @@ const attemptsLabelMax = 15;
 export class SchedulerMetrics {
   readonly #attempts: Counter;
   readonly #durations: Histogram;
+  readonly #attemptsPerPod: Histogram;
+  readonly #preemptions: Counter;
+  readonly #victims: Histogram;
   readonly #searches = new Buckets(searchBuckets);
   /** Histograms of scheduled pods, by their number of attempts. */
   readonly #placed = new Map<string, Buckets>();
@@ -29,9 +32,14 @@ export class SchedulerMetrics {
       name: 'scheduler_scheduling_attempt_duration_seconds',
       help: 'Scheduling attempt latency in seconds (scheduling algorithm + binding)',
       labelNames: ['result', 'profile'],
-      buckets: [0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024, 2.048, 4.096, 8.192],
+      buckets: searchBuckets,
       registers,
     });
+    const counts = (name: string, help: string, buckets: number) =>
+      new Histogram({ name, help, buckets: exponentialBuckets(1, 2, buckets), registers });
+    this.#attemptsPerPod = counts('scheduler_pod_scheduling_attempts', 'Attempts that a scheduled pod needed.', 5);
+    this.#victims = counts('scheduler_preemption_victims', 'Pods that one preemption evicted.', 7);
+    this.#preemptions = new Counter({ name: 'scheduler_preemption_attempts_total', help: 'Searches for victims.', registers });
     readHistogram(
       {
         name: 'scheduler_scheduling_algorithm_duration_seconds',
@@ -70,7 +78,16 @@ export class SchedulerMetrics {
     this.#searches.observe(seconds);
   }
 
+  preemptionAttempted(): void {
+    this.#preemptions.inc();
+  }
+
+  preempted(victims: number): void {
+    this.#victims.observe(victims);
+  }
+
   placed(attempts: number, seconds: number): void {
+    this.#attemptsPerPod.observe(attempts);
     const label = attempts >= attemptsLabelMax ? `${attemptsLabelMax}+` : String(attempts);
     const buckets = this.#placed.get(label) ?? new Buckets(placedBuckets);
     this.#placed.set(label, buckets);

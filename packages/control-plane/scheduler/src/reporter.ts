@@ -22,6 +22,7 @@ export interface Reporter {
   patchesInFlight?(uid: string): Promise<unknown> | undefined;
   /** Records the result and duration of a scheduling attempt. */
   attempted(result: 'scheduled' | 'unschedulable' | 'error', seconds: number, profile?: string): void;
+  preemptionAttempted?(): void;
   /** Records the duration of the node search for one pod. */
   searched(seconds: number): void;
   /** Records metrics for a bound pod: its number of scheduling attempts and the time since it was first queued. */
@@ -90,6 +91,7 @@ export function apiReporter({ pods, events, metrics, clock, log, signal }: Repor
     nominationCleared: (pod) => void write(pod, { status: { nominatedNodeName: null } }),
     patchesInFlight: (uid) => inFlight.get(uid),
     attempted: (result, seconds, profile) => metrics.attempted(result, seconds, profile),
+    preemptionAttempted: () => metrics.preemptionAttempted(),
     searched: (seconds) => metrics.searched(seconds),
     placed: (attempts, seconds) => metrics.placed(attempts, seconds),
   };

@@ -4,9 +4,10 @@ import { runWhenSynced } from '@flotilla/controller-kit';
 import { apiStorage, defaultSelector, openInformers } from '@flotilla/scheduling';
 import { type BindingApi, bindingWriter } from './binding-writer.js';
 import { profilesOf } from './config/profiles.js';
+import { enforceRanges } from './config/ranges.js';
 import type { SchedulerConfig } from './config/read-config.js';
 import { apiEvict } from './evict.js';
-import { feed } from './informers.js';
+import { addEventHandlers } from './informers.js';
 import type { SchedulerMetrics } from './metrics.js';
 import { PodEvents } from './pod-events.js';
 import { apiReporter } from './reporter.js';
@@ -28,6 +29,7 @@ export async function schedule(
   { clock, random, log, tracer, hostName, yieldTurn }: ScheduleTools,
   signal: AbortSignal,
 ): Promise<void> {
+  await enforceRanges(config.problems ?? [], client, signal);
   const factory = new InformerFactory(client, { initialResourceVersion: '' });
   const informers = openInformers(factory);
   const events = new PodEvents({ events: client.resource(resourceTypes.eventsV1), host: hostName, clock, random, log });
@@ -35,6 +37,7 @@ export async function schedule(
   const retry = (uid: string) => scheduler.queue.retry(uid);
   const hold = (uid: string, evictions: Promise<unknown>): void => void scheduler.queue.holdUntil(uid, evictions);
   const cancelBinding = (uid: string): Promise<boolean> => scheduler.cancelBinding(uid);
+  const evict = apiEvict({ pods: client.resource(resourceTypes.pods), events, clock, log, signal, retry, cancelBinding, hold });
   const scheduler: Scheduler = new Scheduler({
     config,
     profiles: profilesOf(config, {
@@ -43,7 +46,10 @@ export async function schedule(
       defaultSelector: defaultSelector(informers),
       storage,
       budgets: () => informers.budgets.list(),
-      evict: apiEvict({ pods: client.resource(resourceTypes.pods), events, clock, log, signal, retry, cancelBinding, hold }),
+      evict(victims, preemptor, nodeName) {
+        metrics.preempted(victims.length);
+        evict(victims, preemptor, nodeName);
+      },
     }),
     reporter: apiReporter({ pods: client.resource(resourceTypes.pods), events, metrics, clock, log, signal }),
     clock,
@@ -53,7 +59,7 @@ export async function schedule(
     tracer,
   });
   metrics.watch(scheduler.queue);
-  feed(
+  addEventHandlers(
     informers,
     scheduler,
     config.profiles.map(({ schedulerName: name }) => name),

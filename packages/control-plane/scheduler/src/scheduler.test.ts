@@ -109,7 +109,7 @@ test('a failed binding releases the resources and is retried after one second', 
   assert.deepEqual(cluster.failures[0], {
     pod: 'p',
     reason: 'SchedulerError',
-    message: 'https://api: connect ECONNREFUSED',
+    message: 'running Bind plugin "DefaultBinder": https://api: connect ECONNREFUSED',
     nominated: '',
   });
   cluster.clock.advance(1_000);

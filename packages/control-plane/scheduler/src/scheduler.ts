@@ -4,17 +4,20 @@ import {
   Cache,
   type ClusterEvent,
   CycleState,
+  candidateReview,
+  type FilterSimulation,
   FitError,
   Framework,
   fitMessage,
   type PodInfo,
+  type PostFilterResult,
   type ProfilePlugin,
-  type Trial,
-  waitsForOthers,
+  slowPreBindKey,
 } from '@flotilla/scheduling';
 import type { Span, Tracer } from '@flotilla/tracing';
 import { defaultSchedulerName, type SchedulerConfig } from './config/read-config.js';
-import { NodeFinder, type NoFit } from './find-node.js';
+import { type ExtenderFilterResult, Extenders } from './extenders/extenders.js';
+import { NodeFinder, type NoFeasibleNode } from './find-node.js';
 import { bindingsInFlightMax, podsPerTurnMax } from './limits.js';
 import { Nominator } from './nominator.js';
 import type { QueuedPod } from './queue/queued-pod.js';
@@ -23,8 +26,8 @@ import type { Reporter } from './reporter.js';
 
 export interface SchedulerDeps {
   /** The factory for each scheduling profile's plugins, by `schedulerName`. */
-  readonly profiles: Readonly<Record<string, (trial: Trial) => readonly ProfilePlugin[]>>;
-  /** The source of each profile's `percentageOfNodesToScore`. */
+  readonly profiles: Readonly<Record<string, (trial: FilterSimulation) => readonly ProfilePlugin[]>>;
+  /** The source of the extenders, the queue's timing and each profile's `percentageOfNodesToScore`. */
   readonly config?: SchedulerConfig;
   readonly reporter: Reporter;
   readonly clock: Clock;
@@ -64,6 +67,9 @@ export class Scheduler {
   readonly #profiles: ReadonlyMap<string, RunningProfile>;
   readonly #nominator = new Nominator();
   readonly #deps: SchedulerDeps;
+  readonly #extenders: Extenders;
+  /** Counts cluster events, to detect those that arrive while extenders are called. */
+  #eventCount = 0;
   readonly #bindings = new Set<Promise<void>>();
   /**
    * Bindings that wait for another component, such as a provisioner. They do not count as requests
@@ -75,13 +81,15 @@ export class Scheduler {
 
   constructor(deps: SchedulerDeps) {
     this.#deps = deps;
+    this.#extenders = new Extenders(deps.config?.extenders ?? [], deps.log);
+    const binders = deps.config?.extenders?.length ? [{ plugin: this.#extenders.binder, weight: 0 }] : [];
     this.#profiles = new Map(
       Object.entries(deps.profiles).map(([name, profile]) => {
-        const trial: Trial = {
+        const trial: FilterSimulation = {
           fits: (pod, node, snapshot) => finder.rejection(pod, node, snapshot) === undefined,
           rejection: (pod, node, snapshot) => finder.rejection(pod, node, snapshot),
         };
-        const framework = new Framework(profile(trial));
+        const framework = new Framework([...binders, ...profile(trial)]);
         const settings = deps.config?.profiles.find(({ schedulerName }) => schedulerName === name);
         const finder: NodeFinder = new NodeFinder(framework, this.#nominator, deps.random, settings?.percentageOfNodesToScore);
         return [name, { framework, finder }];
@@ -89,6 +97,7 @@ export class Scheduler {
     );
     this.queue = new SchedulingQueue({
       clock: deps.clock,
+      timing: deps.config?.timing,
       gate: (pod) => this.#profileOf(pod).framework.preEnqueue(pod),
       wakes: (rejectedBy, event, pod) => this.#profileOf(pod.pod).framework.wakes(rejectedBy, event, pod),
     });
@@ -103,7 +112,8 @@ export class Scheduler {
       for (let turn = 1; !signal.aborted; turn++) {
         const item = await this.queue.take();
         if (item === undefined) break;
-        this.schedule(item, signal);
+        const consulting = this.schedule(item, signal);
+        if (consulting !== undefined) await consulting;
         while (this.#bindings.size >= bindingsInFlightMax) await Promise.race(this.#bindings);
         if (turn % podsPerTurnMax === 0) await this.#deps.yieldTurn();
       }
@@ -111,6 +121,7 @@ export class Scheduler {
       signal.removeEventListener('abort', stop);
       this.queue.close();
       await Promise.allSettled([...this.#bindings, ...this.#waiting]);
+      await this.#extenders.close();
     }
   }
 
@@ -124,6 +135,7 @@ export class Scheduler {
 
   podChanged(pod: Persisted<Pod>): void {
     // Treat a terminating pod as deleted: a finalizer may keep the object, but the pod will never run.
+    // kube-scheduler records an event if it happens to dequeue such a pod.
     if (pod.metadata.deletionTimestamp !== undefined) this.podVanished(pod);
     else this.#updatePending(pod);
   }
@@ -205,45 +217,75 @@ export class Scheduler {
   }
 
   moved(event: ClusterEvent): void {
+    this.#eventCount++;
     this.queue.moved(event);
   }
 
   /**
-   * Runs one attempt. The scheduling cycle is synchronous; only the binding continues after it
-   * returns.
+   * Runs one attempt. The binding continues in the background.
+   * @returns a promise if the scheduling cycle has to call extenders; otherwise it is synchronous
    */
-  schedule(item: QueuedPod, signal: AbortSignal): void {
-    const { info } = item;
-    const startMs = this.#deps.clock.monotonicMs();
-    if (this.cache.isAssumed(info.uid)) {
+  schedule(item: QueuedPod, signal: AbortSignal): Promise<void> | undefined {
+    if (this.cache.isAssumed(item.info.uid)) {
       this.queue.done(item);
-      return;
+      return undefined;
     }
-    const attempt = { startMs, span: this.#spanOf(item) };
-    const state = new CycleState();
+    const attempt = { startMs: this.#deps.clock.monotonicMs(), span: this.#spanOf(item) };
     try {
-      this.#cycle(item, state, attempt, signal);
+      if (!this.#extenders.handles(item.info.pod)) return this.#cycle(item, new CycleState(), attempt, signal);
+      return this.#cycleWithExtenders(item, attempt, signal).catch((error: unknown) =>
+        this.#cycleFailed(item, attempt, error, signal),
+      );
     } catch (error) {
-      // A pod that makes a plugin throw must not stop the scheduling of all others.
-      this.#deps.log.error({ err: error, pod: info.key }, 'scheduling failed');
-      attempt.span?.fail(errorMessage(error)).end();
-      this.cache.forget(info.uid);
-      this.#renominate(info, { nodeName: undefined });
-      this.queue.requeueAfterError(item);
-      this.#deps.reporter.failed(info.pod, 'SchedulerError', errorMessage(error), '');
-      this.#deps.reporter.attempted('error', (this.#deps.clock.monotonicMs() - startMs) / 1_000, info.pod.spec.schedulerName);
+      this.#cycleFailed(item, attempt, error, signal);
+      return undefined;
     }
   }
 
-  #cycle(item: QueuedPod, state: CycleState, attempt: Attempt, signal: AbortSignal): void {
+  /** A pod that makes a plugin or an extender fail must not stop the scheduling of all others. */
+  #cycleFailed(item: QueuedPod, { startMs, span }: Attempt, error: unknown, signal: AbortSignal): void {
+    const { info } = item;
+    const { log, reporter, clock } = this.#deps;
+    span?.fail(errorMessage(error)).end();
+    if (signal.aborted || this.queue.infoOf(info.uid) === undefined) return;
+    log.error({ err: error, pod: info.key }, 'scheduling failed');
+    this.cache.forget(info.uid);
+    this.#renominate(info, { nodeName: undefined });
+    this.queue.requeueAfterError(item);
+    reporter.failed(info.pod, 'SchedulerError', errorMessage(error), '');
+    reporter.attempted('error', (clock.monotonicMs() - startMs) / 1_000, info.pod.spec.schedulerName);
+  }
+
+  /** The cluster may change while extenders are called, so the plugins check the accepted nodes again. */
+  async #cycleWithExtenders(item: QueuedPod, attempt: Attempt, signal: AbortSignal): Promise<void> {
+    const { pod, uid } = item.info;
+    const eventsBefore = this.#eventCount;
+    const ifPending = <T>(result: T): T => {
+      signal.throwIfAborted();
+      if (this.queue.infoOf(uid) === undefined) throw new Error('the pod was bound or deleted');
+      return result;
+    };
+    const nodes = this.#profileOf(pod).finder.shortlist(item.info, this.cache);
+    const verdict = ifPending(await this.#extenders.evaluate(pod, nodes, signal));
+    const state = new CycleState();
+    state.write(candidateReview, (candidates) => this.#extenders.review(pod, candidates, this.cache, signal).then(ifPending));
+    await this.#cycle(item, state, attempt, signal, verdict);
+    if (this.#eventCount !== eventsBefore || item.info.pod !== pod) this.queue.retry(uid);
+  }
+
+  /** @returns a promise while extenders review a preemption */
+  #cycle(
+    item: QueuedPod,
+    state: CycleState,
+    attempt: Attempt,
+    signal: AbortSignal,
+    verdict?: ExtenderFilterResult,
+  ): Promise<void> | undefined {
     const { info } = item;
     const { framework, finder } = this.#profileOf(info.pod);
-    const found = finder.find(state, info, this.cache);
+    const found = finder.find(state, info, this.cache, verdict);
     this.#deps.reporter.searched((this.#deps.clock.monotonicMs() - attempt.startMs) / 1_000);
-    if ('error' in found) {
-      this.#unschedulable(item, state, found, attempt);
-      return;
-    }
+    if ('error' in found) return this.#preempt(item, state, found, attempt);
     const nodeName = found.name;
     this.cache.assume(info, nodeName);
     // Clear the nomination: the pod is now assumed, and would otherwise count on two nodes.
@@ -253,15 +295,15 @@ export class Scheduler {
       this.cache.forget(info.uid);
       const rejections = new Map([[nodeName, rejection]]);
       const error = new FitError(fitMessage(1, rejections), new Set([rejection.plugin]));
-      this.#unschedulable(item, state, { rejections, error }, attempt);
-      return;
+      return this.#preempt(item, state, { rejections, error }, attempt);
     }
-    const waits = state.read(waitsForOthers) === true;
+    const waits = state.read(slowPreBindKey) === true;
     const cancel = waits ? new AbortController() : undefined;
     const bindings = waits ? this.#waiting : this.#bindings;
     const binding = this.#bind(item, state, nodeName, attempt, signal, cancel?.signal).finally(() => bindings.delete(binding));
     bindings.add(binding);
     if (cancel !== undefined) this.#cancellable.set(info.uid, { nodeName, cancel, ended: binding });
+    return undefined;
   }
 
   /** Runs the binding cycle of an assumed pod. Failures are handled here, so the promise never rejects. */
@@ -281,7 +323,7 @@ export class Scheduler {
       // A slow status patch from an earlier attempt would otherwise mark the bound pod as unschedulable.
       const patching = reporter.patchesInFlight?.(info.uid);
       if (patching !== undefined) await patching;
-      if (state.read(waitsForOthers) === true) await reporter.nominated(info.pod, nodeName);
+      if (state.read(slowPreBindKey) === true) await reporter.nominated(info.pod, nodeName);
       await framework.permit(state, info, nodeName);
       const bind = () => framework.bind(state, info, nodeName, signal, cancelled);
       await (tracer === undefined || span === undefined ? bind() : tracer.run(span, bind));
@@ -333,19 +375,31 @@ export class Scheduler {
     // Clear the nomination made for this binding even if the cached pod does not show it yet. Otherwise the
     // retry would select the same node again.
     const { pod } = item.info;
-    const wasNominated = state.read(waitsForOthers) === true;
+    const wasNominated = state.read(slowPreBindKey) === true;
     const current = wasNominated ? { ...pod, status: { ...pod.status, nominatedNodeName: nodeName } } : pod;
-    if (!hasReason(error, 'Conflict')) this.#deps.reporter.failed(current, 'SchedulerError', message, '');
+    if (!(error instanceof Error && hasReason(error.cause, 'Conflict')))
+      this.#deps.reporter.failed(current, 'SchedulerError', message, '');
     else if (wasNominated) this.#deps.reporter.nominationCleared(current);
     // The assumed resources are free again, which may make other pods schedulable.
     this.moved({ type: 'podDeleted', pod: info.pod });
   }
 
-  #unschedulable(item: QueuedPod, state: CycleState, { rejections, error }: NoFit, { startMs, span }: Attempt): void {
+  #preempt(
+    item: QueuedPod,
+    state: CycleState,
+    { rejections, error }: NoFeasibleNode,
+    attempt: Attempt,
+  ): Promise<void> | undefined {
+    const { framework } = this.#profileOf(item.info.pod);
+    const result = rejections.size === 0 ? undefined : framework.postFilter(state, item.info, this.cache, rejections);
+    if (result?.deferred === undefined) this.#unschedulable(item, error, result, attempt);
+    return result?.deferred?.then((reviewed) => this.#unschedulable(item, error, reviewed, attempt));
+  }
+
+  #unschedulable(item: QueuedPod, error: FitError, result: PostFilterResult | undefined, { startMs, span }: Attempt): void {
     const { info } = item;
     const { clock, reporter } = this.#deps;
-    const result =
-      rejections.size === 0 ? undefined : this.#profileOf(info.pod).framework.postFilter(state, info, this.cache, rejections);
+    if (result !== undefined) reporter.preemptionAttempted?.();
     const message = result === undefined || result.message === '' ? error.message : `${error.message} ${result.message}`;
     span?.fail(message).end();
     const nominated = result?.nominatedNodeName;

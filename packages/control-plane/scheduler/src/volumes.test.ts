@@ -60,7 +60,10 @@ test('only one of two pods gets a contested volume, and failed provisioning fail
   await turns();
   cluster.storage.setClaim('rose', wants('made')); // the provisioner has removed the selected-node annotation
   await turns();
-  assert.deepEqual(cluster.failures.at(-1)?.message, 'provisioning failed for PVC "rose"');
+  assert.deepEqual(
+    cluster.failures.at(-1)?.message,
+    'running PreBind plugin "VolumeBinding": provisioning failed for PVC "rose"',
+  );
 });
 
 for (const storageClass of ['later', 'made']) {
@@ -85,7 +88,10 @@ test('a pod is not bound if its volume was provisioned where its node cannot rea
   cluster.storage.setVolume('far', volumeOn('b', 'made'));
   cluster.storage.bind('data', 'far');
   await turns();
-  assert.equal(cluster.failures[0]?.message, `pv "far" node affinity doesn't match node "a"`);
+  assert.equal(
+    cluster.failures[0]?.message,
+    `running PreBind plugin "VolumeBinding": pv "far" node affinity doesn't match node "a"`,
+  );
 });
 
 test("a pod's binding fails immediately if its chosen volume is no longer reserved for its claim", async (context) => {
@@ -96,5 +102,8 @@ test("a pod's binding fails immediately if its chosen volume is no longer reserv
   await turns();
   cluster.storage.setVolume('disk', volumeOn('a'));
   await turns();
-  assert.equal(cluster.failures[0]?.message, 'persistentvolume "disk" is no longer reserved for PVC "data"');
+  assert.equal(
+    cluster.failures[0]?.message,
+    'running PreBind plugin "VolumeBinding": persistentvolume "disk" is no longer reserved for PVC "data"',
+  );
 });

@@ -2,7 +2,7 @@ import type { GroupVersionKind, KubernetesObject, LabelSelector, Persisted } fro
 import { hasReason, matchesLabelSelector } from '@flotilla/api';
 import type { ResourceClient } from '@flotilla/client';
 import { controllerOf, controllerReference } from '@flotilla/controller-kit';
-import { unlessGone } from './not-found.js';
+import { unlessNotFound } from './not-found.js';
 
 type OwnerLists = Pick<KubernetesObject['metadata'], 'ownerReferences' | 'finalizers'>;
 
@@ -64,7 +64,7 @@ export async function applyClaims<T extends KubernetesObject>(
   const reference = controllerReference(owner, ownerType);
   const owned = [...claims.owned];
   const errors: unknown[] = [];
-  const patch = (object: Persisted, lists: OwnerLists) => unlessGone(patchMeta(clients.objects, object, lists, signal));
+  const patch = (object: Persisted, lists: OwnerLists) => unlessNotFound(patchMeta(clients.objects, object, lists, signal));
   const recordError = (error: unknown): undefined => void errors.push(error);
   const otherOwners = ({ metadata }: Persisted) => metadata.ownerReferences?.filter(({ uid }) => uid !== reference.uid) ?? [];
   for (const object of claims.adopt) {

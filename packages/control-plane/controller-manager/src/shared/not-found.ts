@@ -4,7 +4,7 @@ import { hasReason, StatusError } from '@flotilla/api';
  * Whether a 404 is about the named object. An API server that does not serve the resource also
  * responds with 404, which says nothing about the object.
  */
-export function isAbsence(error: unknown, name: string): boolean {
+export function isObjectNotFound(error: unknown, name: string): boolean {
   return error instanceof StatusError && error.reason === 'NotFound' && error.details?.name === name;
 }
 
@@ -12,7 +12,7 @@ export function isAbsence(error: unknown, name: string): boolean {
  * Ignores NotFound from a request for an object that may have been deleted.
  * @returns undefined on NotFound
  */
-export async function unlessGone<T>(write: Promise<T>): Promise<T | undefined> {
+export async function unlessNotFound<T>(write: Promise<T>): Promise<T | undefined> {
   try {
     return await write;
   } catch (error) {

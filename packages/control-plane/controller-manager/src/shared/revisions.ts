@@ -20,14 +20,14 @@ import { applyClaims, planClaims } from './adoption.js';
 import { createOnce } from './create-once.js';
 import { dependentsOf } from './dependents.js';
 import { namePrefix } from './name-prefix.js';
-import { unlessGone } from './not-found.js';
+import { unlessNotFound } from './not-found.js';
 import { orphanIndex } from './orphans.js';
 import { sortedJson, templateHash } from './template-hash.js';
 
 type Revision = Persisted<ControllerRevision>;
 
 /** A StatefulSet or DaemonSet: an object whose template history is kept in ControllerRevisions. */
-export interface Revised extends KubernetesObject {
+export interface RevisionOwner extends KubernetesObject {
   readonly spec: { readonly selector: LabelSelector; readonly template: PodTemplateSpec; readonly revisionHistoryLimit?: number };
   readonly status?: { readonly collisionCount?: number };
 }
@@ -41,12 +41,14 @@ export interface Revisions {
   readonly collisionCount: number;
 }
 
-export interface RevisionDeps<O extends Revised> {
+export interface RevisionDeps<O extends RevisionOwner> {
   readonly type: GroupVersionKind;
   readonly owners: ResourceClient<O>;
   readonly revisions: Informer<ControllerRevision>;
   /** The label that has a revision's hash. */
   readonly hashLabel: string;
+  /** If true, a revision that no longer matches the selector keeps its owner, and is deleted with it. */
+  readonly keepsUnmatched?: boolean;
 }
 
 /**
@@ -109,15 +111,16 @@ function planRevision(
  * Ensures that the current template has the newest revision. On a rollback, the existing revision
  * is reused with a new number.
  */
-export async function reviseHistory<O extends Revised>(
+export async function reviseHistory<O extends RevisionOwner>(
   owner: Persisted<O>,
   deps: RevisionDeps<O>,
   signal: AbortSignal,
 ): Promise<Revisions> {
+  // A revision's name is truncated to fit. In Kubernetes, a DaemonSet whose name leaves no room for the hash gets no pods.
   const { revisions } = deps;
   const { namespace = '' } = owner.metadata;
   const candidates = [...dependentsOf<ControllerRevision>(owner, revisions), ...revisions.byIndex(orphanIndex, namespace)];
-  const claims = planClaims(owner, owner.spec.selector, candidates);
+  const claims = { ...planClaims(owner, owner.spec.selector, candidates), ...(deps.keepsUnmatched && { release: [] }) };
   const clients = { owners: deps.owners, objects: revisions.resource };
   const all = [...(await applyClaims(owner, deps.type, claims, clients, signal))].sort(byAge);
   const collisionCount = owner.status?.collisionCount ?? 0;
@@ -158,7 +161,7 @@ export async function trimHistory(
   if (limit < 0) return;
   for (const { metadata } of past.slice(0, Math.max(0, past.length - limit))) {
     const { name, namespace, uid } = metadata;
-    await unlessGone(client.delete(name, { namespace, preconditions: { uid }, signal }));
+    await unlessNotFound(client.delete(name, { namespace, preconditions: { uid }, signal }));
   }
 }
 
@@ -166,7 +169,7 @@ export async function trimHistory(
  * Creates a revision that is named after its template's hash. On a collision, increments
  * `collisionCount` and retries.
  */
-async function create<O extends Revised>(
+async function create<O extends RevisionOwner>(
   owner: Persisted<O>,
   revision: number | bigint,
   collisions: number,

@@ -1,6 +1,12 @@
-import { type APIService, type CustomResourceDefinition, type KubernetesObject, resourceTypes } from '@flotilla/api';
+import {
+  type APIService,
+  apiVersionOf,
+  type CustomResourceDefinition,
+  type KubernetesObject,
+  resourceTypes,
+} from '@flotilla/api';
 import { AssertionError, backoffMs, sleepUnlessAborted } from '@flotilla/base';
-import { type ApiClient, type Discovery, discover, type InformerFactory, type ServedResource } from '@flotilla/client';
+import { type ApiClient, type Discovery, discoverAggregated, type InformerFactory, type ServedResource } from '@flotilla/client';
 
 /**
  * Called when a resource starts being served. `gone` aborts when it is no longer served, or the
@@ -74,11 +80,11 @@ export class ServedResources {
   /**
    * Refreshes discovery now.
    * @param groups the API groups to read; all by default
-   * @throws the errors of `discover`
+   * @throws the errors of `discoverAggregated`
    */
   async refresh(signal: AbortSignal, groups?: ReadonlySet<string>): Promise<Discovery> {
     const number = ++this.#lastStarted;
-    const discovery = await discover(this.#client, signal, groups);
+    const discovery = await discoverAggregated(this.#client, signal, groups);
     // If refreshes overlap, the one that started later wins.
     if (signal.aborted || number < this.#appliedToAll) return discovery;
     const covers = (group: string) => (groups?.has(group) ?? true) && number > (this.#appliedToGroup.get(group) ?? 0);
@@ -143,7 +149,7 @@ export class ServedResources {
     const now = new Map(resources.filter(({ group }) => covers(group)).map((resource) => [identity(resource), resource]));
     for (const [key, { resource, gone }] of this.#served) {
       // If discovery failed for its group version, assume that the resource is still served.
-      if (!covers(resource.group) || now.has(key) || failed.has(groupVersionOf(resource))) continue;
+      if (!covers(resource.group) || now.has(key) || failed.has(apiVersionOf(resource))) continue;
       this.#served.delete(key);
       gone.abort();
     }
@@ -165,10 +171,6 @@ const watchVerbs = ['get', 'list', 'watch', 'delete'];
 /** The key that identifies a resource across discovery refreshes. If it changes, the resource is treated as a new one. */
 function identity({ group, version, plural, kind, namespaced, verbs }: ServedResource): string {
   return [group, version, plural, kind, namespaced, ...watchVerbs.filter((verb) => verbs.includes(verb))].join('/');
-}
-
-function groupVersionOf({ group, version }: ServedResource): string {
-  return group === '' ? version : `${group}/${version}`;
 }
 
 function conditionsText(object: KubernetesObject): string {

@@ -1,4 +1,4 @@
-import { jsonText, type PodTemplateSpec, sortedMembers } from '@flotilla/api';
+import { jsonText, type PodTemplateSpec, withSortedKeys } from '@flotilla/api';
 
 const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
 
@@ -15,5 +15,5 @@ export function templateHash(template: PodTemplateSpec, collisions: number): str
 
 /** Serializes JSON with sorted keys, as Go does for maps. */
 export function sortedJson(value: unknown): string {
-  return jsonText(sortedMembers(value));
+  return jsonText(withSortedKeys(value));
 }

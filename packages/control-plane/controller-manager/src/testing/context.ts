@@ -2,6 +2,7 @@ import type { ApiClient } from '@flotilla/client';
 import { managerContext } from '@flotilla/controller-kit';
 import type { ControllerContext } from '../controller.js';
 import type { ManagerSettings } from '../settings.js';
+import { ControllerMetrics } from '../shared/metrics.js';
 import { ServedResources } from '../shared/served-resources.js';
 
 const defaultSettings: ManagerSettings = {
@@ -18,5 +19,10 @@ const defaultSettings: ManagerSettings = {
 /** A controller context with its own informers, as a newly elected leader has. It uses the client's clock. */
 export function testContext(client: ApiClient, settings: Partial<ManagerSettings> = {}): ControllerContext {
   const context = managerContext(client);
-  return { ...context, served: new ServedResources(client, context.informers), settings: { ...defaultSettings, ...settings } };
+  return {
+    ...context,
+    metrics: new ControllerMetrics(),
+    served: new ServedResources(client, context.informers),
+    settings: { ...defaultSettings, ...settings },
+  };
 }

@@ -9,6 +9,8 @@ import { testContext } from './context.js';
 export interface RunningControllers {
   readonly cluster: FakeCluster;
   readonly client: ApiClient;
+  /** The lines of the controllers' metrics. */
+  scrape(): Promise<readonly string[]>;
   stop(): Promise<void>;
 }
 
@@ -31,10 +33,12 @@ export async function startControllers(
   const client = cluster.client();
   const stop = new AbortController();
   prepare?.(cluster);
-  const running = runControllers(controllers, testContext(client, settings), stop.signal);
+  const context = testContext(client, settings);
+  const running = runControllers(controllers, context, stop.signal);
   return {
     cluster,
     client,
+    scrape: async () => (await context.metrics.registry.metrics()).split('\n'),
     async stop() {
       stop.abort();
       await running;

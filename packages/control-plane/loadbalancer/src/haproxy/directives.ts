@@ -1,7 +1,7 @@
 import { ConfigError } from '@flotilla/process';
 import { type Address, parseAddress } from '../address.js';
 import { type Balance, readBalance } from '../balance.js';
-import { type Line, lookUp, readInteger, type Warn } from '../config-lines.js';
+import { type Line, ownProperty, readInteger, type Warn } from '../config-lines.js';
 import { readTime } from '../server-options.js';
 import { type Login, readLogin } from '../stats-login.js';
 import { whyIgnored } from './ignored.js';
@@ -142,7 +142,7 @@ export function readSettings({ kind, lines }: Section, inherited: Settings, warn
       warn(`${where}: "${name}" is ignored: ${reason}`);
       continue;
     }
-    const directive = lookUp(directives, name);
+    const directive = ownProperty(directives, name);
     if (directive === undefined)
       throw new ConfigError(`${where}: unsupported directive "${name}"; remove it, or run HAProxy itself with this file`);
     if (!directive.sections.includes(kind))

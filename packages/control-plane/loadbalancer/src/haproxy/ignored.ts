@@ -1,4 +1,4 @@
-import { lookUp } from '../config-lines.js';
+import { ownProperty } from '../config-lines.js';
 
 const logs = 'the balancer logs to standard output and does not log connections';
 const process = 'the balancer runs in the foreground as one process';
@@ -40,5 +40,5 @@ const byDirective = Object.fromEntries(
  * @returns undefined if the directive cannot be ignored
  */
 export function whyIgnored(directive: string): string | undefined {
-  return lookUp(byDirective, directive);
+  return ownProperty(byDirective, directive);
 }

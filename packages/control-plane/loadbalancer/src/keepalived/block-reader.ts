@@ -1,5 +1,5 @@
 import { ConfigError } from '@flotilla/process';
-import { lookUp, readInteger, type Warn } from '../config-lines.js';
+import { ownProperty, readInteger, type Warn } from '../config-lines.js';
 import type { Block } from './blocks.js';
 
 /** Reads the directives of one block by name. `finish` reports those that were not read. */
@@ -71,7 +71,7 @@ export class BlockReader {
   finish(warn: Warn, ignored: Readonly<Record<string, string>> = {}): void {
     for (const { where, words } of this.#unread) {
       const [name = ''] = words;
-      const reason = lookUp(ignored, name);
+      const reason = ownProperty(ignored, name);
       if (reason === undefined)
         throw new ConfigError(`${where}: unsupported directive "${name}"; remove it, or run keepalived itself with this file`);
       warn(`${where}: "${name}" is ignored: ${reason}`);

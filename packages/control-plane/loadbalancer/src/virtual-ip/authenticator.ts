@@ -6,7 +6,7 @@ const counterOffset = 17;
 const payloadOffset = 23;
 const macLength = 32;
 
-export interface Opened {
+export interface VerifiedPacket {
   /** The payload, if the packet is authentic and fresh. */
   readonly payload?: Buffer;
   /** A handshake packet to send. */
@@ -51,7 +51,7 @@ export class Authenticator {
    * Verifies a received packet, and returns its payload or a handshake reply.
    * @returns undefined unless the sender signed the packet with the shared key
    */
-  open(packet: Buffer, sender: string): Opened | undefined {
+  open(packet: Buffer, sender: string): VerifiedPacket | undefined {
     if (packet.length < payloadOffset + macLength) return undefined;
     const signed = packet.subarray(0, -macLength);
     if (!timingSafeEqual(packet.subarray(-macLength), this.#mac(sender, signed))) return undefined;

@@ -83,14 +83,21 @@ test('RequestedToCapacityRatio interpolates between the points of its shape', as
 
 for (const [text, problem] of [
   ['kind: Pod', /want a KubeSchedulerConfiguration of kubescheduler\.config\.k8s\.io\/v1, not Pod of nothing/],
-  [`${head}extenders: [{urlPrefix: "http://127.0.0.1:1"}]`, /extenders is not supported/],
+  [`${head}extenders: {}`, /extenders: want a list/],
+  [`${head}extenders: [{urlPrefix: gpu}]`, /extenders\[0\]: urlPrefix: want an http or https URL/],
+  [`${head}extenders: [{filterverb: f}]`, /unknown field "filterverb"/],
+  [`${head}extenders: [{ignorable: "no"}]`, /ignorable: want a boolean/],
+  [`${head}extenders: [{urlPrefix: "http://a.test", prioritizeVerb: p}]`, /needs a positive weight/],
+  [`${head}extenders: [{urlPrefix: "https://a.test", enableHTTPS: true}]`, /enableHTTPS needs tlsConfig.caFile/],
+  [`${head}extenders: [{urlPrefix: "http://a.test", managedResources: [{name: cpu}]}]`, /not an extended resource/],
+  [`${head}extenders: [{urlPrefix: "http://a.test", bindVerb: b}, {urlPrefix: "http://b.test", bindVerb: b}]`, /only one/],
   [`${head}profiles: [{}, {}]`, /two profiles have the schedulerName "default-scheduler"/],
   [`${head}profiles: [{plugins: {filter: {disabled: [{name: Nope}]}}}]`, /unknown plugin "Nope"/],
   [`${head}profiles: [{plugins: {bind: {disabled: [{name: '*'}]}}}]`, /no plugin binds pods/],
   [`${head}profiles: [{plugins: {sort: {}}}]`, /unknown extension point "sort"/],
   [
-    `${head}profiles: [{pluginConfig: [{name: NodeResourcesFit, args: {ignoredResources: []}}]}]`,
-    /ignoredResources of NodeResourcesFit is not supported/,
+    `${head}profiles: [{pluginConfig: [{name: NodeResourcesFit, args: {spare: []}}]}]`,
+    /spare of NodeResourcesFit is not supported/,
   ],
   [
     `${head}profiles: [{pluginConfig: [{name: PodTopologySpread, args: {defaultConstraints: [{maxSkew: 1}]}}]}]`,

@@ -24,8 +24,11 @@ function readArgs(plugin: string, args: Record<string, unknown>): PluginArgs {
 }
 
 test('an empty profile list and null fields yield the default profile', async (t) => {
-  assert.deepEqual(await readProfiles(t, []), defaultConfig);
-  assert.deepEqual(await readProfiles(t, [{ schedulerName: null, plugins: null, pluginConfig: null }]), defaultConfig);
+  assert.deepEqual((await readProfiles(t, [])).profiles, defaultConfig.profiles);
+  assert.deepEqual(
+    (await readProfiles(t, [{ schedulerName: null, plugins: null, pluginConfig: null }])).profiles,
+    defaultConfig.profiles,
+  );
 });
 
 test('a profile may enable PrioritySort and disable DynamicResources', async (t) => {

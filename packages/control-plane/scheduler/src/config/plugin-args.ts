@@ -23,6 +23,21 @@ type ReadArg = (value: unknown, read: PluginArgs, fail: (problem: string) => Err
 /** The reader of each plugin argument, by `PLUGIN.NAME`. Add new arguments here. */
 const readers: Readonly<Record<string, ReadArg>> = {
   'NodeResourcesFit.scoringStrategy': (value, _read, fail) => ({ scoring: readStrategy(value as GivenStrategy, fail) }),
+  'NodeResourcesFit.ignoredResources': (value, { ignoredResources }, fail) => {
+    if (!isNameList(value)) throw fail('ignoredResources of NodeResourcesFit: want a list of resource names');
+    return { ignoredResources: { ...ignoredResources, names: value } };
+  },
+  'NodeResourcesFit.ignoredResourceGroups': (value, { ignoredResources }, fail) => {
+    if (!isNameList(value) || value.some((group) => group.includes('/')))
+      throw fail('ignoredResourceGroups of NodeResourcesFit: want a list of domains such as example.com');
+    return { ignoredResources: { ...ignoredResources, groups: value } };
+  },
+  'NodeResourcesBalancedAllocation.resources': (value, _read, fail) => {
+    const names: unknown = Array.isArray(value) && value.map((resource) => resource?.name);
+    if (!isNameList(names) || new Set(names).size < names.length)
+      throw fail('resources of NodeResourcesBalancedAllocation: want a list of entries with distinct names');
+    return names.length === 0 ? {} : { balancedResources: names };
+  },
   'VolumeBinding.bindTimeoutSeconds': (value) => ({ volumeTimeoutMs: Number(value) * 1_000 }),
   'NodeAffinity.addedAffinity': (value) => ({ addedAffinity: value as NodeAffinity }),
   'PodTopologySpread.defaultConstraints': (value, { spreadDefaults }, fail) => {
@@ -71,6 +86,10 @@ export function readPluginArgs({ schedulerName, args }: ProfileConfig): PluginAr
   // `List` without constraints disables default spreading.
   if (!system && constraints === systemDefaults.constraints) return { ...read, spreadDefaults: { constraints: [], system } };
   return read;
+}
+
+function isNameList(value: unknown): value is readonly string[] {
+  return Array.isArray(value) && value.every((name) => typeof name === 'string' && name !== '');
 }
 
 function readStrategy(

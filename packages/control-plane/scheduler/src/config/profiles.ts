@@ -1,4 +1,4 @@
-import { defaultProfile, type ProfileDeps, type ProfilePlugin, type Trial } from '@flotilla/scheduling';
+import { defaultProfile, type FilterSimulation, type ProfileDeps, type ProfilePlugin } from '@flotilla/scheduling';
 import { applyProfile } from './apply-profile.js';
 import { readPluginArgs } from './plugin-args.js';
 import type { SchedulerConfig } from './read-config.js';
@@ -8,13 +8,17 @@ import type { SchedulerConfig } from './read-config.js';
  * @throws ConfigError
  */
 export function profilesOf(
-  { profiles }: SchedulerConfig,
+  { profiles, extenders = [] }: SchedulerConfig,
   deps: ProfileDeps,
-): Readonly<Record<string, (trial: Trial) => readonly ProfilePlugin[]>> {
+): Readonly<Record<string, (trial: FilterSimulation) => readonly ProfilePlugin[]>> {
+  const managed = extenders.flatMap(({ managedResources }) => managedResources);
+  const names = managed.filter(({ ignoredByScheduler }) => ignoredByScheduler).map(({ name }) => name);
   return Object.fromEntries(
     profiles.map((profile) => {
-      const args = readPluginArgs(profile);
-      return [profile.schedulerName, (trial: Trial) => applyProfile(defaultProfile(deps, trial, args), profile)];
+      const own = readPluginArgs(profile);
+      // As in kube-scheduler, the extenders' ignored resources replace those of the profile.
+      const args = names.length === 0 ? own : { ...own, ignoredResources: { ...own.ignoredResources, names } };
+      return [profile.schedulerName, (trial: FilterSimulation) => applyProfile(defaultProfile(deps, trial, args), profile)];
     }),
   );
 }

@@ -1,10 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { errorMessage } from '@flotilla/base';
 import { ConfigError } from '@flotilla/process';
+import { defaultTiming, type QueueTiming } from '../limits.js';
+import { type ExtenderConfig, readExtenders } from './extenders.js';
+import { rangeProblems } from './ranges.js';
 
-/** The profiles of a `KubeSchedulerConfiguration`. Its other fields set flags: see `flag-table.ts`. */
+/** The scheduling settings of a `KubeSchedulerConfiguration`. Its other fields set flags: see `flag-table.ts`. */
 export interface SchedulerConfig {
   readonly profiles: readonly ProfileConfig[];
+  readonly extenders?: readonly ExtenderConfig[];
+  readonly timing?: QueueTiming;
+  /** Invalid settings that an upgraded cluster may keep. */
+  readonly problems?: readonly string[];
 }
 
 export interface ProfileConfig {
@@ -34,7 +41,9 @@ interface GivenConfig {
   readonly kind?: string;
   readonly profiles?: readonly GivenProfile[];
   readonly percentageOfNodesToScore?: number | null;
-  readonly extenders?: readonly unknown[] | null;
+  readonly extenders?: unknown;
+  readonly podInitialBackoffSeconds?: number | null;
+  readonly podMaxBackoffSeconds?: number | null;
 }
 
 export const defaultSchedulerName = 'default-scheduler';
@@ -56,9 +65,11 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   const { parseConfig } = await import('@flotilla/yaml'); // loaded lazily: most schedulers have no config file
   const fail = (problem: string) => new ConfigError(`--config ${file}: ${problem}`);
   let given: GivenConfig | null;
+  let extenders: readonly ExtenderConfig[];
   try {
     // The cast is not verified here; the fields are validated where they are used.
     given = parseConfig(readFileSync(file)) as GivenConfig | null;
+    extenders = readExtenders(given?.extenders ?? []);
   } catch (error) {
     throw fail(errorMessage(error));
   }
@@ -66,8 +77,6 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   if (given.apiVersion !== apiVersion || given.kind !== configKind) {
     throw fail(`want a ${configKind} of ${apiVersion}, not ${given.kind} of ${given.apiVersion ?? 'nothing'}`);
   }
-  if (given.extenders?.length)
-    throw fail('extenders is not supported: pods would be bound without their filters; remove the field');
   const listed: readonly GivenProfile[] = given.profiles?.length ? withoutNulls(given.profiles) : [{}];
   const sharedPercentage = given.percentageOfNodesToScore ?? 0;
   const profiles = listed.map((profile): ProfileConfig => {
@@ -83,7 +92,18 @@ export async function readSchedulerConfig(file: string | undefined): Promise<Sch
   const names = profiles.map(({ schedulerName }) => schedulerName);
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw fail(`two profiles have the schedulerName ${JSON.stringify(twice)}`);
-  return { profiles };
+  const timing = timingOf(given);
+  const problems = [...rangeProblems(given)];
+  if (timing.maxBackoffMs < timing.initialBackoffMs) problems.push('podMaxBackoffSeconds is less than podInitialBackoffSeconds');
+  return { profiles, extenders, timing, problems };
+}
+
+function timingOf({ podInitialBackoffSeconds: initial, podMaxBackoffSeconds: max }: GivenConfig): QueueTiming {
+  return {
+    ...defaultTiming,
+    ...(Number(initial) >= 1 && { initialBackoffMs: Number(initial) * 1_000 }),
+    ...(Number(max) >= 1 && { maxBackoffMs: Number(max) * 1_000 }),
+  };
 }
 
 /** Drops null fields, such as YAML keys without a value, so that their defaults apply. */

@@ -1,5 +1,5 @@
 import type { PodInfo } from '@flotilla/scheduling';
-import { podBackoff } from '../limits.js';
+import { defaultTiming } from '../limits.js';
 
 /** An unscheduled pod and the state of its scheduling attempts. */
 export interface QueuedPod {
@@ -19,6 +19,8 @@ export interface QueuedPod {
   /** Why the pod is gated (scheduling gates), if it is. */
   gate: string | undefined;
   backoffUntilMs: number;
+  /** Whether an idle scheduler may cut the backoff short. */
+  mayRetryEarly: boolean;
 }
 
 export function queuedPod(info: PodInfo, nowMs: number): QueuedPod {
@@ -32,10 +34,11 @@ export function queuedPod(info: PodInfo, nowMs: number): QueuedPod {
     rejectedBy: new Set(),
     gate: undefined,
     backoffUntilMs: 0,
+    mayRetryEarly: false,
   };
 }
 
-/** The backoff in milliseconds after this many failed scheduling attempts. It starts at 1 s and doubles up to 10 s. */
-export function backoffAfter(attempts: number): number {
-  return Math.min(podBackoff.maxMs, podBackoff.initialMs * 2 ** Math.min(30, Math.max(0, attempts - 1)));
+/** The backoff in milliseconds after this many failed scheduling attempts. */
+export function backoffAfter(attempts: number, { initialBackoffMs, maxBackoffMs } = defaultTiming): number {
+  return Math.min(maxBackoffMs, initialBackoffMs * 2 ** Math.min(30, Math.max(0, attempts - 1)));
 }

@@ -40,7 +40,10 @@ test('the heap pops in order after pushes, replacements and removals', () => {
 });
 
 test('backoff doubles from one second to ten', () => {
-  assert.deepEqual([1, 2, 3, 4, 5, 50].map(backoffAfter), [1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
+  assert.deepEqual(
+    [1, 2, 3, 4, 5, 50].map((attempts) => backoffAfter(attempts)),
+    [1_000, 2_000, 4_000, 8_000, 10_000, 10_000],
+  );
 });
 
 test('pods are ordered by priority, then by time in the queue', async () => {

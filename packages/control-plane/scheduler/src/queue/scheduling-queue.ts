@@ -1,12 +1,13 @@
 import { equalJson, type Persisted, type Pod } from '@flotilla/api';
 import type { Cancel, Clock } from '@flotilla/base';
 import { type ClusterEvent, type PodInfo, podInfo } from '@flotilla/scheduling';
-import { unschedulableFlushMs, unschedulableMaxMs } from '../limits.js';
+import { defaultTiming, type QueueTiming, unschedulableFlushMs } from '../limits.js';
 import { Heap } from './heap.js';
 import { backoffAfter, type QueuedPod, queuedPod } from './queued-pod.js';
 
 export interface QueueDeps {
   readonly clock: Clock;
+  readonly timing?: QueueTiming | undefined;
   /** A reason to keep a pod out of the queue (scheduling gates). */
   readonly gate: (pod: Pod) => string | undefined;
   /** Queueing hint: whether the event may make a pod that these plugins rejected schedulable. */
@@ -22,6 +23,8 @@ export class SchedulingQueue {
   readonly #deps: QueueDeps;
   readonly #active: Heap<QueuedPod>;
   readonly #backoff: Heap<QueuedPod>;
+  /** The pods of `#backoff` that are tried early if no pod is active. */
+  readonly #early = new Heap<QueuedPod>((item) => item.info.uid, isBefore);
   readonly #unschedulable = new Map<string, QueuedPod>();
   readonly #taken = new Map<string, QueuedPod>();
   /** Preemptors whose victims are still being deleted. */
@@ -86,6 +89,7 @@ export class SchedulingQueue {
     this.#taken.delete(uid);
     this.#active.remove(uid);
     this.#backoff.remove(uid);
+    this.#early.remove(uid);
     this.#unschedulable.delete(uid);
   }
 
@@ -98,6 +102,12 @@ export class SchedulingQueue {
     while (!this.#closed) {
       const next = this.#active.pop();
       if (next !== undefined) return this.#beginAttempt(next);
+      const early = this.#early.pop();
+      if (early !== undefined) {
+        this.#backoff.remove(early.info.uid);
+        this.#enqueue(early);
+        continue;
+      }
       // Wait to be woken, then pop again. If one event activates many pods, all are queued by then and the
       // highest priority wins.
       await new Promise<void>((resolve) => {
@@ -119,6 +129,8 @@ export class SchedulingQueue {
   requeueUnschedulable(item: QueuedPod, rejectedBy: ReadonlySet<string>): void {
     if (!this.#taken.delete(item.info.uid)) return; // the pod was deleted during its scheduling attempt
     item.rejectedBy = rejectedBy;
+    // A preemptor waits, so that the cache shows its nomination and victims, and a failing eviction is not retried in a loop.
+    item.mayRetryEarly = rejectedBy.size > 0 && !this.#held.has(item.info.uid);
     item.consecutiveErrors = 0;
     item.rejections++;
     this.#failed(item, item.rejections);
@@ -132,6 +144,7 @@ export class SchedulingQueue {
   requeueAfterError(item: QueuedPod): void {
     if (!this.#taken.delete(item.info.uid)) return;
     item.rejectedBy = new Set();
+    item.mayRetryEarly = false;
     item.consecutiveErrors++;
     this.#failed(item, item.consecutiveErrors);
     this.#retry(item);
@@ -152,6 +165,7 @@ export class SchedulingQueue {
     const item = this.#unschedulable.get(uid);
     if (item === undefined) return;
     this.#unschedulable.delete(uid);
+    item.mayRetryEarly = false;
     this.#retry(item);
   }
 
@@ -180,7 +194,7 @@ export class SchedulingQueue {
 
   #failed(item: QueuedPod, failures: number): void {
     item.queuedMs = this.#now();
-    item.backoffUntilMs = this.#now() + backoffAfter(failures);
+    item.backoffUntilMs = this.#now() + backoffAfter(failures, this.#deps.timing);
   }
 
   #retry(item: QueuedPod): void {
@@ -190,6 +204,9 @@ export class SchedulingQueue {
     }
     this.#backoff.push(item);
     this.#armBackoff();
+    if (!item.mayRetryEarly) return;
+    this.#early.push(item);
+    this.#wake?.();
   }
 
   #enqueue(item: QueuedPod): void {
@@ -223,6 +240,7 @@ export class SchedulingQueue {
         next = this.#backoff.peek()
       ) {
         this.#backoff.pop();
+        this.#early.remove(next.info.uid);
         this.#enqueue(next);
       }
       this.#armBackoff();
@@ -233,7 +251,7 @@ export class SchedulingQueue {
     if (this.#closed) return;
     this.#cancelFlush ??= this.#deps.clock.after(unschedulableFlushMs, () => {
       this.#cancelFlush = undefined;
-      const before = this.#now() - unschedulableMaxMs;
+      const before = this.#now() - (this.#deps.timing ?? defaultTiming).unschedulableMaxMs;
       for (const [uid, item] of this.#unschedulable) {
         if (item.gate !== undefined || item.queuedMs > before) continue;
         this.#unschedulable.delete(uid);

@@ -1,15 +1,16 @@
 import {
+  allowsNamespace,
+  gatewayControllerName,
   type Ingress,
   type IngressClass,
+  ingressClassOf,
   type KubernetesObject,
   type LabelSelector,
-  matchesLabelSelector,
   type Persisted,
 } from '@flotilla/api';
 import { joinKey, keyOf } from '@flotilla/client';
 import { type HostClaim, hostClaim, ingressHostClaims } from '@flotilla/controller-kit';
 
-const controllerName = 'flotilla.local/gateway';
 export const gatewayApiKinds: readonly string[] = ['GatewayClass', 'Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute'];
 
 interface Reference {
@@ -63,11 +64,11 @@ export function hostUses(objects: RoutingObjects): readonly HostUse[] {
 }
 
 function ingressUses({ ingresses, ingressClasses }: RoutingObjects): readonly HostUse[] {
-  const classes = ingressClasses.filter(({ spec }) => spec?.controller === controllerName).map(({ metadata }) => metadata.name);
+  const classes = ingressClasses
+    .filter(({ spec }) => spec?.controller === gatewayControllerName)
+    .map(({ metadata }) => metadata.name);
   return ingresses
-    .filter(({ spec, metadata }) =>
-      classes.includes(spec.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class']),
-    )
+    .filter((ingress) => classes.includes(ingressClassOf(ingress)))
     .map((source) => {
       const ruleHosts = (source.spec.rules ?? []).flatMap(({ host }) => host || []);
       const secrets = (source.spec.tls ?? []).flatMap(({ secretName, hosts = ruleHosts }) =>
@@ -79,7 +80,7 @@ function ingressUses({ ingresses, ingressClasses }: RoutingObjects): readonly Ho
 
 function gatewayApiUses({ gatewayApi, labelsOf }: RoutingObjects): readonly HostUse[] {
   const classes = gatewayApi
-    .filter(({ kind, spec }) => kind === 'GatewayClass' && spec?.controllerName === controllerName)
+    .filter(({ kind, spec }) => kind === 'GatewayClass' && spec?.controllerName === gatewayControllerName)
     .map(keyOf);
   const gateways = new Set(
     gatewayApi.filter(({ kind, spec }) => kind === 'Gateway' && classes.includes(spec?.gatewayClassName ?? '')).map(keyOf),
@@ -109,7 +110,8 @@ function listenerUse(source: Persisted<GatewayApiObject>, labelsOf: RoutingObjec
   const listeners = source.spec?.listeners ?? [];
   const claims = listeners.flatMap((listener) => {
     const claim = hostClaim(source.kind, source, listener.hostname ?? '', 'listener');
-    const reservation = { ...claim, admits: (namespace: string) => admits(listener, labelsOf(namespace)) };
+    const allowed = listener.allowedRoutes?.namespaces ?? {};
+    const reservation = { ...claim, admits: (namespace: string) => allowsNamespace(allowed, source, namespace, labelsOf) };
     return listener.tls ? [reservation, { ...claim, use: 'certificate' } as const] : reservation;
   });
   const secrets = listeners.flatMap(({ hostname, tls }) => {
@@ -121,18 +123,9 @@ function listenerUse(source: Persisted<GatewayApiObject>, labelsOf: RoutingObjec
   return { source, claims, secrets };
 }
 
-function admits({ allowedRoutes }: Listener, labels: Readonly<Record<string, string>>): boolean {
-  const { from, selector } = allowedRoutes?.namespaces ?? {};
-  try {
-    return from === 'All' || (from === 'Selector' && matchesLabelSelector(selector, labels));
-  } catch {
-    return false; // the gateway reports the invalid selector
-  }
-}
-
 /** A route's hostnames count for the namespaces of its parents, because those terminate its TLS. */
 function routeUse(source: Persisted<GatewayApiObject>): HostUse {
-  const parents = (source.status?.parents ?? []).filter((one) => one.controllerName === controllerName && isAttached(one));
+  const parents = (source.status?.parents ?? []).filter((one) => one.controllerName === gatewayControllerName && isAttached(one));
   const claims = (source.spec?.hostnames ?? [])
     .map((host) => hostClaim(source.kind, source, host, 'rules'))
     .flatMap((claim) => parents.map(({ parentRef }) => ({ ...claim, namespace: parentRef.namespace ?? claim.namespace })));

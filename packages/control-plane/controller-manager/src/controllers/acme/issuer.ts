@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { acmeNames, hasReason, resourceTypes, type Secret } from '@flotilla/api';
+import { acmeNames, ignoreNotFound, resourceTypes, type Secret } from '@flotilla/api';
 import { type ApiClient, joinKey } from '@flotilla/client';
 import type { KeyPair } from '@flotilla/pki';
 import { AcmeError } from './acme-error.js';
@@ -10,10 +10,6 @@ import { issuedSecret, renewalTime } from './secrets.js';
 import type { AcmeSettings } from './settings.js';
 
 export type OrderCertificate = (options: OrderOptions) => Promise<KeyPair>;
-
-export function ignoreNotFound(error: unknown): undefined {
-  if (!hasReason(error, 'NotFound')) throw error;
-}
 
 /** Orders certificates with the cluster's account, one at a time, and stores them. */
 export class Issuer {

@@ -1,9 +1,17 @@
-import { acmeAnnotations, type ConfigMap, equalJson, hasReason, type Persisted, type Secret } from '@flotilla/api';
+import {
+  acmeAnnotations,
+  type ConfigMap,
+  equalJson,
+  hasReason,
+  ignoreNotFound,
+  type Persisted,
+  type Secret,
+} from '@flotilla/api';
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { type Informer, joinKey, keyOf } from '@flotilla/client';
 import type { EventRecorder } from '@flotilla/controller-kit';
 import { AcmeError } from './acme-error.js';
-import { type Issuer, ignoreNotFound } from './issuer.js';
+import type { Issuer } from './issuer.js';
 import { messageLengthMax, resyncMs, retryDelayMsMax, retryDelaysMs } from './limits.js';
 import { backoffOf, type OrderState, orderRecord, recordName, shortHash } from './order-record.js';
 import type { CertificateRequest } from './requests.js';

@@ -1,8 +1,8 @@
 import { createPrivateKey } from 'node:crypto';
 import { acmeAnnotations, type Secret } from '@flotilla/api';
 import type { KeyPair } from '@flotilla/pki';
+import { parseCertificate } from '@flotilla/system';
 import type { CertificateRequest } from './requests.js';
-import { parseCertificate } from './settings.js';
 
 const certificates = new WeakMap<Secret, ReturnType<typeof parseCertificate>>();
 

@@ -1,5 +1,5 @@
-import { X509Certificate } from 'node:crypto';
 import { acmeNames, type ConfigMap } from '@flotilla/api';
+import { parseCertificate } from '@flotilla/system';
 import { AcmeError } from './acme-error.js';
 
 export interface AcmeSettings {
@@ -23,13 +23,4 @@ export function parseSettings({ data = {} }: Pick<ConfigMap, 'data'>): AcmeSetti
   if (email !== undefined && !/^[^\s@,?]+@[^\s@,?]+$/.test(email)) return invalid('email must be one e-mail address');
   if (caBundle !== undefined && parseCertificate(caBundle) === undefined) return invalid('caBundle must hold PEM certificates');
   return { server: new URL(server).href, email, caBundle };
-}
-
-/** @returns the first certificate, or undefined if the text does not start with a valid one */
-export function parseCertificate(pem: string | Buffer): X509Certificate | undefined {
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    return undefined;
-  }
 }

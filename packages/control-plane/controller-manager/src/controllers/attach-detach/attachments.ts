@@ -1,8 +1,8 @@
 import { hasReason, type Persisted, type VolumeAttachment } from '@flotilla/api';
 import type { Informer } from '@flotilla/client';
 import { attachmentName } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/not-found.js';
-import type { WantedVolume } from './plan.js';
+import { unlessNotFound } from '../../shared/not-found.js';
+import type { DesiredVolume } from './plan.js';
 
 const attachedNodeIndex = 'attachedNode';
 const volumeIndex = 'volume';
@@ -29,7 +29,7 @@ export class Attachments {
   }
 
   /** Returns the other nodes for which a VolumeAttachment of this volume exists or is being created. */
-  otherNodesOf(volume: WantedVolume, nodeName: string): readonly string[] {
+  otherNodesOf(volume: DesiredVolume, nodeName: string): readonly string[] {
     // A VolumeAttachment has the volume handle only in its hashed name, so compute that name for
     // each node.
     const candidates = new Set([...this.#pending.values(), ...this.#informer.list().map(({ spec }) => spec.nodeName)]);
@@ -41,7 +41,7 @@ export class Attachments {
     return [...new Set([...holders, ...foreign.map(({ spec }) => spec.nodeName)])].filter((holder) => holder !== nodeName);
   }
 
-  async create(volume: WantedVolume, nodeName: string, signal: AbortSignal): Promise<void> {
+  async create(volume: DesiredVolume, nodeName: string, signal: AbortSignal): Promise<void> {
     const name = attachmentName(volume, nodeName);
     if (this.#informer.get(name) !== undefined) return;
     this.#pending.set(name, nodeName);
@@ -55,7 +55,7 @@ export class Attachments {
   }
 
   async delete({ metadata: { name, uid } }: Persisted<VolumeAttachment>, signal: AbortSignal): Promise<void> {
-    await unlessGone(this.#informer.resource.delete(name, { preconditions: { uid }, signal }));
+    await unlessNotFound(this.#informer.resource.delete(name, { preconditions: { uid }, signal }));
   }
 
   /**
@@ -66,12 +66,13 @@ export class Attachments {
     const abandoned = [...this.#pending].filter(([name, node]) => node === nodeName && !wanted.has(name));
     const absent: string[] = [];
     for (const [name] of abandoned)
-      if ((await unlessGone(this.#informer.resource.get(name, { signal }))) === undefined) absent.push(name);
+      if ((await unlessNotFound(this.#informer.resource.get(name, { signal }))) === undefined) absent.push(name);
     for (const name of absent) this.#pending.delete(name);
     return absent.length > 0;
   }
 }
 
 function isManaged({ metadata }: Persisted<VolumeAttachment>): boolean {
+  // This includes attachments that another client created, which Kubernetes takes over only at its next start.
   return /^csi-[0-9a-f]{64}$/.test(metadata.name);
 }

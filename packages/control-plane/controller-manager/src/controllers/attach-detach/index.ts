@@ -3,6 +3,7 @@ import { byNodeName, namespaceIndex, nodeNameIndex } from '@flotilla/client';
 import { changed, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { Attachments } from './attachments.js';
+import { registerAttachMetrics } from './metrics.js';
 import { isManagedNode } from './plan.js';
 import { AttachDetach } from './reconcile.js';
 import { needsVolumes, PodVolumes } from './volumes.js';
@@ -17,7 +18,7 @@ const volumeIndex = 'volume';
 export const attachDetachController: Controller = {
   name,
   alias: 'attachdetach',
-  start({ informers, clock, log, recorder, newController }) {
+  start({ informers, clock, log, recorder, metrics, settings, newController }) {
     const pods = informers.informer(resourceTypes.pods);
     const nodes = informers.informer(resourceTypes.nodes);
     const claims = informers.informer(resourceTypes.persistentVolumeClaims);
@@ -31,12 +32,15 @@ export const attachDetachController: Controller = {
       volume: (key: string) => volumes.get(key),
       driver: (key: string) => drivers.get(key),
     };
+    const podVolumes = new PodVolumes(caches);
+    registerAttachMetrics(metrics, podVolumes, attachments);
     const builder = newController(name);
     const attacher = new AttachDetach({
       nodes,
       pods,
       attachments: new Attachments(attachments),
-      podVolumes: new PodVolumes(caches),
+      podVolumes,
+      neverTimesOut: settings.disablesForceDetach,
       clock,
       log,
       events: recorder('attachdetach-controller'),

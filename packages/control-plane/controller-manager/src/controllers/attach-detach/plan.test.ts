@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import type { Node, Persisted, Pod, VolumeAttachment } from '@flotilla/api';
 import { attachmentName } from '@flotilla/controller-kit';
 import { multiAttachMessage } from './messages.js';
-import { type NodePlan, type NodeState, planNode, type WantedVolume } from './plan.js';
+import { type DesiredVolume, type NodePlan, type NodeState, planNode } from './plan.js';
 
 const metadata = (name: string, more = {}) => ({ name, uid: name, resourceVersion: '1', creationTimestamp: '', ...more });
 const nameOf = (handle: string) => attachmentName({ driver: 'd', handle }, 'n');
-const wanted = (name: string, isShared = false): WantedVolume => ({ name, driver: 'd', handle: name, isShared });
+const wanted = (name: string, isShared = false): DesiredVolume => ({ name, driver: 'd', handle: name, isShared });
 const attachment = (volume: string, attached = true, more = {}): Persisted<VolumeAttachment> => ({
   apiVersion: 'storage.k8s.io/v1',
   kind: 'VolumeAttachment',
@@ -28,7 +28,7 @@ const node = (ready: string, volumesInUse: readonly string[] = [], taints: reado
 });
 const minute = 60_000;
 
-type State = Partial<Omit<NodeState, 'wanted'>> & { readonly wanted?: readonly WantedVolume[] };
+type State = Partial<Omit<NodeState, 'wanted'>> & { readonly wanted?: readonly DesiredVolume[] };
 
 const cases: Record<string, { state: State; expected: Partial<Record<keyof NodePlan, unknown>> }> = {
   'attaches a volume that a pod needs': { state: { wanted: [wanted('v')] }, expected: { attach: ['v'] } },
@@ -50,6 +50,16 @@ const cases: Record<string, { state: State; expected: Partial<Record<keyof NodeP
   },
   'keeps a mounted volume attached': {
     state: { node: node('True', ['v']), attachments: [attachment('v')] },
+    expected: { volumesAttached: ['kubernetes.io/csi/d^v'] },
+  },
+  'without the timeout, keeps a volume attached to an unhealthy node': {
+    state: {
+      neverTimesOut: true,
+      node: node('Unknown', ['v']),
+      attachments: [attachment('v')],
+      unwantedSinceMs: new Map([[nameOf('v'), 0]]),
+      nowMs: 60 * minute,
+    },
     expected: { volumesAttached: ['kubernetes.io/csi/d^v'] },
   },
   'never forces a detach from a healthy node': {
@@ -131,7 +141,7 @@ for (const [title, { state, expected }] of Object.entries(cases)) {
     };
     const byName = new Map(state.wanted?.map((volume) => [nameOf(volume.handle), volume]));
     const plan = planNode({ node: node('True'), ...nothing, ...state, wanted: byName });
-    const names = (volumes: readonly WantedVolume[]) => volumes.map(({ name }) => name);
+    const names = (volumes: readonly DesiredVolume[]) => volumes.map(({ name }) => name);
     const detach = plan.detach.map(
       (one) => `a-${one.attachment.spec.source.persistentVolumeName}${one.isForced ? ' by force' : ''}`,
     );

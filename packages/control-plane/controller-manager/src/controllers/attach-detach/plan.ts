@@ -1,6 +1,5 @@
-import type { Node, Persisted, VolumeAttachment } from '@flotilla/api';
+import { isReady, type Node, type Persisted, type VolumeAttachment } from '@flotilla/api';
 import { attachedVolumeName, attachmentName, type CsiVolume } from '@flotilla/controller-kit';
-import { nodeIsReady } from '../../shared/node-is-ready.js';
 import { outOfServiceTaint, taintsOf } from '../../shared/taints.js';
 
 /** How long an unhealthy or deleted node has to unmount a volume, as in Kubernetes. */
@@ -8,7 +7,7 @@ const unmountWaitMs = 360_000;
 const managedAnnotation = 'volumes.kubernetes.io/controller-managed-attach-detach';
 
 /** A volume that pods of the node need. Its identity is its driver and handle. */
-export interface WantedVolume extends CsiVolume {
+export interface DesiredVolume extends CsiVolume {
   /** The name of the PersistentVolume. */
   readonly name: string;
   /** Whether the volume may be attached to several nodes. */
@@ -22,13 +21,15 @@ export interface NodeState {
   /** The last state of a deleted Node; undefined if this process never saw it. */
   readonly deletedNode: Persisted<Node> | undefined;
   /** The volumes that the node's pods need, by VolumeAttachment name. */
-  readonly wanted: ReadonlyMap<string, WantedVolume>;
+  readonly wanted: ReadonlyMap<string, DesiredVolume>;
   readonly attachments: readonly Persisted<VolumeAttachment>[];
   /** Whether the volume is attached, or being attached, to another node. */
-  isElsewhere(volume: WantedVolume): boolean;
+  isElsewhere(volume: DesiredVolume): boolean;
   /** Since when no pod has needed an attachment, by attachment name. */
   readonly unwantedSinceMs: ReadonlyMap<string, number>;
   readonly nowMs: number;
+  /** `--disable-force-detach-on-timeout`. */
+  readonly neverTimesOut?: boolean | undefined;
 }
 
 export interface Detachment {
@@ -38,9 +39,9 @@ export interface Detachment {
 }
 
 export interface NodePlan {
-  readonly attach: readonly WantedVolume[];
+  readonly attach: readonly DesiredVolume[];
   /** Volumes that must first be detached from other nodes. */
-  readonly blocked: readonly WantedVolume[];
+  readonly blocked: readonly DesiredVolume[];
   readonly detach: readonly Detachment[];
   /** The volumes to list in the Node's `status.volumesAttached`. */
   readonly volumesAttached: readonly string[];
@@ -50,6 +51,7 @@ export interface NodePlan {
 
 /** Whether the node's kubelet leaves attaching to this controller. */
 export function isManagedNode(node: Node | undefined): boolean {
+  // Kubernetes notices the annotation's removal only at its next start.
   return node?.metadata.annotations?.[managedAnnotation] !== undefined;
 }
 
@@ -80,6 +82,7 @@ export function planNode(state: NodeState): NodePlan {
     const volume = wanted.get(name);
     const isAttached = attachment.status?.attached === true;
     if (volume === undefined) {
+      // An attachment in progress is deleted too. Kubernetes first waits up to two minutes for its result.
       const mayBeMounted = lastNode === undefined ? isAttached : inUse.has(name);
       const waitMs = mayBeMounted ? msUntilForced(name, state) : 0;
       if (waitMs <= 0) {
@@ -107,9 +110,9 @@ export function planNode(state: NodeState): NodePlan {
  * Returns the time until a volume that may still be mounted is force-detached. It is Infinity for a ready
  * node without the out-of-service taint, because its kubelet will report the unmount.
  */
-function msUntilForced(attachment: string, { node, deletedNode, unwantedSinceMs, nowMs }: NodeState): number {
+function msUntilForced(attachment: string, { node, deletedNode, unwantedSinceMs, nowMs, neverTimesOut }: NodeState): number {
   const lastNode = node ?? deletedNode;
   if (lastNode !== undefined && taintsOf(lastNode).some(({ key }) => key === outOfServiceTaint)) return 0;
-  if (node !== undefined && nodeIsReady(node)) return Number.POSITIVE_INFINITY;
+  if (neverTimesOut || (node !== undefined && isReady(node))) return Number.POSITIVE_INFINITY;
   return (unwantedSinceMs.get(attachment) ?? nowMs) + unmountWaitMs - nowMs;
 }

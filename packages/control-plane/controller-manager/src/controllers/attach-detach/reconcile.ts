@@ -2,10 +2,10 @@ import { equalJson, type Node, type Persisted, type Pod, type VolumeAttachment }
 import { type Clock, errorMessage, type Logger } from '@flotilla/base';
 import { type Informer, nodeNameIndex } from '@flotilla/client';
 import { attachedVolumeName, attachmentName, done, type EventRecorder, type ReconcileResult } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import type { Attachments } from './attachments.js';
 import { multiAttachMessage } from './messages.js';
-import { byAttachmentName, type Detachment, type NodePlan, planNode, type WantedVolume } from './plan.js';
+import { byAttachmentName, type DesiredVolume, type Detachment, type NodePlan, planNode } from './plan.js';
 import type { PodVolumes, VolumeUser } from './volumes.js';
 
 /** The maximum number of recorded events that are tracked for deduplication. Beyond it, an event may be repeated. */
@@ -24,6 +24,7 @@ export interface AttachDetachDeps {
   readonly events: EventRecorder;
   readonly clock: Clock;
   readonly log: Logger;
+  readonly neverTimesOut: boolean | undefined;
   enqueue(nodeName: string): void;
 }
 
@@ -90,7 +91,7 @@ export class AttachDetach {
     return this.#deps.podVolumes.usersOn(nodeName, this.#deps.pods.byIndex(nodeNameIndex, nodeName));
   }
 
-  #plan(nodeName: string, wanted: ReadonlyMap<string, WantedVolume>, own: readonly Persisted<VolumeAttachment>[]): NodePlan {
+  #plan(nodeName: string, wanted: ReadonlyMap<string, DesiredVolume>, own: readonly Persisted<VolumeAttachment>[]): NodePlan {
     const { nodes, attachments, clock } = this.#deps;
     const nowMs = clock.monotonicMs();
     const before = this.#unwantedSinceMs.get(nodeName);
@@ -108,6 +109,7 @@ export class AttachDetach {
       isElsewhere: (volume) => attachments.otherNodesOf(volume, nodeName).length > 0,
       unwantedSinceMs,
       nowMs,
+      neverTimesOut: this.#deps.neverTimesOut,
     });
   }
 
@@ -123,7 +125,7 @@ export class AttachDetach {
     if (equalJson(before, volumesAttached)) return;
     const list = volumesAttached.map((volume) => ({ name: volume, devicePath: '' }));
     const patch = { metadata: { uid }, status: { volumesAttached: list } };
-    await unlessGone(nodes.resource.patchStatus(name, patch, { type: 'merge', signal }));
+    await unlessNotFound(nodes.resource.patchStatus(name, patch, { type: 'merge', signal }));
     for (const { pod, volumes } of users) {
       for (const [uniqueName, volume] of volumes) {
         if (before.includes(uniqueName) || !volumesAttached.includes(uniqueName)) continue;
@@ -143,7 +145,7 @@ export class AttachDetach {
     if (!isForced) {
       // Read the Node from the API server: the cache may miss a volume in `volumesInUse` or
       // `volumesAttached`.
-      const node = await unlessGone(nodes.resource.get(nodeName, { signal }));
+      const node = await unlessNotFound(nodes.resource.get(nodeName, { signal }));
       const { volumesInUse = [], volumesAttached = [] } = node?.status ?? {};
       const listed = byAttachmentName([...volumesInUse, ...volumesAttached.map(({ name }) => name)], nodeName);
       if (listed.has(attachment.metadata.name)) return; // the Node's next update triggers another reconcile
@@ -164,7 +166,7 @@ export class AttachDetach {
     }
   }
 
-  async #attach(volume: WantedVolume, nodeName: string, users: readonly VolumeUser[], signal: AbortSignal): Promise<void> {
+  async #attach(volume: DesiredVolume, nodeName: string, users: readonly VolumeUser[], signal: AbortSignal): Promise<void> {
     try {
       await this.#deps.attachments.create(volume, nodeName, signal);
     } catch (error) {
@@ -173,14 +175,14 @@ export class AttachDetach {
     }
   }
 
-  async #dropAbandoned(nodeName: string, wanted: ReadonlyMap<string, WantedVolume>, signal: AbortSignal): Promise<void> {
+  async #dropAbandoned(nodeName: string, wanted: ReadonlyMap<string, DesiredVolume>, signal: AbortSignal): Promise<void> {
     const { attachments, enqueue } = this.#deps;
     if (await attachments.dropAbandoned(nodeName, wanted, signal)) for (const blocked of this.#blockedNodes) enqueue(blocked);
   }
 
   #reportAttachErrors(
     own: readonly Persisted<VolumeAttachment>[],
-    wanted: ReadonlyMap<string, WantedVolume>,
+    wanted: ReadonlyMap<string, DesiredVolume>,
     users: readonly VolumeUser[],
   ): void {
     for (const { metadata, status } of own) {
@@ -199,7 +201,7 @@ export class AttachDetach {
    */
   #reportTimeouts(
     own: readonly Persisted<VolumeAttachment>[],
-    wanted: ReadonlyMap<string, WantedVolume>,
+    wanted: ReadonlyMap<string, DesiredVolume>,
     users: readonly VolumeUser[],
   ): number {
     const waitsMs: number[] = [];
@@ -218,11 +220,11 @@ export class AttachDetach {
     return Math.min(...waitsMs);
   }
 
-  #reportFailure(pod: Persisted<Pod>, { name }: WantedVolume, cause: string): void {
+  #reportFailure(pod: Persisted<Pod>, { name }: DesiredVolume, cause: string): void {
     this.#deps.events.warning(pod, 'FailedAttachVolume', `AttachVolume.Attach failed for volume "${name}" : ${cause}`);
   }
 
-  #reportBlocked(nodeName: string, blocked: readonly WantedVolume[], users: readonly VolumeUser[]): void {
+  #reportBlocked(nodeName: string, blocked: readonly DesiredVolume[], users: readonly VolumeUser[]): void {
     const { attachments, events } = this.#deps;
     if (blocked.length === 0) this.#blockedNodes.delete(nodeName);
     else this.#blockedNodes.add(nodeName);
@@ -249,6 +251,6 @@ export class AttachDetach {
 
 const beingDeleted = { message: 'volume attachment is being deleted', time: 'deleted' };
 
-function podsUsing(volume: WantedVolume, users: readonly VolumeUser[]): readonly Persisted<Pod>[] {
+function podsUsing(volume: DesiredVolume, users: readonly VolumeUser[]): readonly Persisted<Pod>[] {
   return users.filter(({ volumes }) => volumes.has(attachedVolumeName(volume))).map(({ pod }) => pod);
 }

@@ -9,7 +9,7 @@ import {
 } from '@flotilla/api';
 import { joinKey } from '@flotilla/client';
 import { attachedVolumeName, isControlledBy, podIsTerminal } from '@flotilla/controller-kit';
-import type { WantedVolume } from './plan.js';
+import type { DesiredVolume } from './plan.js';
 
 /** Looks up storage objects in the informer caches, by key. */
 export interface VolumeCaches {
@@ -21,7 +21,7 @@ export interface VolumeCaches {
 /** A pod and the volumes that must be attached for it, by unique volume name. */
 export interface VolumeUser {
   readonly pod: Persisted<Pod>;
-  readonly volumes: ReadonlyMap<string, WantedVolume>;
+  readonly volumes: ReadonlyMap<string, DesiredVolume>;
 }
 
 /** False once the pod is terminal, or is being deleted and reports no running container. */
@@ -68,8 +68,15 @@ export class PodVolumes {
     return [...users.values()];
   }
 
+  /** One entry for each pod and volume, as of each node's last sync. */
+  uses(): readonly (DesiredVolume & { readonly node: string })[] {
+    return [...this.#resolved].flatMap(([node, users]) =>
+      [...users.values()].flatMap(({ volumes }) => [...volumes.values()].map((volume) => ({ ...volume, node }))),
+    );
+  }
+
   /** Follows a claim only if it is Bound and its volume refers back to it by UID. */
-  #resolve(pod: Persisted<Pod>, source: Volume): WantedVolume | undefined {
+  #resolve(pod: Persisted<Pod>, source: Volume): DesiredVolume | undefined {
     const claimName = claimNameOf(pod, source);
     if (claimName === undefined) return undefined;
     const claim = this.#caches.claim(joinKey(pod.metadata.namespace, claimName));

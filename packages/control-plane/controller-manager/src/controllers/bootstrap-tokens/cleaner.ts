@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import { expiryMs, tokenSecrets } from './tokens.js';
 
 const name = 'token-cleaner-controller';
@@ -20,7 +20,7 @@ export const tokenCleanerController: Controller = {
       const leftMs = (expiryMs(secret) ?? 0) - clock.wallMs();
       if (leftMs > 0) return leftMs === Infinity ? done : { requeueAfterMs: leftMs };
       const { namespace, uid } = secret.metadata;
-      await unlessGone(secrets.resource.delete(secret.metadata.name, { namespace, preconditions: { uid }, signal }));
+      await unlessNotFound(secrets.resource.delete(secret.metadata.name, { namespace, preconditions: { uid }, signal }));
       return done;
     };
     return newController(name).for(secrets).complete(reconcile);

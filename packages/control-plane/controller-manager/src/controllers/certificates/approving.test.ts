@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { currentCertificateAnnotation, kinds, type Node, proxyIdentity } from '@flotilla/api';
-import { askForCertificate, CertificateAuthority, SigningRequest } from '@flotilla/pki';
+import { CertificateAuthority, createSigningRequest, SigningRequest } from '@flotilla/pki';
 import { eventually, fileRequires, program } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
 import { certificateApprovingController } from './approving.js';
@@ -53,7 +53,7 @@ interface CsrOptions {
 let count = 0;
 async function ask(signerName: string, { username, commonName, hosts = [], current = '' }: CsrOptions): Promise<string> {
   const organizations = [signerName === proxyIdentity.signer ? proxyIdentity.group : 'system:nodes'];
-  const { request } = await askForCertificate({ commonName, organizations, hosts });
+  const { request } = await createSigningRequest({ commonName, organizations, hosts });
   const usages = ['digital signature', signerName === kubeletServing ? 'server auth' : 'client auth'] as const;
   const name = `csr-${count++}`;
   await running.client.resource(kinds.certificateSigningRequests).create({

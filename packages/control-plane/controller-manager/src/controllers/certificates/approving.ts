@@ -4,9 +4,15 @@ import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, matching, type ReconcileResult } from '@flotilla/controller-kit';
 import { certificatesIn } from '@flotilla/process';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import { hasCondition, isIssued, pemOf, type Request, withRequestCondition } from './requests.js';
-import { isControlPlane, type Neighbours, nodeUserPrefix, type Objection, servingObjection } from './serving-names.js';
+import {
+  type ApprovalProblem,
+  type ClusterIdentities,
+  isControlPlane,
+  nodeUserPrefix,
+  servingCsrProblem,
+} from './serving-names.js';
 import { kubeletClient, kubeletServing, type ParsedCsr, signerRules } from './signer-rules.js';
 
 const name = 'certificatesigningrequest-approving-controller';
@@ -17,7 +23,7 @@ interface ApprovingDeps {
   readonly requests: ObjectReader<Request>;
   readonly nodes: ObjectReader<Node>;
   readonly rootCa: string | undefined;
-  neighbours(): Neighbours;
+  neighbours(): ClusterIdentities;
 }
 
 interface Recognizer {
@@ -26,7 +32,7 @@ interface Recognizer {
   readonly subresource: string;
   readonly message: string;
   recognizes(request: Request, asked: ParsedCsr): boolean;
-  objection?(request: Request, asked: ParsedCsr, deps: ApprovingDeps): Objection | undefined;
+  objection?(request: Request, asked: ParsedCsr, deps: ApprovingDeps): ApprovalProblem | undefined;
 }
 
 const recognizers: readonly Recognizer[] = [
@@ -53,7 +59,7 @@ const recognizers: readonly Recognizer[] = [
     recognizes: ({ spec }, asked) => spec.username === asked.commonName,
     objection: (request, asked, { neighbours, rootCa }) => {
       const current = currentCertificate(request, asked, rootCa);
-      return servingObjection(asked, neighbours(), (address) => current?.checkIP(address) !== undefined);
+      return servingCsrProblem(asked, neighbours(), (address) => current?.checkIP(address) !== undefined);
     },
   },
   {
@@ -70,7 +76,7 @@ const recognizers: readonly Recognizer[] = [
  * Prevents a bootstrap token from obtaining the client certificate of a Ready or control plane
  * node.
  */
-function takeoverOf(node: Node | undefined): Objection | undefined {
+function takeoverOf(node: Node | undefined): ApprovalProblem | undefined {
   if (node === undefined) return undefined;
   const isReady = node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
   if (!isReady && !isControlPlane(node)) return undefined;
@@ -99,7 +105,7 @@ export const certificateApprovingController: Controller = {
     const services = informers.informer(resourceTypes.services);
     const slices = informers.informer(resourceTypes.endpointSlices);
     const serviceCidrs = informers.informer(resourceTypes.serviceCidrs);
-    const neighbours = (): Neighbours => ({
+    const neighbours = (): ClusterIdentities => ({
       nodes: nodes.list(),
       services: services.list(),
       reserved: [
@@ -141,7 +147,7 @@ async function approve(key: string, deps: ApprovingDeps, signal: AbortSignal): P
         ? ({ type: 'Approved', reason: 'AutoApproved', message } as const)
         : ({ type: 'Denied', reason: problem.denial, message: problem.message } as const);
     const decided = withRequestCondition(request, condition, client.clock.wallMs());
-    await unlessGone(
+    await unlessNotFound(
       client.resource(resourceTypes.certificateSigningRequests).updateSubresource(key, 'approval', decided, { signal }),
     );
     return done;

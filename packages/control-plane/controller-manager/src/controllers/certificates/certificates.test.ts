@@ -8,6 +8,7 @@ import { type CertificateSigningRequest, type CertificateSigningRequestSpec, kin
 import type { ApiClient } from '@flotilla/client';
 import { CertificateAuthority } from '@flotilla/pki';
 import { eventually, fileRequires, program } from '@flotilla/testing';
+import { signingOf } from '../../signing-flags.js';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
 import { certificateApprovingController } from './approving.js';
 import { isOutdated } from './cleaner.js';
@@ -138,6 +139,23 @@ describe('CertificateSigningRequests', () => {
     assert.equal(issued.subject, 'O=sailors\nCN=jane');
     assert.deepEqual(issued.keyUsage, ['1.3.6.1.5.5.7.3.2']);
     assert.equal(await certificateOf('waiting'), undefined);
+  });
+
+  test('are signed only by the signers that have a CA of their own', async () => {
+    await running.stop();
+    const settings = signingOf({
+      clusterSigningKubeletClientCertFile: signing.certFile,
+      clusterSigningKubeletClientKeyFile: signing.keyFile,
+      clusterSigningDuration: signing.durationMs,
+    });
+    running = await startControllers([certificateSigningController], { settings, realTime: true });
+    ({ client } = running);
+    await ask('jane', '/CN=jane', apiServerClient, ['client auth']);
+    await decide('jane', 'Approved');
+    await ask('node', '/O=system:nodes/CN=system:node:n', kubeletClient, ['client auth', 'digital signature']);
+    await decide('node', 'Approved');
+    await eventually('issued', async () => (await certificateOf('node')) !== undefined);
+    assert.equal(await certificateOf('jane'), undefined);
   });
 
   test('are not signed by an expired CA', async (t) => {

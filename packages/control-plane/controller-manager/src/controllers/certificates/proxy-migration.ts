@@ -1,7 +1,7 @@
 import { type ClusterRoleBinding, equalJson, type Node, proxyIdentity, resourceTypes } from '@flotilla/api';
 import { done, matching } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import { isControlPlane, nodeUserPrefix } from './serving-names.js';
 
 const name = 'proxy-identity-migration-controller';
@@ -34,8 +34,9 @@ export const proxyMigrationController: Controller = {
         if (binding === undefined) return done;
         const subjects = remainingSubjects(binding, nodes.list());
         const { resourceVersion } = binding.metadata;
-        if (subjects.length === 0) await unlessGone(resource.delete(key, { preconditions: { resourceVersion }, signal }));
-        else if (!equalJson(subjects, binding.subjects)) await unlessGone(resource.update({ ...binding, subjects }, { signal }));
+        if (subjects.length === 0) await unlessNotFound(resource.delete(key, { preconditions: { resourceVersion }, signal }));
+        else if (!equalJson(subjects, binding.subjects))
+          await unlessNotFound(resource.update({ ...binding, subjects }, { signal }));
         return done;
       });
   },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Node, Service } from '@flotilla/api';
 import { HostSet } from './host-set.js';
-import { servingObjection } from './serving-names.js';
+import { servingCsrProblem } from './serving-names.js';
 
 function node(name: string, addresses: readonly string[], labels: Record<string, string> = {}): Node {
   const status = { addresses: addresses.map((address) => ({ type: 'InternalIP', address })) };
@@ -46,7 +46,7 @@ function outcome(name: string, address: string, wasCertified = false): string {
     emails: [],
     urls: [],
   };
-  const objection = servingObjection(
+  const objection = servingCsrProblem(
     asked,
     { nodes: [node(name, [address]), ...others], services, reserved },
     () => wasCertified,
@@ -91,7 +91,7 @@ test("approves a Service's external address only for a node that already has a c
 test('does not approve a serving CSR if the Node does not exist or does not report the requested hosts', () => {
   const ask = (name: string, dnsNames: readonly string[], addresses: readonly string[]) => {
     const asked = { commonName: `system:node:${name}`, organizations: [], dnsNames, addresses, emails: [], urls: [] };
-    return servingObjection(asked, { nodes: others, services, reserved }, () => false)?.message ?? '';
+    return servingCsrProblem(asked, { nodes: others, services, reserved }, () => false)?.message ?? '';
   };
   assert.match(ask('x', ['x'], []), /node "x" does not exist/);
   assert.match(ask('m', ['m', 'other'], []), /other is not the name or an address/);

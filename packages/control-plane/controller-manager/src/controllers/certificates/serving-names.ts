@@ -7,14 +7,14 @@ import type { ParsedCsr } from './signer-rules.js';
 export const nodeUserPrefix = 'system:node:';
 
 /** The parts of a cluster that a node could impersonate with a certificate of the cluster's CA. */
-export interface Neighbours {
+export interface ClusterIdentities {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
   /** `HostSet` entries from sources that no node can write: the API's hosts, and the Service and pod CIDRs. */
   readonly reserved: readonly string[];
 }
 
-export interface Objection {
+export interface ApprovalProblem {
   readonly message: string;
   /** The reason for the CSR's Denied condition. If unset, the CSR stays pending, because the problem may be temporary. */
   readonly denial?: string;
@@ -38,11 +38,11 @@ const alwaysReserved = [
  * name and addresses, so they are trusted only if nothing else in the cluster uses them.
  * @param wasCertified whether the node's current certificate already covers the given address
  */
-export function servingObjection(
+export function servingCsrProblem(
   { commonName, dnsNames, addresses }: ParsedCsr,
-  { nodes, services, reserved }: Neighbours,
+  { nodes, services, reserved }: ClusterIdentities,
   wasCertified: (address: string) => boolean,
-): Objection | undefined {
+): ApprovalProblem | undefined {
   const name = commonName.slice(nodeUserPrefix.length);
   const hosts = [...dnsNames, ...addresses];
   const forbidden = new HostSet([

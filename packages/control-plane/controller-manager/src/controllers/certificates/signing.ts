@@ -6,7 +6,7 @@ import type { ApiClient, ObjectReader } from '@flotilla/client';
 import { done, type ReconcileResult } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import type { SigningSettings } from '../../settings.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import { hasCondition, isIssued, pemOf, type Request, withRequestCondition } from './requests.js';
 import { signerRules } from './signer-rules.js';
 
@@ -26,29 +26,31 @@ export const certificateSigningController: Controller = {
   name,
   alias: 'csrsigning',
   start({ client, informers, settings, newController }) {
-    const { signing } = settings;
-    if (signing === undefined) return async () => undefined;
+    const { signing, signingBySigner } = settings;
+    if (signing === undefined && !signingBySigner?.size) return async () => undefined;
+    const caOf = (signerName: string) => signingBySigner?.get(signerName) ?? signing;
     const requests = informers.informer(resourceTypes.certificateSigningRequests);
     return newController(name, { workers })
       .for(requests)
-      .complete((key, signal) => sign(key, { client, requests, signing }, signal));
+      .complete((key, signal) => sign(key, { client, requests, caOf }, signal));
   },
 };
 
 interface SigningDeps {
   readonly client: ApiClient;
   readonly requests: ObjectReader<Request>;
-  readonly signing: SigningSettings;
+  caOf(signerName: string): SigningSettings | undefined;
 }
 
 async function sign(key: string, deps: SigningDeps, signal: AbortSignal): Promise<ReconcileResult> {
-  const { client, signing } = deps;
+  const { client } = deps;
   const request = deps.requests.get(key);
   if (request === undefined || isIssued(request) || !hasCondition(request, 'Approved') || hasCondition(request, 'Failed'))
     return done;
   const { signerName, usages = [], expirationSeconds } = request.spec;
   const rule = signerRules[signerName];
-  if (rule === undefined) return done; // not a built-in signer
+  const signing = deps.caOf(signerName);
+  if (rule === undefined || signing === undefined) return done; // another program may be its signer
   const { CertificateAuthority, SigningRequest } = await import('@flotilla/pki'); // imported lazily: large and rarely needed
   const asked = await SigningRequest.parse(pemOf(request)).catch((error: unknown) => {
     throw new Error(`unable to parse csr "${key}": ${errorMessage(error)}`);
@@ -63,7 +65,7 @@ async function sign(key: string, deps: SigningDeps, signal: AbortSignal): Promis
   // Read for every request, so that a replaced CA takes effect without a restart.
   const authority = await CertificateAuthority.load(await readKeyPair(signing));
   if (authority.validToMs <= nowMs)
-    throw new Error(`cannot sign csr "${key}": the CA has expired; replace --cluster-signing-cert-file and its key`);
+    throw new Error(`cannot sign csr "${key}": the CA has expired; replace ${signing.certFile} and its key`);
   const issued = await authority.sign(asked, { usages, ...validity(expirationSeconds, signing.durationMs, nowMs) });
   const certificate = Buffer.from(issued).toString('base64');
   await updateStatus(client, { ...request, status: { ...request.status, certificate } }, signal);
@@ -87,7 +89,7 @@ export function validity(
 }
 
 async function updateStatus(client: ApiClient, request: Request, signal: AbortSignal): Promise<void> {
-  await unlessGone(client.resource(resourceTypes.certificateSigningRequests).updateStatus(request, { signal }));
+  await unlessNotFound(client.resource(resourceTypes.certificateSigningRequests).updateStatus(request, { signal }));
 }
 
 /**

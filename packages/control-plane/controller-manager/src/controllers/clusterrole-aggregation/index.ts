@@ -2,7 +2,7 @@ import { type ClusterRole, equalJson, type Persisted, resourceTypes } from '@flo
 import { keyOf } from '@flotilla/client';
 import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import { aggregatedRules } from './aggregate.js';
 
 const name = 'clusterrole-aggregation-controller';
@@ -23,7 +23,7 @@ export const clusterRoleAggregationController: Controller = {
       // other field.
       const { apiVersion, kind, metadata } = role;
       const applied = { apiVersion, kind, metadata: { name: metadata.name }, ...(rules.length > 0 && { rules }) };
-      await unlessGone(resource.patch(metadata.name, applied, { type: 'apply', force: true, fieldManager: name, signal }));
+      await unlessNotFound(resource.patch(metadata.name, applied, { type: 'apply', force: true, fieldManager: name, signal }));
       return done;
     };
     // A change to any ClusterRole may affect any aggregated role. There are few of those, so

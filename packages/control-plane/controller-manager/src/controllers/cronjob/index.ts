@@ -11,10 +11,15 @@ const workers = 5;
 export const cronJobController: Controller = {
   name,
   alias: 'cronjob',
-  start({ informers, clock, recorder, newController }) {
+  start({ informers, clock, recorder, metrics, newController }) {
     const cronJobs = informers.informer(resourceTypes.cronJobs);
     const jobs = informers.informer(resourceTypes.jobs);
-    const deps = { cronJobs, jobs, written: new Map<string, string>(), recorder: recorder(name), clock };
+    const skew = metrics.histogram(
+      'cronjob_controller_job_creation_skew_duration_seconds',
+      "The time from a Job's scheduled start to its creation.",
+      { first: 1, count: 10 },
+    );
+    const deps = { cronJobs, jobs, written: new Map<string, string>(), recorder: recorder(name), clock, skew };
     const controller = newController(name, { workers });
     const update = (before: Persisted<CronJob>, after: Persisted<CronJob>) => {
       const nowMs = clock.wallMs();

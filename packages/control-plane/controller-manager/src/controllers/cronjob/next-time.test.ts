@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type CronJob, type CronJobSpec, type Persisted, parseCronSchedule } from '@flotilla/api';
 import { randomInt, seededRandom } from '@flotilla/base';
 import { latestTime, nextTime, zoneOffset } from './next-time.js';
-import { findDue, timetableOf } from './schedule.js';
+import { findDueRun, zonedScheduleOf } from './schedule.js';
 
 const times = (schedule: string, zone: string, after: string, count: number) => {
   const offsetAt = zoneOffset(zone);
@@ -111,8 +111,8 @@ for (const [what, spec, last, expected] of [
   ['an unknown time zone', { timeZone: 'Mars/Olympus' }, undefined, 'UnknownTimeZone'],
 ] as const) {
   test(`finds the due CronJob run: ${what} (${expected})`, () => {
-    const timetable = timetableOf(cronJob(spec));
-    const due = 'reason' in timetable ? timetable : findDue(cronJob(spec, last), timetable, nowMs);
+    const timetable = zonedScheduleOf(cronJob(spec));
+    const due = 'reason' in timetable ? timetable : findDueRun(cronJob(spec, last), timetable, nowMs);
     const clock = (ms: number) => new Date(ms).toISOString().slice(11, 16);
     const text = () => {
       if ('reason' in due) return due.reason;

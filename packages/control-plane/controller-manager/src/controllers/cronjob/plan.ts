@@ -1,6 +1,6 @@
 import { type CronJob, type Job, type ObjectReference, type Persisted, resourceTypes } from '@flotilla/api';
 import { controllerReference } from '@flotilla/controller-kit';
-import { endOfJob } from '../../shared/job-end.js';
+import { jobFinishedCondition } from '../../shared/job-end.js';
 import type { ZoneOffset } from './next-time.js';
 
 const scheduledAnnotation = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
@@ -10,7 +10,9 @@ export function planCleanup({ spec }: CronJob, jobs: readonly Persisted<Job>[]):
   const startOf = ({ metadata, status }: Persisted<Job>) => `${status?.startTime ?? '~'} ${metadata.name}`; // unstarted Jobs sort last
   const limits = { Complete: spec.successfulJobsHistoryLimit, Failed: spec.failedJobsHistoryLimit };
   return (['Complete', 'Failed'] as const).flatMap((end) => {
-    const finished = jobs.filter((job) => endOfJob(job)?.type === end).sort((a, b) => (startOf(a) < startOf(b) ? -1 : 1));
+    const finished = jobs
+      .filter((job) => jobFinishedCondition(job)?.type === end)
+      .sort((a, b) => (startOf(a) < startOf(b) ? -1 : 1));
     return finished.slice(0, Math.max(0, finished.length - (limits[end] ?? Infinity)));
   });
 }

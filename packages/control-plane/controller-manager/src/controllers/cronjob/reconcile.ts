@@ -4,19 +4,20 @@ import type { Informer } from '@flotilla/client';
 import {
   done,
   type EventRecorder,
-  hasReached,
+  hasReachedVersion,
   isControlledBy,
   isNamespaceTerminating,
   type ReconcileResult,
   timestamp,
 } from '@flotilla/controller-kit';
+import type { Histogram } from 'prom-client';
 import { createOnce } from '../../shared/create-once.js';
 import { dependentsOf } from '../../shared/dependents.js';
-import { endOfJob } from '../../shared/job-end.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { jobFinishedCondition } from '../../shared/job-end.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { jobAt, jobNameAt, planCleanup, referenceTo } from './plan.js';
-import { findDue, type Timetable, timetableOf } from './schedule.js';
+import { findDueRun, type ZonedSchedule, zonedScheduleOf } from './schedule.js';
 
 export interface CronJobDeps {
   readonly cronJobs: Informer<CronJob>;
@@ -28,6 +29,7 @@ export interface CronJobDeps {
   readonly written: Map<string, string>;
   readonly recorder: EventRecorder;
   readonly clock: Clock;
+  readonly skew: Histogram;
 }
 
 type Active = NonNullable<CronJobStatus['active']>;
@@ -37,20 +39,21 @@ export const marginMs = 100;
 
 /** Creates a CronJob's Job when it is due, and records the active Jobs in the status. */
 export async function reconcile(key: string, deps: CronJobDeps, signal: AbortSignal): Promise<ReconcileResult> {
+  // Jobs belong to a CronJob by UID. Kubernetes also applies history limits to the Jobs of a deleted namesake.
   const { cronJobs, jobs, written, recorder, clock } = deps;
   const cronJob = cronJobs.get(key);
   if (cronJob === undefined) {
     written.delete(key);
     return done;
   }
-  if (!hasReached(written.get(key) ?? '', cronJob.metadata.resourceVersion)) return done; // the cache is stale; the watch event requeues the CronJob
+  if (!hasReachedVersion(written.get(key) ?? '', cronJob.metadata.resourceVersion)) return done; // the cache is stale; the watch event requeues the CronJob
   const owned = dependentsOf<Job>(cronJob, jobs).filter((job) => isControlledBy(job, cronJob));
   const gone = await cleanUp(cronJob, owned, deps, signal);
   const named = (cronJob.status?.active ?? []).filter(({ uid = '' }) => !gone.has(uid));
   const active = await stillActive(cronJob, named, owned, deps, signal);
   const status = { ...cronJob.status, ...lastSuccess(cronJob, owned), active };
 
-  const timetable = timetableOf(cronJob);
+  const timetable = zonedScheduleOf(cronJob);
   if (cronJob.spec.suspend === true || cronJob.metadata.deletionTimestamp !== undefined || 'reason' in timetable) {
     if ('reason' in timetable) recorder.warning(cronJob, timetable.reason, timetable.message);
     await write(key, cronJob, status, deps, signal);
@@ -107,7 +110,7 @@ interface Started {
 async function start(
   cronJob: Persisted<CronJob>,
   status: Started['status'],
-  timetable: Timetable,
+  timetable: ZonedSchedule,
   deps: CronJobDeps,
   signal: AbortSignal,
 ): Promise<Started> {
@@ -116,7 +119,7 @@ async function start(
     const text = `CRON_TZ or TZ used in schedule ${JSON.stringify(cronJob.spec.schedule)} is not officially supported`;
     recorder.warning(cronJob, 'UnsupportedSchedule', `${text}; use spec.timeZone instead`);
   }
-  const due = findDue(cronJob, timetable, clock.wallMs());
+  const due = findDueRun(cronJob, timetable, clock.wallMs());
   if ('reason' in due) {
     recorder.warning(cronJob, due.reason, due.message);
     return { status };
@@ -137,7 +140,7 @@ async function start(
   try {
     if (concurrencyPolicy === 'Replace') {
       for (const { name = '', namespace } of active) {
-        const running = await unlessGone(jobs.resource.get(name, { namespace, signal })).catch((error: unknown) => {
+        const running = await unlessNotFound(jobs.resource.get(name, { namespace, signal })).catch((error: unknown) => {
           if (!signal.aborted) recorder.warning(cronJob, 'FailedGet', `Get job: ${errorMessage(error)}`);
           throw error;
         });
@@ -146,7 +149,10 @@ async function start(
       active = [];
     }
     const made = await createJob(cronJob, jobAt(cronJob, atMs, timetable.offsetAt), deps, signal);
-    if (made !== undefined) active = [...active, referenceTo(made)];
+    if (made !== undefined) {
+      active = [...active, referenceTo(made)];
+      deps.skew.observe(Math.max(0, Date.parse(made.metadata.creationTimestamp) - atMs) / 1_000);
+    }
     return { status: { ...status, active, lastScheduleTime: timestamp(atMs) }, nextMs };
   } catch (error) {
     return { status: { ...status, active }, error };
@@ -174,7 +180,7 @@ async function createJob(
     }
     // An earlier reconcile may have created the Job and then failed to write the status.
     const existing = await jobs.resource.get(name, { namespace, signal });
-    return isControlledBy(existing, cronJob) && endOfJob(existing) === undefined ? existing : undefined;
+    return isControlledBy(existing, cronJob) && jobFinishedCondition(existing) === undefined ? existing : undefined;
   }
 }
 
@@ -193,17 +199,18 @@ async function stillActive(
   for (const reference of named) {
     const { name = '', namespace, uid } = reference;
     const job =
-      owned.find(({ metadata }) => metadata.uid === uid) ?? (await unlessGone(jobs.resource.get(name, { namespace, signal })));
+      owned.find(({ metadata }) => metadata.uid === uid) ??
+      (await unlessNotFound(jobs.resource.get(name, { namespace, signal })));
     if (job === undefined || job.metadata.uid !== uid) {
       recorder.normal(cronJob, 'MissingJob', `Active job went missing: ${name}`);
       continue;
     }
-    const end = endOfJob(job);
+    const end = jobFinishedCondition(job);
     if (end === undefined) active.push(reference);
     else recorder.normal(cronJob, 'SawCompletedJob', `Saw completed job: ${name}, condition: ${end.type}`);
   }
   for (const job of owned) {
-    if (endOfJob(job) !== undefined || active.some(({ uid }) => uid === job.metadata.uid)) continue;
+    if (jobFinishedCondition(job) !== undefined || active.some(({ uid }) => uid === job.metadata.uid)) continue;
     const text = `Saw a job that the controller did not create or forgot: ${job.metadata.name}`;
     recorder.warning(cronJob, 'UnexpectedJob', text);
   }
@@ -211,7 +218,9 @@ async function stillActive(
 }
 
 function lastSuccess({ status }: CronJob, owned: readonly Job[]): Pick<CronJobStatus, 'lastSuccessfulTime'> {
-  const ends = owned.filter((job) => endOfJob(job)?.type === 'Complete').map((job) => job.status?.completionTime ?? '');
+  const ends = owned
+    .filter((job) => jobFinishedCondition(job)?.type === 'Complete')
+    .map((job) => job.status?.completionTime ?? '');
   const last = [status?.lastSuccessfulTime ?? '', ...ends].sort().at(-1) ?? '';
   return last === '' ? {} : { lastSuccessfulTime: last };
 }
@@ -224,7 +233,9 @@ async function remove(
 ): Promise<void> {
   const { name, namespace, uid } = metadata;
   try {
-    await unlessGone(jobs.resource.delete(name, { namespace, propagationPolicy: 'Background', preconditions: { uid }, signal }));
+    await unlessNotFound(
+      jobs.resource.delete(name, { namespace, propagationPolicy: 'Background', preconditions: { uid }, signal }),
+    );
     recorder.normal(cronJob, 'SuccessfulDelete', `Deleted job ${name}`);
   } catch (error) {
     if (!signal.aborted) recorder.warning(cronJob, 'FailedDelete', `Deleted job: ${errorMessage(error)}`);

@@ -3,7 +3,7 @@ import { errorMessage } from '@flotilla/base';
 import { latestTime, nextTime, type ZoneOffset, zoneOffset } from './next-time.js';
 
 /** A CronJob's parsed schedule and time zone. */
-export interface Timetable {
+export interface ZonedSchedule {
   readonly schedule: CronSchedule;
   readonly offsetAt: ZoneOffset;
 }
@@ -12,13 +12,13 @@ export interface Timetable {
 const manyMissed = 100;
 
 /** The reason and message of the warning event for an invalid schedule or time zone. */
-export interface TimetableProblem {
+export interface ScheduleProblem {
   readonly reason: 'UnknownTimeZone' | 'UnparseableSchedule' | 'InvalidSchedule';
   readonly message: string;
 }
 
 /** Parses the schedule. A legacy one may include its time zone: `TZ=Europe/Vienna 0 5 * * *`. */
-export function timetableOf({ spec }: CronJob): Timetable | TimetableProblem {
+export function zonedScheduleOf({ spec }: CronJob): ZonedSchedule | ScheduleProblem {
   const [, zone = spec.timeZone, schedule = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/s.exec(spec.schedule) ?? [];
   const problem = scheduleProblem(schedule);
   try {
@@ -31,7 +31,7 @@ export function timetableOf({ spec }: CronJob): Timetable | TimetableProblem {
   }
 }
 
-export interface Due {
+export interface DueRun {
   /** The most recent missed schedule time, if any. */
   readonly atMs?: number;
   /** True if so many starts were missed that the user should check `startingDeadlineSeconds` and clock skew. */
@@ -45,7 +45,11 @@ export interface Due {
  * several missed starts, only the latest runs.
  * @returns a problem if the schedule never matches
  */
-export function findDue(cronJob: Persisted<CronJob>, { schedule, offsetAt }: Timetable, nowMs: number): Due | TimetableProblem {
+export function findDueRun(
+  cronJob: Persisted<CronJob>,
+  { schedule, offsetAt }: ZonedSchedule,
+  nowMs: number,
+): DueRun | ScheduleProblem {
   const { startingDeadlineSeconds = Infinity } = cronJob.spec;
   const lastMs = Date.parse(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp);
   const firstMs = nextTime(schedule, offsetAt, Math.max(lastMs, nowMs - durationMs(startingDeadlineSeconds)));
@@ -67,7 +71,7 @@ export function findDue(cronJob: Persisted<CronJob>, { schedule, offsetAt }: Tim
  */
 export function nextAfterEdit(before: CronJob, after: Persisted<CronJob>, nowMs: number): number | undefined {
   if (before.spec.schedule === after.spec.schedule && before.spec.timeZone === after.spec.timeZone) return undefined;
-  const timetable = timetableOf(after);
-  const due = 'reason' in timetable ? timetable : findDue(after, timetable, nowMs);
+  const timetable = zonedScheduleOf(after);
+  const due = 'reason' in timetable ? timetable : findDueRun(after, timetable, nowMs);
   return 'reason' in due || due.atMs === undefined ? undefined : due.nextMs;
 }

@@ -36,6 +36,7 @@ export const daemonSetController: Controller = {
       backoff: new FailureBackoff(clock),
       history: { type: resourceTypes.daemonSets, hashLabel, owners: client.resource(resourceTypes.daemonSets), revisions },
     };
+    // A node's deletion or NoSchedule taint changes the statuses immediately; in Kubernetes, at their next sync.
     return controller
       .for(pods.owners)
       .owns(pods.informer, ownership.selectorOf)

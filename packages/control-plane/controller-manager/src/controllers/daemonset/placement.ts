@@ -13,8 +13,8 @@ import { hardEffects, matchesRequiredNodes, untoleratedTaint } from '@flotilla/c
 import { podOf, randomPodName } from '../../shared/pods/pod-of.js';
 
 export const hashLabel = 'controller-revision-hash';
-const generationLabel = 'pod-template-generation';
-const generationAnnotation = 'deprecated.daemonset.template.generation';
+export const generationLabel = 'pod-template-generation';
+export const generationAnnotation = 'deprecated.daemonset.template.generation';
 const nameField = 'metadata.name';
 
 /** Whether a DaemonSet's pod should run on a node. */

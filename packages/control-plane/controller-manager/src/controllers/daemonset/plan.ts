@@ -18,6 +18,7 @@ export function surveyNodes(
   nodes: readonly Persisted<Node>[],
   pods: readonly Persisted<Pod>[],
 ): { readonly nodes: readonly DaemonNode[]; readonly lost: readonly Persisted<Pod>[] } {
+  // Pods of deleted nodes delay no update. In Kubernetes they can, until they are garbage collected.
   const byNode = new Map<string, Persisted<Pod>[]>();
   for (const pod of [...pods].sort(scheduledThenOldest)) {
     if (nodeOf(pod) === '' || (podIsTerminal(pod) && isTerminating(pod))) continue;

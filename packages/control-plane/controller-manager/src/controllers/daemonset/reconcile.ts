@@ -3,10 +3,11 @@ import { type Clock, type Random, shuffled } from '@flotilla/base';
 import type { ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, type WorkQueue } from '@flotilla/controller-kit';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
-import { deferStatusError, type RevisionDeps, reviseHistory, trimHistory } from '../../shared/revisions.js';
+import { deferStatusError, type RevisionDeps, reviseHistory } from '../../shared/revisions.js';
 import { writeStatus } from '../../shared/write-status.js';
 import type { FailureBackoff } from './failure-backoff.js';
-import { hashLabel, nodeOf, podFor } from './placement.js';
+import { hashOf, trimRevisions, withCurrentHash, writeHashes } from './history.js';
+import { nodeOf, podFor } from './placement.js';
 import { planNodes, surveyNodes } from './plan.js';
 import type { DaemonNode, DaemonPlan } from './plan-types.js';
 import { planUpdate } from './rolling-update.js';
@@ -30,11 +31,13 @@ const burstReplicas = 250;
 export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { pods, history, clock } = deps;
   const set = pods.owners.get(key);
-  if (set === undefined || set.metadata.deletionTimestamp !== undefined) return done;
+  if (set === undefined || set.metadata.deletionTimestamp !== undefined || pods.isStale(set)) return done;
   const caughtUp = pods.caughtUp(key);
-  const { update, all, collisionCount } = await reviseHistory(set, history, signal);
-  const hash = update.metadata.labels?.[hashLabel] ?? '';
-  const owned = await pods.claim(set, signal);
+  const revisions = await reviseHistory(set, history, signal);
+  const { collisionCount } = revisions;
+  const hash = hashOf(revisions.update);
+  const cached = await pods.claim(set, signal);
+  const owned = withCurrentHash(set, revisions, cached);
   // Shuffle the nodes on a retry. Slow start and rolling updates stop at a rejected pod, so with a fixed
   // order one node could block the others.
   const ordered = deps.queue.failures(key) > 0 ? shuffled(deps.nodes.list(), deps.random) : deps.nodes.list();
@@ -51,12 +54,13 @@ export async function reconcile(key: string, deps: DaemonSetDeps, signal: AbortS
   // Schedule the requeues before anything throws, so that the retry backoff does not delay them.
   if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
   if (outcome?.waitMs !== undefined) deps.queue.addAfter(key, Math.max(1, outcome.waitMs));
-  const statusError = await deferStatusError(writeStatus(pods.owners.resource, set, status, signal));
+  const write = writeStatus(pods.owners.resource, set, status, signal).then((written) => pods.statusWritten(written));
+  const statusError = await deferStatusError(write);
   if (outcome?.error !== undefined) throw outcome.error;
 
-  const live = new Set([hash, ...owned.map(({ metadata }) => metadata.labels?.[hashLabel])]);
-  const isLive = ({ metadata }: { metadata: Pod['metadata'] }) => live.has(metadata.labels?.[hashLabel]);
-  await trimHistory(all, isLive, set.spec.revisionHistoryLimit ?? 10, history.revisions.resource, signal);
+  await trimRevisions(set, revisions, cached, history.revisions.resource, signal);
+  const relabelled = owned.filter((pod, index) => pod !== cached[index]);
+  await writeHashes(relabelled, pods.informer.resource, signal);
   if (statusError !== undefined) throw statusError;
   return caughtUp ? done : { requeueAfterMs: recheckMs };
 }
@@ -81,6 +85,7 @@ async function applyPlan(
   const settled = plan.create.length + plan.delete.length === 0;
   if (settled && set.spec.updateStrategy?.type !== 'OnDelete') {
     // A node whose surge pods keep failing must not take the surge budget every time.
+    // Kubernetes updates nodes in random order.
     const ordered = deps.backoff.failedLast(nodes, ({ name }) => backoffKey(set, name));
     plan = planUpdate(set, ordered, hash, nowMs);
   }

@@ -32,14 +32,18 @@ export function planUpdate(set: DaemonSet, nodes: readonly DaemonNode[], hash: s
   const { maxSurge, maxUnavailable } = updateLimits(set, desired);
   const isAvailable = (pod: Persisted<Pod> | undefined) =>
     pod !== undefined && podIsAvailable(pod, set.spec.minReadySeconds ?? 0, nowMs);
-  const changes = concerned.map((node) => changeOf(node, hash));
-  return maxSurge === 0 ? replace(changes, maxUnavailable, isAvailable) : surge(changes, maxSurge, desired, isAvailable);
+  const changes = concerned.flatMap((node) => changeOf(node, hash) ?? []);
+  const skipped = concerned.length - changes.length;
+  if (maxSurge === 0) return replace(changes, maxUnavailable - skipped, isAvailable);
+  return surge(changes, maxSurge - skipped, desired, isAvailable);
 }
 
-function changeOf(node: DaemonNode, hash: string): Change {
+/** @returns undefined for a node with surplus pods, which counts against the update's limit until they are deleted */
+function changeOf(node: DaemonNode, hash: string): Change | undefined {
   const staying = node.pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  const isNew = ({ metadata }: Pod) => metadata.labels?.[hashLabel] === hash;
-  return { node, updated: staying.find(isNew), old: staying.find((pod) => !isNew(pod)) };
+  const updated = staying.filter(({ metadata }) => metadata.labels?.[hashLabel] === hash);
+  const old = staying.filter((pod) => !updated.includes(pod));
+  return updated.length > 1 || old.length > 1 ? undefined : { node, updated: updated[0], old: old[0] };
 }
 
 type PodPredicate = (pod: Persisted<Pod> | undefined) => boolean;

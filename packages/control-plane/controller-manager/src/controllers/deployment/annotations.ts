@@ -1,6 +1,7 @@
 import type { Deployment, ReplicaSet } from '@flotilla/api';
 
 export const revisionAnnotation = 'deployment.kubernetes.io/revision';
+export const rollbackAnnotation = 'deprecated.deployment.rollback.to';
 const revisionHistoryAnnotation = 'deployment.kubernetes.io/revision-history';
 const desiredReplicasAnnotation = 'deployment.kubernetes.io/desired-replicas';
 const maxReplicasAnnotation = 'deployment.kubernetes.io/max-replicas';
@@ -11,13 +12,13 @@ const maxHistoryLength = 2_000;
 type Annotations = Readonly<Record<string, string>>;
 
 /** The annotations that are not copied from a Deployment to its ReplicaSets. */
-const notCopied: ReadonlySet<string> = new Set([
+export const uncopiedAnnotations: ReadonlySet<string> = new Set([
   'kubectl.kubernetes.io/last-applied-configuration',
   revisionAnnotation,
   revisionHistoryAnnotation,
   desiredReplicasAnnotation,
   maxReplicasAnnotation,
-  'deprecated.deployment.rollback.to',
+  rollbackAnnotation,
 ]);
 
 /** The revision as an int64. Clients do use values beyond the precision of a JavaScript number. */
@@ -47,7 +48,7 @@ export function sizeAnnotations(desired: number, maxSurge: number): Annotations 
 
 /** The annotations of the new ReplicaSet. On a rollback, the reused one gets a new revision. */
 export function newestAnnotations(deployment: Deployment, current: ReplicaSet | undefined, revision: bigint): Annotations {
-  const copied = Object.entries(deployment.metadata.annotations ?? {}).filter(([name]) => !notCopied.has(name));
+  const copied = Object.entries(deployment.metadata.annotations ?? {}).filter(([name]) => !uncopiedAnnotations.has(name));
   const old = current?.metadata.annotations ?? {};
   const oldRevision = current === undefined ? 0n : revisionOf(current);
   const annotations = { ...old, ...Object.fromEntries(copied) };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Deployment, Persisted, ReplicaSet } from '@flotilla/api';
 import { newestAnnotations, revisionAnnotation, sizeAnnotations } from './annotations.js';
-import { familyOf, nextRevision, planCleanup, planStep } from './plan.js';
+import { classifyReplicaSets, nextRevision, planCleanup, planStep } from './plan.js';
 import { rolloutLimits } from './rollout-limits.js';
 import { isComplete, msUntilDeadline, statusOf } from './status.js';
 import { templateHash } from './template.js';
@@ -54,7 +54,7 @@ function set(name: string, image: string, replicas: number, available = replicas
 
 /** A plan as text: `create 1`, `old-1=2 new=3`, or `nothing`. Changes of annotations alone are left out. */
 function steps(d: Persisted<Deployment>, sets: readonly Persisted<ReplicaSet>[]): string {
-  const step = planStep(d, familyOf(d, sets), []);
+  const step = planStep(d, classifyReplicaSets(d, sets), []);
   if (step.do === 'create') return `create ${step.replicas}`;
   if (step.do === 'nothing') return 'nothing';
   const changed = step.changes.filter(({ replicaSet, replicas }) => replicaSet.spec?.replicas !== replicas);
@@ -128,7 +128,7 @@ describe('rollout steps', () => {
   test('Recreate waits for old pods that have not terminated', () => {
     const d = deployment(4, recreate);
     const ending = { apiVersion: 'v1', kind: 'Pod', metadata: meta('p'), spec: { containers: [] } };
-    assert.equal(planStep(d, familyOf(d, [set('old', 'old', 0, 0)]), [ending]).do, 'nothing');
+    assert.equal(planStep(d, classifyReplicaSets(d, [set('old', 'old', 0, 0)]), [ending]).do, 'nothing');
   });
 
   test('does not create or scale ReplicaSets for a Deployment that is being deleted', () => {
@@ -153,7 +153,7 @@ test('maxSurge rounds up, maxUnavailable rounds down, and they are never both 0'
 test('a rollback gets a new revision, and cleanup deletes the oldest revisions first', () => {
   const sets = [set('a', 'a', 0, 0, 4, 1), set('b', 'new', 0, 0, 4, 2), set('c', 'c', 0, 0, 4, 3), set('d', 'd', 1, 1, 4, 4)];
   const d = deployment(4, { revisionHistoryLimit: 1 });
-  const family = familyOf(d, sets);
+  const family = classifyReplicaSets(d, sets);
   assert.equal(family.newest?.metadata.name, 'b');
   assert.equal(nextRevision(family), 5n);
   assert.deepEqual(
@@ -166,8 +166,8 @@ test('revision numbers keep 64-bit precision', () => {
   const adopted = set('old', 'old', 1);
   const large = { ...adopted, metadata: { ...adopted.metadata, annotations: { [revisionAnnotation]: '3546343826724305832' } } };
   const d = deployment(1);
-  assert.equal(nextRevision(familyOf(d, [large])), 3546343826724305833n);
-  const step = planStep(d, familyOf(d, [large]), []);
+  assert.equal(nextRevision(classifyReplicaSets(d, [large])), 3546343826724305833n);
+  const step = planStep(d, classifyReplicaSets(d, [large]), []);
   assert.equal(step.do === 'create' && step.annotations[revisionAnnotation], '3546343826724305833');
 });
 
@@ -181,11 +181,11 @@ test('the template hash depends on the collision count, but not on key order', (
 
 describe('Deployment status', () => {
   const progressing = (d: Persisted<Deployment>, sets: readonly Persisted<ReplicaSet>[], outcome = {}, atMs = nowMs) =>
-    statusOf(d, familyOf(d, sets), outcome, atMs).conditions?.find(({ type }) => type === 'Progressing');
+    statusOf(d, classifyReplicaSets(d, sets), outcome, atMs).conditions?.find(({ type }) => type === 'Progressing');
 
   test('sums the replica counts of all ReplicaSets', () => {
     const d = deployment(4);
-    const status = statusOf(d, familyOf(d, [set('old', 'old', 3), set('new', 'new', 2, 1, 4, 2)]), {}, nowMs);
+    const status = statusOf(d, classifyReplicaSets(d, [set('old', 'old', 3), set('new', 'new', 2, 1, 4, 2)]), {}, nowMs);
     const { replicas, updatedReplicas, readyReplicas, availableReplicas, unavailableReplicas } = status;
     assert.deepEqual([replicas, updatedReplicas, readyReplicas, availableReplicas, unavailableReplicas], [5, 2, 4, 4, 1]);
     assert.equal(isComplete(d, status), false);
@@ -228,7 +228,7 @@ describe('Deployment status', () => {
 test('a Recreate Deployment is available only with all of its replicas', () => {
   const d = deployment(4, recreate);
   const available = (count: number) => {
-    const { conditions } = statusOf(d, familyOf(d, [set('new', 'new', 4, count)]), {}, nowMs);
+    const { conditions } = statusOf(d, classifyReplicaSets(d, [set('new', 'new', 4, count)]), {}, nowMs);
     return conditions?.find(({ type }) => type === 'Available')?.status;
   };
   assert.deepEqual([0, 3, 4].map(available), ['False', 'False', 'True']);
@@ -260,7 +260,7 @@ test('the revision history annotation drops its oldest entries beyond 2,000 char
 });
 
 function written(d: Persisted<Deployment>, sets: readonly Persisted<ReplicaSet>[]): readonly string[] {
-  const step = planStep(d, familyOf(d, sets), []);
+  const step = planStep(d, classifyReplicaSets(d, sets), []);
   return step.do === 'update' ? step.changes.map(({ replicaSet }) => replicaSet.metadata.name) : [];
 }
 
@@ -281,7 +281,7 @@ test('a terminating Deployment has no progress deadline', () => {
   const progressing = { type: 'Progressing', status: 'True', lastUpdateTime: '2026-01-01T00:00:00Z' };
   const metadata = meta('d', { deletionTimestamp: '2026-01-01T00:01:00Z' });
   const d = { ...deployment(4, {}, { conditions: [progressing] }), metadata };
-  const status = statusOf(d, familyOf(d, []), {}, nowMs);
+  const status = statusOf(d, classifyReplicaSets(d, []), {}, nowMs);
   assert.deepEqual(status.conditions?.[0], progressing);
   assert.equal(msUntilDeadline(d, status, nowMs), undefined);
 });

@@ -2,7 +2,17 @@ import { type Deployment, equalJson, type Persisted, type Pod, type ReplicaSet }
 import { podIsTerminal } from '@flotilla/controller-kit';
 import { desiredReplicasOf, newestAnnotations, revisionOf, sizeAnnotations } from './annotations.js';
 import { desiredReplicas, isRolling, rolloutLimits } from './rollout-limits.js';
-import { allOf, type Family, isScaling, newestSize, noSizes, replicasOf, rescale, type Sizes, shrinkOld } from './sizes.js';
+import {
+  allReplicaSets,
+  type DeploymentReplicaSets,
+  isScaling,
+  newestSize,
+  noReplicaCounts,
+  type ReplicaCounts,
+  replicasOf,
+  rescale,
+  scaleDownOldReplicaSets,
+} from './sizes.js';
 import { equivalentTemplate, sameTemplate } from './template.js';
 
 /** One step of a rollout: creating or updating ReplicaSets. The watch event for that write triggers the next step. */
@@ -21,7 +31,10 @@ export interface ReplicaSetChange {
 const nothing: Step = { do: 'nothing' };
 
 /** Splits a Deployment's ReplicaSets into new and old. If users created several with its template, the oldest is the new one. */
-export function familyOf(deployment: Deployment, replicaSets: readonly Persisted<ReplicaSet>[]): Family {
+export function classifyReplicaSets(
+  deployment: Deployment,
+  replicaSets: readonly Persisted<ReplicaSet>[],
+): DeploymentReplicaSets {
   const ordered = [...replicaSets].sort(
     (a, b) =>
       a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp) || a.metadata.name.localeCompare(b.metadata.name),
@@ -35,12 +48,12 @@ export function familyOf(deployment: Deployment, replicaSets: readonly Persisted
 }
 
 /** Returns the revision for the current template: one above all old ReplicaSets, or the new ReplicaSet's own if higher. */
-export function nextRevision({ newest, old }: Family): bigint {
-  const afterOld = old.map(revisionOf).reduce(higher, 0n) + 1n;
-  return newest === undefined ? afterOld : higher(afterOld, revisionOf(newest));
+export function nextRevision({ newest, old }: DeploymentReplicaSets): bigint {
+  const afterOld = old.map(revisionOf).reduce(maxBigInt, 0n) + 1n;
+  return newest === undefined ? afterOld : maxBigInt(afterOld, revisionOf(newest));
 }
 
-function higher(a: bigint, b: bigint): bigint {
+export function maxBigInt(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
 }
 
@@ -48,7 +61,7 @@ function higher(a: bigint, b: bigint): bigint {
  * Plans which ReplicaSets to create or scale next.
  * @param oldPods the pods of the old ReplicaSets, including terminating ones
  */
-export function planStep(deployment: Deployment, family: Family, oldPods: readonly Pod[]): Step {
+export function planStep(deployment: Deployment, family: DeploymentReplicaSets, oldPods: readonly Pod[]): Step {
   if (deployment.metadata.deletionTimestamp !== undefined) return nothing;
   if (deployment.spec.paused === true || isScaling(deployment, family)) {
     return changeSizes(deployment, family, rescale(deployment, family));
@@ -56,26 +69,26 @@ export function planStep(deployment: Deployment, family: Family, oldPods: readon
   return isRolling(deployment) ? planRolling(deployment, family) : planRecreate(deployment, family, oldPods);
 }
 
-function planRolling(deployment: Deployment, family: Family): Step {
+function planRolling(deployment: Deployment, family: DeploymentReplicaSets): Step {
   const { newest } = family;
   if (newest === undefined) return createNewest(deployment, family);
   const size = newestSize(deployment, family);
   if (size !== replicasOf(newest)) return changeSizes(deployment, family, new Map([[newest, size]]));
-  return changeSizes(deployment, family, shrinkOld(deployment, family));
+  return changeSizes(deployment, family, scaleDownOldReplicaSets(deployment, family));
 }
 
 /** Plans a step of the Recreate strategy, in which all old pods terminate before the first new one is created. */
-function planRecreate(deployment: Deployment, family: Family, oldPods: readonly Pod[]): Step {
+function planRecreate(deployment: Deployment, family: DeploymentReplicaSets, oldPods: readonly Pod[]): Step {
   const active = family.old.filter((replicaSet) => replicasOf(replicaSet) > 0);
   if (active.length > 0) return changeSizes(deployment, family, new Map(active.map((replicaSet) => [replicaSet, 0])));
   // Also wait until every old ReplicaSet reports 0 replicas, because the pod cache may not show all old pods yet.
   const isCounted = family.old.some(({ status }) => (status?.replicas ?? 0) > 0);
-  if (isCounted || oldPods.some((pod) => !podIsTerminal(pod))) return changeSizes(deployment, family, noSizes);
+  if (isCounted || oldPods.some((pod) => !podIsTerminal(pod))) return changeSizes(deployment, family, noReplicaCounts);
   if (family.newest === undefined) return createNewest(deployment, family);
   return changeSizes(deployment, family, new Map([[family.newest, desiredReplicas(deployment)]]));
 }
 
-function createNewest(deployment: Deployment, family: Family): Step {
+function createNewest(deployment: Deployment, family: DeploymentReplicaSets): Step {
   const annotations = {
     ...newestAnnotations(deployment, undefined, nextRevision(family)),
     ...sizeAnnotations(desiredReplicas(deployment), rolloutLimits(deployment).maxSurge),
@@ -84,7 +97,7 @@ function createNewest(deployment: Deployment, family: Family): Step {
 }
 
 /** Builds the step that applies new replica counts and annotations to ReplicaSets, omitting those that need no change. */
-function changeSizes(deployment: Deployment, family: Family, sizes: Sizes): Step {
+function changeSizes(deployment: Deployment, family: DeploymentReplicaSets, sizes: ReplicaCounts): Step {
   const desired = desiredReplicas(deployment);
   const size = sizeAnnotations(desired, rolloutLimits(deployment).maxSurge);
   const changes: ReplicaSetChange[] = [];
@@ -112,14 +125,14 @@ function changeSizes(deployment: Deployment, family: Family, sizes: Sizes): Step
  * Orders ReplicaSets as they were planned, because a failed write stops the later ones. A new
  * ReplicaSet that keeps its size comes first, so that a rollback is recorded before pods are deleted.
  */
-function writeOrder(family: Family, sizes: Sizes): ReadonlySet<Persisted<ReplicaSet>> {
+function writeOrder(family: DeploymentReplicaSets, sizes: ReplicaCounts): ReadonlySet<Persisted<ReplicaSet>> {
   const { newest } = family;
   const first = newest === undefined || sizes.has(newest) ? [] : [newest];
-  return new Set([...first, ...sizes.keys(), ...allOf(family)]);
+  return new Set([...first, ...sizes.keys(), ...allReplicaSets(family)]);
 }
 
 /** The empty old ReplicaSets beyond `revisionHistoryLimit`, oldest revision first. */
-export function planCleanup(deployment: Deployment, { old }: Family): readonly Persisted<ReplicaSet>[] {
+export function planCleanup(deployment: Deployment, { old }: DeploymentReplicaSets): readonly Persisted<ReplicaSet>[] {
   const limit = deployment.spec.revisionHistoryLimit ?? 10;
   const candidates = old.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const excess = candidates.length - limit;

@@ -15,12 +15,13 @@ import { applyClaims, planClaims } from '../../shared/adoption.js';
 import { createOnce } from '../../shared/create-once.js';
 import { dependentsOf } from '../../shared/dependents.js';
 import { namePrefix } from '../../shared/name-prefix.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import { orphanIndex } from '../../shared/orphans.js';
 import { revisionAnnotation } from './annotations.js';
-import { familyOf, nextRevision, planCleanup, planStep, type ReplicaSetChange, type Step } from './plan.js';
-import { type Family, replicasOf } from './sizes.js';
-import { isComplete, msUntilDeadline, type Outcome, sameStatus, statusOf } from './status.js';
+import { classifyReplicaSets, nextRevision, planCleanup, planStep, type ReplicaSetChange, type Step } from './plan.js';
+import { planRollback } from './rollback.js';
+import { type DeploymentReplicaSets, replicasOf } from './sizes.js';
+import { isComplete, msUntilDeadline, type ReplicaSetCreation, sameStatus, statusOf } from './status.js';
 import { sameTemplate, templateHash, templateHashLabel } from './template.js';
 
 const maxNameLength = 253;
@@ -46,10 +47,16 @@ export async function reconcile(key: string, deps: DeploymentDeps, signal: Abort
     deps.recorder.warning(deployment, 'SelectingAll', 'This deployment is selecting all pods. A non-empty selector is required.');
     return done;
   }
-  const family = familyOf(deployment, await claimReplicaSets(deployment, deps, signal));
+  const family = classifyReplicaSets(deployment, await claimReplicaSets(deployment, deps, signal));
+  const rollback = planRollback(deployment, family);
+  if (rollback !== undefined) {
+    await deps.deploymentClient.update(rollback.updated, { signal });
+    deps.recorder[rollback.type](deployment, rollback.reason, rollback.message);
+    return done;
+  }
   const oldPods = family.old.flatMap((replicaSet) => dependentsOf<Pod>(replicaSet, deps.pods));
   const step = planStep(deployment, family, oldPods);
-  let outcome: Outcome = {};
+  let outcome: ReplicaSetCreation = {};
   let failure: { readonly error: unknown } | undefined;
   try {
     outcome = await take(step, deployment, deps, signal);
@@ -88,12 +95,13 @@ async function claimReplicaSets(
  */
 async function syncStatus(
   deployment: Persisted<Deployment>,
-  family: Family,
-  outcome: Outcome,
+  family: DeploymentReplicaSets,
+  outcome: ReplicaSetCreation,
   deps: DeploymentDeps,
   signal: AbortSignal,
 ): Promise<ReconcileResult> {
   const nowMs = deps.clock.wallMs();
+  // A sync that only scales updates Progressing too. Kubernetes leaves that to the next sync.
   const status = statusOf(deployment, family, outcome, nowMs);
   const revision = newRevision(deployment, family, outcome);
   if (revision !== undefined || !sameStatus(deployment.status, status)) {
@@ -114,7 +122,12 @@ async function syncStatus(
   return requeueAfterMs === undefined ? done : { requeueAfterMs };
 }
 
-async function take(step: Step, deployment: Persisted<Deployment>, deps: DeploymentDeps, signal: AbortSignal): Promise<Outcome> {
+async function take(
+  step: Step,
+  deployment: Persisted<Deployment>,
+  deps: DeploymentDeps,
+  signal: AbortSignal,
+): Promise<ReplicaSetCreation> {
   if (step.do === 'create') return create(deployment, step, deps, signal);
   if (step.do === 'update') for (const change of step.changes) await resize(deployment, change, deps, signal);
   return {};
@@ -125,7 +138,7 @@ async function create(
   step: Extract<Step, { do: 'create' }>,
   deps: DeploymentDeps,
   signal: AbortSignal,
-): Promise<Outcome> {
+): Promise<ReplicaSetCreation> {
   const replicaSet = newReplicaSet(deployment, step.replicas, step.annotations);
   const name = replicaSet.metadata.name ?? '';
   try {
@@ -173,18 +186,22 @@ async function resize(
 
 async function cleanUp(
   deployment: Persisted<Deployment>,
-  family: Family,
+  family: DeploymentReplicaSets,
   deps: DeploymentDeps,
   signal: AbortSignal,
 ): Promise<void> {
   await tryEach(planCleanup(deployment, family), signal, async ({ metadata }) => {
     const { name, namespace, uid, resourceVersion } = metadata;
-    await unlessGone(deps.replicaSetClient.delete(name, { namespace, preconditions: { uid, resourceVersion }, signal }));
+    await unlessNotFound(deps.replicaSetClient.delete(name, { namespace, preconditions: { uid, resourceVersion }, signal }));
   });
 }
 
 /** @returns the new value of the revision annotation, or undefined if it needs no change */
-function newRevision(deployment: Persisted<Deployment>, family: Family, outcome: Outcome): string | undefined {
+function newRevision(
+  deployment: Persisted<Deployment>,
+  family: DeploymentReplicaSets,
+  outcome: ReplicaSetCreation,
+): string | undefined {
   if (deployment.metadata.deletionTimestamp !== undefined) return undefined;
   if (family.newest === undefined && outcome.created === undefined) return undefined;
   const revision = String(nextRevision(family));

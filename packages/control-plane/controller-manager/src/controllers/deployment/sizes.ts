@@ -3,15 +3,15 @@ import { desiredReplicasOf, maxReplicasOf } from './annotations.js';
 import { desiredReplicas, isRolling, rolloutLimits } from './rollout-limits.js';
 
 /** A Deployment's ReplicaSets: the one with its current template, if it exists, and all others, oldest first. */
-export interface Family {
+export interface DeploymentReplicaSets {
   readonly newest: Persisted<ReplicaSet> | undefined;
   readonly old: readonly Persisted<ReplicaSet>[];
 }
 
 /** New replica counts by ReplicaSet. ReplicaSets that are absent keep theirs. */
-export type Sizes = ReadonlyMap<Persisted<ReplicaSet>, number>;
+export type ReplicaCounts = ReadonlyMap<Persisted<ReplicaSet>, number>;
 
-export const noSizes: Sizes = new Map();
+export const noReplicaCounts: ReplicaCounts = new Map();
 
 export function replicasOf(replicaSet: ReplicaSet): number {
   return replicaSet.spec?.replicas ?? 1;
@@ -26,7 +26,7 @@ function remainingAvailableOf(replicaSet: ReplicaSet): number {
   return Math.min(availableOf(replicaSet), replicasOf(replicaSet));
 }
 
-export function allOf({ newest, old }: Family): readonly Persisted<ReplicaSet>[] {
+export function allReplicaSets({ newest, old }: DeploymentReplicaSets): readonly Persisted<ReplicaSet>[] {
   return newest === undefined ? old : [...old, newest];
 }
 
@@ -38,19 +38,19 @@ export function totalReplicas(replicaSets: readonly ReplicaSet[]): number {
  * Whether `spec.replicas` changed since the ReplicaSets were last scaled. If so, scaling comes
  * before the next rollout step.
  */
-export function isScaling(deployment: Deployment, family: Family): boolean {
+export function isScaling(deployment: Deployment, family: DeploymentReplicaSets): boolean {
   const desired = desiredReplicas(deployment);
-  return allOf(family)
+  return allReplicaSets(family)
     .filter((replicaSet) => replicasOf(replicaSet) > 0)
     .some((replicaSet) => (desiredReplicasOf(replicaSet) ?? desired) !== desired);
 }
 
 /** The next size of the new ReplicaSet, within `maxSurge` during a rolling update. */
-export function newestSize(deployment: Deployment, family: Family): number {
+export function newestSize(deployment: Deployment, family: DeploymentReplicaSets): number {
   const desired = desiredReplicas(deployment);
   const current = family.newest === undefined ? 0 : replicasOf(family.newest);
   if (!isRolling(deployment) || current >= desired) return desired;
-  const room = desired + rolloutLimits(deployment).maxSurge - totalReplicas(allOf(family));
+  const room = desired + rolloutLimits(deployment).maxSurge - totalReplicas(allReplicaSets(family));
   return current + Math.max(0, Math.min(room, desired - current));
 }
 
@@ -58,9 +58,9 @@ export function newestSize(deployment: Deployment, family: Family): number {
  * Scales down the old ReplicaSets within `maxUnavailable`. Unavailable replicas go first, because
  * removing them costs no availability.
  */
-export function shrinkOld(deployment: Deployment, family: Family): Sizes {
+export function scaleDownOldReplicaSets(deployment: Deployment, family: DeploymentReplicaSets): ReplicaCounts {
   const { newest, old } = family;
-  const all = allOf(family);
+  const all = allReplicaSets(family);
   const minAvailable = desiredReplicas(deployment) - rolloutLimits(deployment).maxUnavailable;
   const newestUnavailable = newest === undefined ? 0 : replicasOf(newest) - remainingAvailableOf(newest);
   let removable = totalReplicas(all) - minAvailable - newestUnavailable;
@@ -85,18 +85,18 @@ export function shrinkOld(deployment: Deployment, family: Family): Sizes {
  * The sizes after the Deployment was scaled, or while it is paused. A single active ReplicaSet gets
  * all replicas. Several are scaled proportionally, so that scaling does not advance a rollout.
  */
-export function rescale(deployment: Deployment, family: Family): Sizes {
+export function rescale(deployment: Deployment, family: DeploymentReplicaSets): ReplicaCounts {
   const desired = desiredReplicas(deployment);
-  const all = allOf(family);
+  const all = allReplicaSets(family);
   const active = all.filter((replicaSet) => replicasOf(replicaSet) > 0);
   if (active.length <= 1) {
     const only = active[0] ?? family.newest ?? family.old.at(-1);
-    return only === undefined ? noSizes : new Map([[only, desired]]);
+    return only === undefined ? noReplicaCounts : new Map([[only, desired]]);
   }
   if (isSaturated(desired, family.newest)) {
     return new Map(family.old.filter((replicaSet) => replicasOf(replicaSet) > 0).map((replicaSet) => [replicaSet, 0]));
   }
-  return isRolling(deployment) ? scaleProportionally(deployment, active) : noSizes;
+  return isRolling(deployment) ? scaleProportionally(deployment, active) : noReplicaCounts;
 }
 
 function isSaturated(desired: number, newest: ReplicaSet | undefined): boolean {
@@ -104,7 +104,7 @@ function isSaturated(desired: number, newest: ReplicaSet | undefined): boolean {
   return replicasOf(newest) === desired && desiredReplicasOf(newest) === desired && availableOf(newest) === desired;
 }
 
-function scaleProportionally(deployment: Deployment, active: readonly Persisted<ReplicaSet>[]): Sizes {
+function scaleProportionally(deployment: Deployment, active: readonly Persisted<ReplicaSet>[]): ReplicaCounts {
   const desired = desiredReplicas(deployment);
   const allowed = desired > 0 ? desired + rolloutLimits(deployment).maxSurge : 0;
   const change = allowed - totalReplicas(active);

@@ -1,10 +1,10 @@
 import type { Deployment, DeploymentCondition, DeploymentStatus, Persisted, ReplicaSet } from '@flotilla/api';
 import { timestamp } from '@flotilla/controller-kit';
 import { desiredReplicas, rolloutLimits } from './rollout-limits.js';
-import { allOf, availableOf, type Family, totalReplicas } from './sizes.js';
+import { allReplicaSets, availableOf, type DeploymentReplicaSets, totalReplicas } from './sizes.js';
 
 /** The result of creating the new ReplicaSet in this reconcile, which the Deployment's conditions report. */
-export interface Outcome {
+export interface ReplicaSetCreation {
   readonly created?: string;
   readonly createError?: string;
 }
@@ -15,8 +15,13 @@ type Progress = Pick<DeploymentCondition, 'status' | 'reason' | 'message'>;
 const noDeadline = 2_147_483_647;
 
 /** Computes the Deployment's status. */
-export function statusOf(deployment: Persisted<Deployment>, family: Family, outcome: Outcome, nowMs: number): DeploymentStatus {
-  const all = allOf(family);
+export function statusOf(
+  deployment: Persisted<Deployment>,
+  family: DeploymentReplicaSets,
+  outcome: ReplicaSetCreation,
+  nowMs: number,
+): DeploymentStatus {
+  const all = allReplicaSets(family);
   const sum = (count: 'replicas' | 'readyReplicas') => all.reduce((total, { status }) => total + (status?.[count] ?? 0), 0);
   const availableReplicas = all.reduce((total, replicaSet) => total + availableOf(replicaSet), 0);
   const { collisionCount } = deployment.status ?? {};
@@ -85,9 +90,9 @@ function availability(deployment: Deployment, availableReplicas: number): Progre
 
 function withProgress(
   deployment: Persisted<Deployment>,
-  family: Family,
+  family: DeploymentReplicaSets,
   counts: DeploymentStatus,
-  outcome: Outcome,
+  outcome: ReplicaSetCreation,
   conditions: readonly DeploymentCondition[],
   nowMs: number,
 ): readonly DeploymentCondition[] {
@@ -141,7 +146,10 @@ function timedOut(progressing: DeploymentCondition, deadlineSeconds: number, now
   return Date.parse(progressing.lastUpdateTime ?? '') + deadlineSeconds * 1_000 < nowMs;
 }
 
-function withReplicaFailure(family: Family, conditions: readonly DeploymentCondition[]): readonly DeploymentCondition[] {
+function withReplicaFailure(
+  family: DeploymentReplicaSets,
+  conditions: readonly DeploymentCondition[],
+): readonly DeploymentCondition[] {
   const others = conditions.filter(({ type }) => type !== 'ReplicaFailure');
   const failing = [...(family.newest === undefined ? [] : [family.newest]), ...family.old]
     .flatMap(({ status }) => status?.conditions ?? [])

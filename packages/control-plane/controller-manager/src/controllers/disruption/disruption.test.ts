@@ -6,6 +6,7 @@ import type { FakeCluster } from '@flotilla/client/testing';
 import { timestamp } from '@flotilla/controller-kit';
 import { eventually } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
+import { scenario, workloadSpec } from '../../testing/scenario.js';
 import { disruptionController } from './index.js';
 
 const namespace = 'default';
@@ -206,4 +207,22 @@ describe('the disruption controller', () => {
     await eventually('told', async () => (await told()).includes('UnmanagedPods') && (await told()).includes('NoPods'));
     assert.equal(await allowed(), 0);
   });
+});
+
+test('a ReplicaSet whose Deployment is gone provides its own scale', async (t) => {
+  const { create, cluster } = await scenario(t, disruptionController);
+  const ownedBy = (kind: string, uid: string) => ({
+    ownerReferences: [{ apiVersion: 'apps/v1', kind, name: 'web', uid, controller: true }],
+  });
+  const { selector, template } = workloadSpec();
+  const set = await create(
+    kinds.replicaSets,
+    'web',
+    { spec: { selector, template, replicas: 3 } },
+    ownedBy('Deployment', 'gone'),
+  );
+  await create(kinds.pods, 'web-a', template, { ...template.metadata, ...ownedBy('ReplicaSet', set.metadata.uid) });
+  await create(kinds.podDisruptionBudgets, 'web', { spec: { selector, maxUnavailable: 1 } });
+  const { status } = await cluster.client().resource(kinds.podDisruptionBudgets).get('web', { namespace: 'default' });
+  assert.equal(status?.expectedPods, 3);
 });

@@ -1,6 +1,6 @@
 import { equalJson, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { keyOf, namespaceIndex } from '@flotilla/client';
-import { together } from '@flotilla/controller-kit';
+import { combineRunnables } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { reconcile, selects } from './reconcile.js';
 import { scaleFinder } from './scale.js';
@@ -39,6 +39,6 @@ export const disruptionController: Controller = {
       .for(budgets)
       .watches(pods, { create: budgetsOf, update, delete: budgetsOf })
       .complete((key, signal) => reconcile(key, deps, signal));
-    return together(budgetController, staleConditionController(context, pods));
+    return combineRunnables(budgetController, staleConditionController(context, pods));
   },
 };

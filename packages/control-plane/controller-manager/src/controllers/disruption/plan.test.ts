@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Persisted, Pod, PodDisruptionBudget } from '@flotilla/api';
-import { failedStatus, planBudget, sameStatus, wantedBy } from './plan.js';
+import { budgetCountsOf, failedStatus, planBudget, sameStatus } from './plan.js';
 
 const nowMs = Date.parse('2026-01-01T00:10:00Z');
 const now = '2026-01-01T00:10:00Z';
@@ -40,18 +40,18 @@ describe('expectedPods and desiredHealthy', () => {
   ];
   for (const [spec, pods, scale, [expectedPods, desiredHealthy]] of rows) {
     test(`are ${expectedPods} and ${desiredHealthy} for ${JSON.stringify(spec)} with ${pods} pods and a scale of ${scale}`, async () => {
-      assert.deepEqual(await wantedBy({ ...budget(spec) }, pods, async () => scale), { expectedPods, desiredHealthy });
+      assert.deepEqual(await budgetCountsOf({ ...budget(spec) }, pods, async () => scale), { expectedPods, desiredHealthy });
     });
   }
 
   test('an integer minAvailable needs no scale lookup', async () => {
     const nobody = () => Promise.reject(new Error('asked'));
-    assert.deepEqual(await wantedBy(budget({ minAvailable: 1 }), 1, nobody), { expectedPods: 1, desiredHealthy: 1 });
+    assert.deepEqual(await budgetCountsOf(budget({ minAvailable: 1 }), 1, nobody), { expectedPods: 1, desiredHealthy: 1 });
   });
 
   test('rejects a string that is not a percentage', async () => {
     await assert.rejects(
-      wantedBy(budget({ minAvailable: 'many' }), 1, async () => 1),
+      budgetCountsOf(budget({ minAvailable: 'many' }), 1, async () => 1),
       RangeError,
     );
   });

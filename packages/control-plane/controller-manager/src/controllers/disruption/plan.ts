@@ -8,7 +8,7 @@ type Status = NonNullable<PodDisruptionBudget['status']>;
 const deletionLimitMs = 2 * 60_000;
 
 /** The pod counts that a PodDisruptionBudget expects and requires. */
-export interface Wanted {
+export interface BudgetCounts {
   readonly expectedPods: number;
   readonly desiredHealthy: number;
 }
@@ -27,7 +27,11 @@ export interface BudgetPlan {
  * `minAvailable`
  * @throws RangeError for a string that is not a percentage
  */
-export async function wantedBy({ spec }: PodDisruptionBudget, podCount: number, scaleOf: () => Promise<number>): Promise<Wanted> {
+export async function budgetCountsOf(
+  { spec }: PodDisruptionBudget,
+  podCount: number,
+  scaleOf: () => Promise<number>,
+): Promise<BudgetCounts> {
   const { maxUnavailable, minAvailable } = spec;
   if (maxUnavailable !== undefined) {
     const expectedPods = await scaleOf();
@@ -43,7 +47,7 @@ export async function wantedBy({ spec }: PodDisruptionBudget, podCount: number, 
 export function planBudget(
   budget: Budget,
   pods: readonly Persisted<Pod>[],
-  wanted: Wanted,
+  wanted: BudgetCounts,
   nowMs: number,
   now: string,
 ): BudgetPlan {

@@ -9,8 +9,8 @@ import {
 } from '@flotilla/api';
 import { type ApiClient, namespaceIndex, type ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/not-found.js';
-import { failedStatus, planBudget, sameStatus, wantedBy } from './plan.js';
+import { unlessNotFound } from '../../shared/not-found.js';
+import { budgetCountsOf, failedStatus, planBudget, sameStatus } from './plan.js';
 import type { ExpectedScale } from './scale.js';
 
 type Budget = Persisted<PodDisruptionBudget>;
@@ -57,7 +57,7 @@ async function compute(budget: Budget, deps: DisruptionDeps, signal: AbortSignal
     if (unmanaged.length > 0) recorder.warning(budget, 'UnmanagedPods', unmanagedText(budget));
     return replicas;
   };
-  const wanted = await wantedBy(budget, pods.length, scaleOf).catch((error: Error) => {
+  const wanted = await budgetCountsOf(budget, pods.length, scaleOf).catch((error: Error) => {
     const why = `Failed to calculate the number of expected pods: ${error.message}`;
     if (!signal.aborted) recorder.warning(budget, 'CalculateExpectedPodCountFailed', why);
     throw error;
@@ -73,7 +73,7 @@ async function compute(budget: Budget, deps: DisruptionDeps, signal: AbortSignal
 
 async function write(budget: Budget, status: Status, { client }: DisruptionDeps, signal: AbortSignal): Promise<void> {
   if (sameStatus(status, budget.status)) return;
-  await unlessGone(client.resource(resourceTypes.podDisruptionBudgets).updateStatus({ ...budget, status }, { signal }));
+  await unlessNotFound(client.resource(resourceTypes.podDisruptionBudgets).updateStatus({ ...budget, status }, { signal }));
 }
 
 function nowText({ client }: DisruptionDeps): string {

@@ -11,7 +11,7 @@ import {
 } from '@flotilla/api';
 import { type ApiClient, type InformerFactory, joinKey, type ServedResource } from '@flotilla/client';
 import { controllerOf } from '@flotilla/controller-kit';
-import { isAbsence } from '../../shared/not-found.js';
+import { isObjectNotFound } from '../../shared/not-found.js';
 import type { ServedResources } from '../../shared/served-resources.js';
 
 export interface ExpectedScale {
@@ -51,7 +51,7 @@ export function scaleFinder(
       const above = replicaSet?.metadata.uid === reference.uid ? controllerOf(replicaSet) : undefined;
       const isBuiltIn = ['apps', 'extensions'].includes(parseApiVersion(above?.apiVersion ?? 'v1').group);
       if (above?.kind !== 'Deployment' || !isBuiltIn) return alive(replicaSet, reference);
-      return alive(deployments.get(joinKey(namespace, above.name)), above);
+      return alive(deployments.get(joinKey(namespace, above.name)), above) ?? alive(replicaSet, reference);
     },
     'ReplicationController.': async (reference, namespace) =>
       alive(controllers.get(joinKey(namespace, reference.name)), reference),
@@ -67,7 +67,7 @@ export function scaleFinder(
       return scale.metadata.uid === uid ? { uid, replicas: scale.spec.replicas ?? 0 } : undefined;
     } catch (error) {
       // A custom resource without a scale subresource responds as if the object did not exist.
-      if (isAbsence(error, reference.name) && (await servesScale(client, type, signal))) return undefined;
+      if (isObjectNotFound(error, reference.name) && (await servesScale(client, type, signal))) return undefined;
       if (hasReason(error, 'NotFound'))
         throw new Error(
           `${groupResourceText({ group: type.group, resource: type.plural })} does not implement the scale subresource`,

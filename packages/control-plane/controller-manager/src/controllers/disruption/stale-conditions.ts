@@ -2,7 +2,7 @@ import type { Persisted, Pod } from '@flotilla/api';
 import type { Informer } from '@flotilla/client';
 import { done, matching, podCondition, podIsActive, type Runnable, timestamp } from '@flotilla/controller-kit';
 import type { ControllerContext } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 
 const type = 'DisruptionTarget';
 /** A DisruptionTarget condition is reset if its pod is not terminating this long after it was set, as in Kubernetes. */
@@ -38,7 +38,7 @@ export function staleConditionController({ newController, clock }: ControllerCon
         ...(generation !== undefined && { observedGeneration: generation }),
       };
       const conditions = (pod.status?.conditions ?? []).map((condition) => (condition.type === type ? reset : condition));
-      await unlessGone(pods.resource.updateStatus({ ...pod, status: { ...pod.status, conditions } }, { signal }));
+      await unlessNotFound(pods.resource.updateStatus({ ...pod, status: { ...pod.status, conditions } }, { signal }));
       return done;
     });
 }

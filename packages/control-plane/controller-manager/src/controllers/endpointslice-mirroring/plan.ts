@@ -40,6 +40,7 @@ export function planMirror(
   isTaken: (name: string) => boolean,
 ): SlicePlan {
   const { name: prefix, uid, deletionTimestamp } = endpoints.metadata;
+  // Kubernetes merges subsets with the same ports into one slice. Readers must combine all slices either way.
   const wanted = (endpoints.subsets ?? []).flatMap((subset) =>
     (['IPv4', 'IPv6'] as const).flatMap((addressType) => sliceOf(endpoints, subset, addressType)),
   );

@@ -4,6 +4,7 @@ import { kinds } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import { ready } from '../../testing/run-pods.js';
 import { startControllers } from '../../testing/running-controllers.js';
+import { scenario } from '../../testing/scenario.js';
 import { ContentionLimiter } from './contention.js';
 import { endpointSliceController } from './index.js';
 
@@ -141,4 +142,10 @@ test('delays the syncs of contended endpoints until the Service or a pod changes
   assert.deepEqual(limiter.admit(['a', 'b']), ['b']);
   assert.deepEqual([...delayed], ['a']);
   assert.deepEqual(limiter.admit(limiter.reset(['a'])), ['a']);
+});
+
+test('a copy of generated Endpoints is kept if it is applied before its Service', async (t) => {
+  const { create, list } = await scenario(t, endpointSliceController);
+  await create(kinds.endpoints, 'copy', {}, { labels: { 'endpoints.kubernetes.io/managed-by': 'endpoint-controller' } });
+  assert.equal(list(kinds.endpoints).length, 1);
 });

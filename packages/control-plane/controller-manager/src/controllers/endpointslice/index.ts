@@ -1,6 +1,6 @@
 import { type Endpoints, type Node, type Persisted, type Pod, resourceTypes } from '@flotilla/api';
 import { byNodeName, keyOf, namespaceIndex, nodeNameIndex } from '@flotilla/client';
-import { changed, type EventHandler, ownKey, type Runnable, together } from '@flotilla/controller-kit';
+import { changed, combineRunnables, type EventHandler, ownKey, type Runnable } from '@flotilla/controller-kit';
 import type { Controller, ControllerContext } from '../../controller.js';
 import { ContentionLimiter } from './contention.js';
 import { wantsHints, ZoneHints } from './hints.js';
@@ -24,7 +24,9 @@ export const endpointSliceController: Controller = {
   alias: 'endpointslice',
   start(context) {
     const slices = startLoop(context, 'slices');
-    return context.settings.disabledControllers?.has(endpointsName) ? slices : together(slices, startLoop(context, 'endpoints'));
+    return context.settings.disabledControllers?.has(endpointsName)
+      ? slices
+      : combineRunnables(slices, startLoop(context, 'endpoints'));
   },
 };
 
@@ -85,6 +87,7 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
     sliceEvents,
     endpointsEvents: endpointsContext.recorder('endpoint-controller'),
     abandoned,
+    unconfirmed: new Set<string>(),
   };
   const controller = newController(writes === 'slices' ? slicesName : endpointsName, { workers });
   const limiter = new ContentionLimiter(controller.queue, (key) => services.get(key) !== undefined);
@@ -100,7 +103,12 @@ function startLoop(context: ControllerContext, writes: EndpointDeps['writes']): 
       )
       .watches(slices, (slice) => limiter.admit(byService(slice)));
   } else {
+    // An edit is reverted immediately; in Kubernetes, at the next change of the Service or its pods.
     controller.watches(endpoints, (object) => limiter.admit(ownKey(object)));
   }
-  return controller.complete((key, signal) => reconcile(key, deps, signal));
+  const run = controller.complete((key, signal) => reconcile(key, deps, signal));
+  return (signal) => {
+    if (writes === 'endpoints') for (const object of endpoints.list()) deps.unconfirmed.add(keyOf(object));
+    return run(signal);
+  };
 }

@@ -14,7 +14,7 @@ import { done, type EventRecorder, isNamespaceTerminating, type ReconcileResult,
 import { endpointsObject, isControllerManaged, isUpToDate } from './endpoints.js';
 import type { ZoneHints } from './hints.js';
 import { type EndpointGroup, isManaged, onExistingNodes, planEndpoints, selects } from './plan.js';
-import { isOurs, planSlices, serviceNameLabel } from './slices.js';
+import { isManagedSlice, planSlices, serviceNameLabel } from './slices.js';
 import { zoneOf } from './topology.js';
 import type { TriggerTimes } from './trigger-times.js';
 import { createIfAbsent, remove, writeSlices } from './write-slices.js';
@@ -35,6 +35,11 @@ export interface EndpointDeps {
   readonly endpointsEvents: EventRecorder;
   /** The Endpoints objects to delete because their Service was deleted, by Service key. */
   readonly abandoned: Map<string, Persisted<Endpoints>>;
+  /**
+   * Keys of Endpoints whose Service may have been deleted unnoticed: they existed at startup, or their creation is not cached
+   * yet. Other Endpoints without a Service are kept even if they have this controller's label, as a user's copy would.
+   */
+  readonly unconfirmed: Set<string>;
 }
 
 /** Indexes EndpointSlices by the `namespace/name` of their Service. */
@@ -52,6 +57,7 @@ export async function reconcile(key: string, deps: EndpointDeps, signal: AbortSi
     await cleanUp(key, deps, signal);
     return done;
   }
+  if (deps.endpoints.get(key) !== undefined) deps.unconfirmed.delete(key);
   if (!isManaged(service)) await deleteInherited(key, deps, signal);
   deps.abandoned.delete(key);
   if (!isManaged(service)) return done;
@@ -77,7 +83,7 @@ async function syncSlices(
 ): Promise<void> {
   const reachable = onExistingNodes(service, groups, (node) => deps.nodes.get(node) !== undefined);
   const hinted = deps.hints.apply(service, reachable, () => zoneShares(deps.nodes.list()));
-  const existing = deps.slices.byIndex(serviceIndex, key).filter(isOurs);
+  const existing = deps.slices.byIndex(serviceIndex, key).filter(isManagedSlice);
   const isTaken = (name: string) => deps.slices.get(joinKey(service.metadata.namespace, name)) !== undefined;
   try {
     await writeSlices(deps.sliceClient, planSlices(service, hinted, existing, triggerTime, isTaken), signal);
@@ -94,6 +100,7 @@ async function syncEndpoints(
   signal: AbortSignal,
 ): Promise<void> {
   const existing = deps.endpoints.get(key);
+  if (existing === undefined) deps.unconfirmed.add(key);
   const wanted = endpointsObject(service, groups, triggerTime, existing);
   if (existing !== undefined && isUpToDate(existing, wanted)) return;
   try {
@@ -120,11 +127,13 @@ async function cleanUp(key: string, deps: EndpointDeps, signal: AbortSignal): Pr
   const endpoints = deps.endpoints.get(key);
   if (deps.writes === 'endpoints' && endpoints !== undefined) {
     const isAbandoned = deps.abandoned.get(key)?.metadata.uid === endpoints.metadata.uid;
-    if (isAbandoned || isControllerManaged(endpoints)) await remove(deps.endpointsClient, endpoints, signal);
+    if (isAbandoned || (deps.unconfirmed.has(key) && isControllerManaged(endpoints)))
+      await remove(deps.endpointsClient, endpoints, signal);
+    deps.unconfirmed.delete(key);
   }
   deps.abandoned.delete(key);
   if (deps.writes !== 'slices') return;
-  const slices = deps.slices.byIndex(serviceIndex, key).filter(isOurs);
+  const slices = deps.slices.byIndex(serviceIndex, key).filter(isManagedSlice);
   // Keep the slices that `--cascade=orphan` has released.
   const owned = slices.filter(({ metadata }) => (metadata.ownerReferences ?? []).length > 0);
   await tryEach(owned, signal, (slice) => remove(deps.sliceClient, slice, signal));

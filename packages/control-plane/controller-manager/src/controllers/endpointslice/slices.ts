@@ -18,7 +18,7 @@ export interface SlicePlan {
 }
 
 /** Whether this controller manages the slice. Users and other controllers may add their own. */
-export function isOurs(slice: EndpointSlice): boolean {
+export function isManagedSlice(slice: EndpointSlice): boolean {
   return slice.metadata.labels?.[managedByLabel] === manager;
 }
 

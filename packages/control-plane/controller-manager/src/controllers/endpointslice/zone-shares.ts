@@ -1,5 +1,4 @@
-import { type Endpoint, type Node, quantityMilliValue } from '@flotilla/api';
-import { nodeIsReady } from '../../shared/node-is-ready.js';
+import { type Endpoint, isReady, type Node, quantityMilliValue } from '@flotilla/api';
 import { zoneOf } from './topology.js';
 
 /** Each zone's share of the allocatable CPU. The shares add up to 1. */
@@ -18,7 +17,7 @@ const excludingLabels = ['node-role.kubernetes.io/control-plane', 'node-role.kub
  * @returns undefined for control plane nodes and nodes that are not ready
  */
 export function capacityOf(node: Node): { readonly zone: string; readonly cpu: number } | undefined {
-  if (excludingLabels.some((label) => node.metadata.labels?.[label] !== undefined) || !nodeIsReady(node)) return undefined;
+  if (excludingLabels.some((label) => node.metadata.labels?.[label] !== undefined) || !isReady(node)) return undefined;
   return { zone: zoneOf(node) ?? '', cpu: Number(quantityMilliValue(node.status?.allocatable?.['cpu'] ?? '0')) };
 }
 

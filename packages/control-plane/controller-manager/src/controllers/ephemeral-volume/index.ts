@@ -55,6 +55,7 @@ export const ephemeralVolumeController: Controller = {
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const pod = pods.get(key);
+      // Kubernetes also creates the missing claims of a finished pod, which never mounts them.
       if (pod === undefined || pod.metadata.deletionTimestamp !== undefined || podIsTerminal(pod)) return done;
       const errors: unknown[] = [];
       for (const { volume, claim } of claimsOfPod(pod)) {

@@ -20,6 +20,7 @@ export class CrdCleanups {
    * Objects with finalizers are excluded: they stay in storage if a user forced the CRD's removal.
    */
   takeDeleted({ plural, group }: ServedResource, cached: readonly Persisted[]): readonly Persisted[] {
+    // Kubernetes relies on the watch to report these deletions before it ends.
     if (!this.#names.delete(`${plural}.${group}`)) return [];
     return cached.filter(({ metadata }) => (metadata.finalizers ?? []).length === 0);
   }

@@ -5,9 +5,10 @@ import { CrdCleanups } from './crd-cleanups.js';
 import { OwnerSet } from './owner-set.js';
 import { isDeletingInForeground, isOrphaning } from './plan.js';
 import { reconcile } from './reconcile.js';
-import { GarbageResources, idOf, isCollectable, type Located } from './resources.js';
+import { GarbageResources, idOf, isCollectable, type ObjectWithResource } from './resources.js';
 
 const name = 'garbage-collector-controller';
+// These both delete and orphan. Kubernetes has 20 workers for each.
 const workers = 10;
 
 /** Deletes objects whose owners are all gone. Watches the metadata of every served resource. */
@@ -20,7 +21,7 @@ export const garbageCollector: Controller = {
     const resources = new GarbageResources(clock);
     const deleted = new OwnerSet((uid) => resources.dependentsOf(uid).length > 0);
     const cleanups = new CrdCleanups(informers.informer(resourceTypes.customResourceDefinitions));
-    const keyOf = ({ resource, object }: Located) => resources.keyOf(idOf(resource, object));
+    const keyOf = ({ resource, object }: ObjectWithResource) => resources.keyOf(idOf(resource, object));
     const dependentsOf = ({ metadata }: Persisted) => resources.dependentsOf(metadata.uid).map(keyOf);
     // Look up owners by UID alone: a reference with the wrong kind, name or namespace blocks a
     // foreground deletion too.

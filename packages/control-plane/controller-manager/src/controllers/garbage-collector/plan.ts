@@ -11,7 +11,7 @@ export type OwnerState =
   /** The owner is in foreground deletion and waits for its dependents to be deleted. */
   | 'waiting';
 
-export type Verdict =
+export type CollectionAction =
   | { readonly do: 'keep' }
   /** Another owner remains, so only the references with these UIDs are removed. */
   | { readonly do: 'disown'; readonly uids: readonly string[] }
@@ -22,10 +22,11 @@ export function planCollection(
   object: Persisted,
   states: readonly { readonly owner: OwnerReference; readonly state: OwnerState }[],
   hasDependents: boolean,
-): Verdict {
+): CollectionAction {
   if (states.length === 0) return { do: 'keep' };
   const gone = states.filter(({ state }) => state !== 'present');
   if (gone.length === 0) return { do: 'keep' };
+  // A deleted owner's reference is removed even while another owner cannot be looked up. Kubernetes waits for that.
   if (gone.length < states.length) return { do: 'disown', uids: gone.map(({ owner }) => owner.uid) };
   const waitedFor = states.some(({ state }) => state === 'waiting');
   return { do: 'delete', propagationPolicy: policyOf(object, waitedFor && hasDependents) };
@@ -52,7 +53,7 @@ export function isOrphaning({ metadata }: Persisted): boolean {
  * Whether an object in foreground deletion waits for itself through an ownership cycle.
  * @param blocking returns the dependents that block the deletion of the object with this UID
  */
-export function waitsForItself(uid: string, blocking: (uid: string) => readonly Persisted[]): boolean {
+export function hasDeletionCycle(uid: string, blocking: (uid: string) => readonly Persisted[]): boolean {
   const waiting = new Set([uid]);
   for (const one of waiting) {
     for (const dependent of blocking(one)) {
@@ -65,7 +66,7 @@ export function waitsForItself(uid: string, blocking: (uid: string) => readonly 
 }
 
 /** Whether this dependent blocks its owner's foreground deletion. */
-export function blocks(dependent: Persisted, ownerUid: string): boolean {
+export function blocksOwnerDeletion(dependent: Persisted, ownerUid: string): boolean {
   return (
     dependent.metadata.ownerReferences?.some(({ uid, blockOwnerDeletion }) => uid === ownerUid && blockOwnerDeletion === true) ===
     true

@@ -4,16 +4,16 @@ import type { ApiClient } from '@flotilla/client';
 import { done, type EventRecorder, type ReconcileResult, tryEach, type WorkQueue } from '@flotilla/controller-kit';
 import type { OwnerSet } from './owner-set.js';
 import {
-  blocks,
+  blocksOwnerDeletion,
   foregroundFinalizer,
+  hasDeletionCycle,
   isDeletingInForeground,
   isOrphaning,
   type OwnerState,
   orphanFinalizer,
   planCollection,
-  waitsForItself,
 } from './plan.js';
-import { disown, getLive, ignoringAbsence, removeFinalizer, setOwners } from './requests.js';
+import { getLive, ignoreObjectNotFound, removeFinalizer, removeOwnerReferences, setOwners } from './requests.js';
 import { type GarbageResources, idOf, type ObjectId } from './resources.js';
 
 export interface GarbageDeps {
@@ -49,6 +49,7 @@ const recheckMs = 100;
 
 /** Deletes an object whose owners are all gone, and carries out foreground and orphaning deletions. */
 export async function reconcile(key: string, deps: GarbageDeps, signal: AbortSignal): Promise<ReconcileResult> {
+  // An owner waits for dependents in a foreground deletion, and for the caches of new resources. In Kubernetes that is a race.
   const id = deps.resources.parseKey(key);
   const cached = id === undefined ? undefined : deps.resources.get(id);
   if (id === undefined || cached === undefined) return done;
@@ -82,7 +83,7 @@ async function collect(id: ObjectId, deps: GarbageDeps, signal: AbortSignal): Pr
   for (const owner of live.metadata.ownerReferences ?? []) states.push({ owner, state: await stateOf(owner, id, deps, signal) });
   for (const { owner, state } of states) if (state === 'absent') warnInvalidNamespace(owner, live, deps);
   const verdict = planCollection(live, states, deps.resources.dependentsOf(id.uid).length > 0);
-  if (verdict.do === 'disown') await disown(id.resource, live, verdict.uids, deps, signal);
+  if (verdict.do === 'disown') await removeOwnerReferences(id.resource, live, verdict.uids, deps, signal);
   if (verdict.do === 'delete') await deleteUnlessAdopted(id, live, verdict.propagationPolicy, deps, signal);
   return verdict.do === 'keep';
 }
@@ -97,7 +98,7 @@ async function deleteUnlessAdopted(
   const { name, namespace, uid, resourceVersion } = metadata;
   deps.log.debug({ resource: id.resource.plural, namespace, name }, 'deleting an object whose owners no longer exist');
   const remove = (preconditions: { readonly uid: string; readonly resourceVersion?: string }) =>
-    ignoringAbsence(
+    ignoreObjectNotFound(
       deps.client.resource(id.resource).delete(name, { namespace, propagationPolicy, preconditions, signal }),
       name,
     );
@@ -122,6 +123,8 @@ function stateInCache(owner: OwnerReference, dependent: ObjectId, deps: GarbageD
 }
 
 async function stateOf(owner: OwnerReference, dependent: ObjectId, deps: GarbageDeps, signal: AbortSignal): Promise<OwnerState> {
+  // A 404 that does not name the owner is retried, because it may come from an outdated API server. Kubernetes trusts it.
+  // Unlike in Kubernetes, a deletion that a watch reported is confirmed by a read, in the preferred API version.
   if (deps.absent.has(owner, dependent.namespace)) return 'absent';
   const id = ownerId(owner, dependent, deps);
   if (id === undefined) return stateWithoutResource(owner, dependent, deps);
@@ -149,6 +152,7 @@ function warnInvalidNamespace(
   if (!places.has(owner.uid)) places.set(owner.uid, resources.namespaceOf(owner));
   const where = places.get(owner.uid);
   if (where === undefined || where === namespace || strays.has(uid)) return;
+  // Kubernetes repeats the event whenever it observes the owner.
   strays.add(uid);
   const text = `[${owner.apiVersion}/${owner.kind}, namespace: ${namespace}, name: ${owner.name}, uid: ${owner.uid}]`;
   recorder.warning(dependent, 'OwnerRefInvalidNamespace', `ownerRef ${text} does not exist in namespace "${namespace}"`);
@@ -173,13 +177,14 @@ async function deleteDependents(
   for (const { resource, object: dependent } of deps.resources.dependentsOf(id.uid)) {
     if (dependent.metadata.deletionTimestamp === undefined) deps.queue.add(deps.resources.keyOf(idOf(resource, dependent)));
   }
-  const blockingOf = (uid: string) => deps.resources.dependentsOf(uid).filter((dependent) => blocks(dependent.object, uid));
+  const blockingOf = (uid: string) =>
+    deps.resources.dependentsOf(uid).filter((dependent) => blocksOwnerDeletion(dependent.object, uid));
   const blocking = blockingOf(id.uid);
   if (blocking.length === 0) {
     await removeFinalizer(id.resource, object, foregroundFinalizer, deps, signal);
     return done;
   }
-  if (waitsForItself(id.uid, (uid) => blockingOf(uid).map((dependent) => dependent.object))) {
+  if (hasDeletionCycle(id.uid, (uid) => blockingOf(uid).map((dependent) => dependent.object))) {
     deps.log.debug(
       { resource: id.resource.plural, namespace: id.namespace, name: id.name },
       "ownership cycle; unblocking the deletion of the object's owners",
@@ -199,7 +204,7 @@ async function orphanDependents(
   // The workers share one iterator, so each dependent is patched once.
   const pending = deps.resources.dependentsOf(id.uid).values();
   const work = () =>
-    tryEach(pending, signal, (dependent) => disown(dependent.resource, dependent.object, [id.uid], deps, signal));
+    tryEach(pending, signal, (dependent) => removeOwnerReferences(dependent.resource, dependent.object, [id.uid], deps, signal));
   const results = await Promise.allSettled(Array.from({ length: orphanConcurrency }, work));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
   await removeFinalizer(id.resource, object, orphanFinalizer, deps, signal);

@@ -1,6 +1,6 @@
 import { hasReason, type OwnerReference, type Persisted } from '@flotilla/api';
 import type { ApiClient, ServedResource } from '@flotilla/client';
-import { isAbsence } from '../../shared/not-found.js';
+import { isObjectNotFound } from '../../shared/not-found.js';
 import type { ObjectId } from './resources.js';
 
 interface Deps {
@@ -8,7 +8,7 @@ interface Deps {
 }
 
 /** Removes the owner references with these UIDs. */
-export function disown(
+export function removeOwnerReferences(
   resource: ServedResource,
   object: Persisted,
   goneUids: readonly string[],
@@ -44,7 +44,7 @@ async function replaceList(
   const patch = { metadata: { uid, resourceVersion, [field]: value } };
   const objects = deps.client.resource(resource);
   try {
-    await ignoringAbsence(objects.patch(name, patch, { namespace, type: 'merge', signal }), name);
+    await ignoreObjectNotFound(objects.patch(name, patch, { namespace, type: 'merge', signal }), name);
   } catch (conflict) {
     if (!hasReason(conflict, 'Conflict')) throw conflict;
     // Retry with a JSON patch that tests only the UID and the list. A constantly updated object would
@@ -54,9 +54,11 @@ async function replaceList(
       { op: 'test', path: `/metadata/${field}`, value: metadata[field] },
       { op: 'replace', path: `/metadata/${field}`, value },
     ];
-    await ignoringAbsence(objects.patch(name, operations, { namespace, type: 'json', signal }), name).catch((error: unknown) => {
-      throw hasReason(error, 'Invalid') ? conflict : error; // a failed JSON patch `test` is reported as Invalid
-    });
+    await ignoreObjectNotFound(objects.patch(name, operations, { namespace, type: 'json', signal }), name).catch(
+      (error: unknown) => {
+        throw hasReason(error, 'Invalid') ? conflict : error; // a failed JSON patch `test` is reported as Invalid
+      },
+    );
   }
 }
 
@@ -80,15 +82,15 @@ export async function getLive(id: ObjectId, deps: Deps, signal: AbortSignal): Pr
     const live = await deps.client.resource(id.resource).get(id.name, { namespace: id.namespace, signal });
     return live.metadata.uid === id.uid ? live : undefined;
   } catch (error) {
-    if (isAbsence(error, id.name)) return undefined;
+    if (isObjectNotFound(error, id.name)) return undefined;
     throw error;
   }
 }
 
-export async function ignoringAbsence(work: Promise<unknown>, name: string): Promise<void> {
+export async function ignoreObjectNotFound(work: Promise<unknown>, name: string): Promise<void> {
   try {
     await work;
   } catch (error) {
-    if (!isAbsence(error, name)) throw error;
+    if (!isObjectNotFound(error, name)) throw error;
   }
 }

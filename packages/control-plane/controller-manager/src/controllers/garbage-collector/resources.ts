@@ -11,7 +11,7 @@ export interface ObjectId {
   readonly uid: string;
 }
 
-export interface Located {
+export interface ObjectWithResource {
   readonly resource: ServedResource;
   readonly object: Persisted;
 }
@@ -122,17 +122,17 @@ export class GarbageResources {
   }
 
   /** The cached objects that have an owner reference with this UID. */
-  dependentsOf(uid: string): readonly Located[] {
+  dependentsOf(uid: string): readonly ObjectWithResource[] {
     return this.#byIndex(ownerUidIndex, uid);
   }
 
   /** The cached objects with this UID that are in foreground deletion. */
-  deletingInForeground(uid: string): readonly Located[] {
+  deletingInForeground(uid: string): readonly ObjectWithResource[] {
     return this.#byIndex(foregroundIndex, uid);
   }
 
-  #byIndex(index: string, uid: string): readonly Located[] {
-    const found: Located[] = [];
+  #byIndex(index: string, uid: string): readonly ObjectWithResource[] {
+    const found: ObjectWithResource[] = [];
     for (const [resource, { informer }] of this.#cached) {
       for (const object of informer.byIndex(index, uid)) found.push({ resource, object });
     }

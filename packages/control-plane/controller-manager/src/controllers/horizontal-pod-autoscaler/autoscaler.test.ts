@@ -178,7 +178,7 @@ test('an unknown target kind does not repeat discovery in every sync', async (t)
   t.after(stop);
   const spec = { ...autoscaler.spec, scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Misspelled', name: 'busy' } };
   cluster.storage.create(kinds.horizontalPodAutoscalers, namespace, { ...autoscaler, spec });
-  const discoveries = () => cluster.requests.filter((line) => /^GET \/apis(\?|$)/.test(line)).length;
+  const discoveries = () => cluster.requests.filter((line) => /^GET \/apis\/apps\/v1(\?|$)/.test(line)).length;
   await cluster.sleep(20_000);
   const before = discoveries();
   await cluster.sleep(30_000);

@@ -26,6 +26,7 @@ export const horizontalPodAutoscalerController: Controller = {
       recorder: recorder('horizontal-pod-autoscaler'),
       settings: settings.autoscaling ?? autoscalingDefaults,
     };
+    // A new or edited autoscaler is synced immediately; in Kubernetes, at some time within the sync period.
     return newController(name, { workers })
       .for(
         autoscalers,

@@ -10,7 +10,7 @@ import {
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import type { ApiClient } from '@flotilla/client';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import type { Sample } from './replicas.js';
 
 interface PodMetrics extends KubernetesObject {
@@ -146,7 +146,9 @@ export class MetricsReader {
   }
 
   async #discoverCustomVersion(signal: AbortSignal): Promise<string> {
-    const group = await unlessGone(this.#client.request<ServedGroup>({ method: 'GET', path: `/apis/${customGroup}`, signal }));
+    const group = await unlessNotFound(
+      this.#client.request<ServedGroup>({ method: 'GET', path: `/apis/${customGroup}`, signal }),
+    );
     if (group === undefined) throw new Error(`no custom metrics API (${customGroup}) registered`);
     const preferred = customVersions.find((known) => known === group.preferredVersion?.version);
     const found = preferred ?? customVersions.find((known) => group.versions.some(({ version }) => version === known));

@@ -50,7 +50,7 @@ export class MetricError extends Error {
 }
 
 /** The scale target's pods and replica counts, and the clients for its metrics. */
-export interface Scaled {
+export interface ScaleTarget {
   readonly namespace: string;
   readonly selector: string;
   readonly pods: readonly Persisted<Pod>[];
@@ -66,7 +66,7 @@ export interface Scaled {
 type Found = Omit<Proposal, 'status'> & { readonly current: V2MetricValueStatus };
 
 /** @throws MetricError */
-export async function propose(spec: V2MetricSpec, scaled: Scaled, signal: AbortSignal): Promise<Proposal> {
+export async function propose(spec: V2MetricSpec, scaled: ScaleTarget, signal: AbortSignal): Promise<Proposal> {
   const { type, resource, containerResource, pods, object, external } = spec;
   const attempt = async (
     reason: string,
@@ -154,7 +154,7 @@ async function findOfResource(
   resource: string,
   container: string | undefined,
   target: V2MetricTarget,
-  scaled: Scaled,
+  scaled: ScaleTarget,
   signal: AbortSignal,
 ): Promise<Found> {
   const { metrics, namespace, selector, pods, specReplicas } = scaled;
@@ -190,7 +190,7 @@ async function findOfResource(
 async function ofPods(
   metric: Parameters<MetricsReader['ofPods']>[0],
   { averageValue = '0' }: V2MetricTarget,
-  scaled: Scaled,
+  scaled: ScaleTarget,
   signal: AbortSignal,
 ): Promise<Found> {
   const { metrics, namespace, selector } = scaled;
@@ -205,7 +205,7 @@ function ofAverage(
   name: string,
   target: string,
   resource: string | undefined,
-  scaled: Scaled,
+  scaled: ScaleTarget,
 ): Found {
   const grouped = group(samples, resource === 'cpu', scaled);
   const wanted = quantityMilliValue(target);
@@ -214,7 +214,7 @@ function ofAverage(
   return { replicas, name, current: { averageValue: milliText(averageOf(grouped.values), resource) } };
 }
 
-function ofTotal(total: number, name: string, { type, value, averageValue }: V2MetricTarget, scaled: Scaled): Found {
+function ofTotal(total: number, name: string, { type, value, averageValue }: V2MetricTarget, scaled: ScaleTarget): Found {
   const { specReplicas, statusReplicas, pods } = scaled;
   if (value !== undefined && (type === 'Value' || averageValue === undefined)) {
     const replicas = replicasForRatio(specReplicas, total / quantityMilliValue(value), pods, scaled.tolerance);
@@ -225,7 +225,7 @@ function ofTotal(total: number, name: string, { type, value, averageValue }: V2M
   return { replicas, name, current: { averageValue: milliText(Math.ceil(total / Math.max(1, statusReplicas))) } };
 }
 
-function group(samples: ReadonlyMap<string, Sample>, ofCpu: boolean, { pods, settings, nowMs }: Scaled) {
+function group(samples: ReadonlyMap<string, Sample>, ofCpu: boolean, { pods, settings, nowMs }: ScaleTarget) {
   requirePods(pods);
   const grouped = groupPods(pods, samples, ofCpu, settings, nowMs);
   if (grouped.values.size === 0) throw new Error('did not receive metrics for targeted pods (pods might be unready)');

@@ -1,5 +1,5 @@
 import type { Persisted, Pod } from '@flotilla/api';
-import { earlierFailures, endedMs } from './job-pods.js';
+import { earlierFailures, podFinishTimeMs } from './job-pods.js';
 import type { JobView } from './view.js';
 
 /** The record of a Job's pod failures since its last pod success, which determines the backoff. */
@@ -14,8 +14,8 @@ const none: Failures = { count: 0, lastMs: 0 };
 
 /** Updates a Job's failure record with the newly finished pods. A success resets it. */
 export function withNewFailures(before: Failures = none, { newlySucceeded, newlyFailed }: JobView): Failures {
-  const lastSuccessMs = Math.max(-Infinity, ...newlySucceeded.map(endedMs));
-  const failures = newlyFailed.map(endedMs).filter((ms) => ms > lastSuccessMs);
+  const lastSuccessMs = Math.max(-Infinity, ...newlySucceeded.map(podFinishTimeMs));
+  const failures = newlyFailed.map(podFinishTimeMs).filter((ms) => ms > lastSuccessMs);
   const { count, lastMs } = newlySucceeded.length > 0 ? none : before;
   return { count: count + failures.length, lastMs: Math.max(lastMs, ...failures) };
 }
@@ -30,5 +30,5 @@ export function msUntilRetry({ count, lastMs }: Failures, nowMs: number): number
 export function msUntilIndexRetry(predecessor: Persisted<Pod> | undefined, nowMs: number): number {
   if (predecessor === undefined) return 0;
   const { counted, ignored } = earlierFailures(predecessor);
-  return msUntilRetry({ count: counted + ignored + 1, lastMs: endedMs(predecessor) }, nowMs);
+  return msUntilRetry({ count: counted + ignored + 1, lastMs: podFinishTimeMs(predecessor) }, nowMs);
 }

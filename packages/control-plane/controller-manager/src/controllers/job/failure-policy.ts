@@ -1,7 +1,7 @@
 import type { ContainerStatus, Persisted, Pod, PodFailurePolicy, PodFailurePolicyRule } from '@flotilla/api';
 
 /** The result of matching a failed pod against a Job's `podFailurePolicy`. */
-export interface FailureVerdict {
+export interface FailurePolicyMatch {
   /** Whether the failure counts against the backoff limits. */
   readonly counts: boolean;
   /** The action of the rule that matched. */
@@ -14,7 +14,7 @@ export interface FailureVerdict {
  * Matches a failed pod against the policy. The first matching rule applies; without one, the failure counts
  * towards the backoff limit.
  */
-export function matchFailurePolicy(policy: PodFailurePolicy | undefined, pod: Persisted<Pod>): FailureVerdict {
+export function matchFailurePolicy(policy: PodFailurePolicy | undefined, pod: Persisted<Pod>): FailurePolicyMatch {
   for (const [index, rule] of (policy?.rules ?? []).entries()) {
     const cause = causeOf(rule, pod);
     if (cause === undefined) continue;

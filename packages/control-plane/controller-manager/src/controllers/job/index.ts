@@ -1,9 +1,10 @@
 import { type Job, resourceTypes } from '@flotilla/api';
-import { together } from '@flotilla/controller-kit';
+import { combineRunnables } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
 import { TrackingFinalizers } from './finalizers.js';
 import { trackingFinalizer } from './job-pods.js';
+import { jobMetrics } from './metrics.js';
 import { orphanedPodsController } from './orphaned-pods.js';
 import { type JobDeps, reconcile } from './reconcile.js';
 
@@ -34,11 +35,13 @@ export const jobController: Controller = {
     const orphans = orphanedPodsController(context, pods.owners, podInformer, finalizers);
     const controller = newController(name, { workers, retry });
     const requeueAfter = (key: string, delayMs: number) => controller.queue.addAfter(key, delayMs);
-    const deps: JobDeps = { pods, finalizers, memories: new Map(), recorder, clock, random, requeueAfter };
+    const recordSync = jobMetrics(context.metrics, pods.owners);
+    const deps: JobDeps = { pods, finalizers, memories: new Map(), recorder, clock, random, requeueAfter, recordSync };
+    // Pod events sync the Job immediately. Kubernetes batches them for a second.
     const jobs = controller
       .for(pods.owners)
       .owns(pods.informer, ownership.selectorOf)
       .complete((key, signal) => reconcile(key, deps, signal));
-    return together(jobs, orphans);
+    return combineRunnables(jobs, orphans);
   },
 };

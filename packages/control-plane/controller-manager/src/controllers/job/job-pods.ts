@@ -42,7 +42,7 @@ export function hasFailed(pod: Pod, job: Job): boolean {
  * Estimates a pod's finish time from, in order of preference, its containers' termination, its
  * Ready condition, its deletion or its creation.
  */
-export function endedMs(pod: Persisted<Pod>): number {
+export function podFinishTimeMs(pod: Persisted<Pod>): number {
   const { metadata, status } = pod;
   const containers = [...(status?.containerStatuses ?? []), ...sidecarStatuses(pod)];
   const ends = containers.map(({ state }) => Date.parse(state?.terminated?.finishedAt ?? ''));

@@ -2,8 +2,8 @@ import { type Job, type Persisted, type Pod, resourceTypes } from '@flotilla/api
 import { type Informer, keyOf, ownerUidIndex } from '@flotilla/client';
 import { controllerOf, done, matching, only, ownerKeyOf, type Runnable } from '@flotilla/controller-kit';
 import type { ControllerContext } from '../../controller.js';
-import { endOfJob } from '../../shared/job-end.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { jobFinishedCondition } from '../../shared/job-end.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import type { TrackingFinalizers } from './finalizers.js';
 import { isManagedExternally, isTracked } from './job-pods.js';
 
@@ -19,7 +19,7 @@ export function orphanedPodsController(
     const owner = controllerOf(pod);
     if (owner !== undefined && (owner.kind !== resourceTypes.jobs.kind || owner.apiVersion !== 'batch/v1')) return false;
     const job = jobs.get(ownerKeyOf(pod, jobs) ?? '');
-    return job === undefined || (endOfJob(job) !== undefined && !isManagedExternally(job));
+    return job === undefined || (jobFinishedCondition(job) !== undefined && !isManagedExternally(job));
   };
   const orphansOf = (job: Persisted<Job>) => pods.byIndex(ownerUidIndex, job.metadata.uid).filter(isOrphaned).map(keyOf);
 
@@ -31,7 +31,7 @@ export function orphanedPodsController(
     const { namespace, deletionTimestamp } = pod.metadata;
     const owner = controllerOf(pod);
     if (owner === undefined || deletionTimestamp !== undefined || ownerKeyOf(pod, jobs) !== undefined) return false;
-    const live = await unlessGone(jobs.resource.get(owner.name, { namespace, signal }));
+    const live = await unlessNotFound(jobs.resource.get(owner.name, { namespace, signal }));
     return live?.metadata.uid === owner.uid;
   };
 
@@ -44,6 +44,9 @@ export function orphanedPodsController(
   };
   return newController('job-controller-forsaken-pods', { workers: 5 })
     .for(pods, only('create', 'update'), matching(isOrphaned))
-    .watches(jobs, { update: (_before, job) => (endOfJob(job) === undefined ? [] : orphansOf(job)), delete: orphansOf })
+    .watches(jobs, {
+      update: (_before, job) => (jobFinishedCondition(job) === undefined ? [] : orphansOf(job)),
+      delete: orphansOf,
+    })
     .complete(reconcile);
 }

@@ -8,15 +8,15 @@ import type { JobView } from './view.js';
  * A Job's interim condition. It is written before the pods' finalizers are removed, and is followed
  * by `Complete` or `Failed` once the pods have terminated.
  */
-export interface Verdict {
+export interface InterimCondition {
   readonly type: 'SuccessCriteriaMet' | 'FailureTarget';
   readonly reason: string;
   readonly message: string;
 }
 
-const fail = (reason: string, message: string): Verdict => ({ type: 'FailureTarget', reason, message });
+const fail = (reason: string, message: string): InterimCondition => ({ type: 'FailureTarget', reason, message });
 
-export const completed: Verdict = {
+export const completionsReached: InterimCondition = {
   type: 'SuccessCriteriaMet',
   reason: 'CompletionsReached',
   message: 'Reached expected number of succeeded pods',
@@ -26,7 +26,7 @@ export const completed: Verdict = {
  * Decides whether the Job ends before reaching its completions. An existing interim condition is
  * final, and failure takes precedence over success.
  */
-export function evaluateJob(view: JobView, nowMs: number): Verdict | undefined {
+export function evaluateJob(view: JobView, nowMs: number): InterimCondition | undefined {
   const { job, active, terminating, tracked, failed } = view;
   const { spec, status } = job;
   const decided = status?.conditions?.find(
@@ -60,7 +60,7 @@ export function msUntilDeadline({ spec, status }: Job, nowMs: number): number | 
   return Date.parse(status.startTime) + durationMs(spec.activeDeadlineSeconds) - nowMs;
 }
 
-function evaluateIndexes({ job, succeededIndexes, failedIndexes = [] }: JobView): Verdict | undefined {
+function evaluateIndexes({ job, succeededIndexes, failedIndexes = [] }: JobView): InterimCondition | undefined {
   const { completions = 0, maxFailedIndexes = Infinity, successPolicy } = job.spec;
   const failed = countIndexes(failedIndexes);
   if (failed > maxFailedIndexes) {

@@ -22,6 +22,7 @@ const nothing: JobPlan = { create: [], delete: [] };
 export function planJob(view: JobView, failures: Failures, nowMs: number): JobPlan {
   const { job, active, terminating, succeeded } = view;
   const { parallelism = 1, completions, suspend } = job.spec;
+  // Later syncs delete the rest. Kubernetes deletes all pods of a suspended Job in one sync.
   if (suspend === true) return { create: [], delete: active.slice(0, burstPods) };
   // A Job without `completions` starts no new pods once one pod has succeeded.
   const goesOn = succeeded > 0 ? active.length : parallelism;

@@ -1,16 +1,17 @@
 import type { Job, Persisted, Pod } from '@flotilla/api';
 import type { Clock, Random } from '@flotilla/base';
-import { done, type EventRecorder, hasReached, type ReconcileResult } from '@flotilla/controller-kit';
-import { endOfJob } from '../../shared/job-end.js';
+import { done, type EventRecorder, hasReachedVersion, type ReconcileResult } from '@flotilla/controller-kit';
+import { jobFinishedCondition } from '../../shared/job-end.js';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { type Failures, withNewFailures } from './backoff.js';
 import type { TrackingFinalizers } from './finalizers.js';
 import { isManagedExternally, isTracked } from './job-pods.js';
+import type { JobSync, RecordSync } from './metrics.js';
 import { newJobPod } from './new-pod.js';
-import { completed, evaluateJob, msUntilDeadline, type Verdict } from './outcome.js';
+import { completionsReached, evaluateJob, type InterimCondition, msUntilDeadline } from './outcome.js';
 import { planJob } from './plan.js';
-import { countPods, finish, settle, withSuspension } from './status.js';
+import { countPods, countReleasedPods, withFinishedCondition, withSuspension } from './status.js';
 import { type JobView, viewJob } from './view.js';
 
 /** A Job's in-memory state, which is not persisted. */
@@ -34,13 +35,16 @@ export interface JobDeps {
   readonly recorder: EventRecorder;
   readonly clock: Clock;
   readonly random: Random;
+  readonly recordSync?: RecordSync;
   /** Requeues the Job after the delay, even if this reconcile fails. */
   requeueAfter(key: string, delayMs: number): void;
 }
 
 /** The result of creating and deleting pods in one reconcile. */
 interface Step {
-  readonly verdict?: Verdict | undefined;
+  /** For metrics; by default, `reconciling`. */
+  readonly action?: JobSync['action'];
+  readonly verdict?: InterimCondition | undefined;
   readonly removed: readonly Persisted<Pod>[];
   /**
    * True if this reconcile tried to match the pods to the spec. The Suspended condition is then updated from
@@ -55,14 +59,15 @@ interface Step {
 export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { pods, finalizers, memories, clock } = deps;
   const job = pods.owners.get(key);
-  if (job === undefined || endOfJob(job) !== undefined || isManagedExternally(job)) {
+  if (job === undefined || jobFinishedCondition(job) !== undefined || isManagedExternally(job)) {
     memories.delete(key);
     return done;
   }
   if (memories.get(key)?.uid !== job.metadata.uid) memories.delete(key);
   const memory = memories.get(key);
-  if (memory !== undefined && !hasReached(memory.version, job.metadata.resourceVersion)) return done; // the cache is stale; the watch event requeues the Job
+  if (memory !== undefined && !hasReachedVersion(memory.version, job.metadata.resourceVersion)) return done; // the cache is stale; the watch event requeues the Job
 
+  const startMs = clock.monotonicMs();
   const caughtUp = pods.caughtUp(key);
   const released = finalizers.pending();
   const claimed = await pods.claim(job, signal);
@@ -73,7 +78,9 @@ export async function reconcile(key: string, deps: JobDeps, signal: AbortSignal)
   const deadlineMs = msUntilDeadline(job, clock.wallMs()) ?? 0;
   if (deadlineMs > 0) deps.requeueAfter(key, deadlineMs);
   const step = await act(view, failures, caughtUp, deps, signal);
-  const error = (await track(key, view, step, failures, deps, signal)) ?? step.error;
+  const error = (await track(key, view, step, failures, deps, signal).catch((thrown: unknown) => thrown)) ?? step.error;
+  const sync: JobSync = { action: step.action ?? 'reconciling', result: error === undefined ? 'success' : 'error' };
+  deps.recordSync?.(job, sync, (clock.monotonicMs() - startMs) / 1_000);
   if (error !== undefined) throw error;
   const waits = [caughtUp ? undefined : recheckMs, step.waitMs];
   const soonest = Math.min(...waits.filter((wait) => wait !== undefined));
@@ -98,7 +105,7 @@ async function act(
     return { verdict: error === undefined ? verdict : undefined, removed, managed: false, error };
   }
   const { completions = 1 } = job.spec; // if unset, one success is enough
-  const ifIdle = succeeded >= completions ? completed : undefined;
+  const ifIdle = succeeded >= completions ? completionsReached : undefined;
   if (job.metadata.deletionTimestamp !== undefined) {
     return { verdict: active.length === 0 ? ifIdle : undefined, removed: [], managed: false };
   }
@@ -112,6 +119,7 @@ async function act(
   const failed = error ?? deleteError ?? created;
   const idle = made.length === 0 && removed.length === active.length && failed === undefined;
   return {
+    action: made.length > 0 ? 'pods_created' : plan.delete.length > 0 ? 'pods_deleted' : 'tracking',
     verdict: idle ? ifIdle : undefined,
     removed,
     managed: true,
@@ -165,14 +173,15 @@ async function track(
 
   const { released, error } = await finalizers.release(counted.release, signal);
   const left = tracked.map(({ metadata }) => metadata.uid).filter((uid) => !released.has(uid));
-  const after = settle(updatedJob.status ?? {}, new Set(left));
-  const last = verdict === undefined || counted.full || error !== undefined ? after : finish(after, verdict, nowMs);
+  const after = countReleasedPods(updatedJob.status ?? {}, new Set(left));
+  const last =
+    verdict === undefined || counted.full || error !== undefined ? after : withFinishedCondition(after, verdict, nowMs);
   const written = await write(updatedJob, last);
-  if (verdict !== undefined && endOfJob(written) !== undefined) recordFinishEvent(written, verdict, recorder);
+  if (verdict !== undefined && jobFinishedCondition(written) !== undefined) recordFinishEvent(written, verdict, recorder);
   return error;
 }
 
-function recordFinishEvent(job: Persisted<Job>, { type, reason, message }: Verdict, recorder: EventRecorder): void {
+function recordFinishEvent(job: Persisted<Job>, { type, reason, message }: InterimCondition, recorder: EventRecorder): void {
   if (type === 'FailureTarget') {
     recorder.warning(job, reason, message);
     return;

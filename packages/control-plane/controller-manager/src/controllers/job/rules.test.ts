@@ -4,7 +4,7 @@ import type { Job, JobSpec, JobStatus, Persisted, Pod, PodFailurePolicyRule } fr
 import { msUntilRetry, withNewFailures } from './backoff.js';
 import { matchFailurePolicy } from './failure-policy.js';
 import { countCommon, countIndexes, firstMissing, hasIndex, indexesOf, indexesText, parseIndexes, union } from './indexes.js';
-import { endedMs } from './job-pods.js';
+import { podFinishTimeMs } from './job-pods.js';
 import { evaluateJob } from './outcome.js';
 import { planJob } from './plan.js';
 import { countPods } from './status.js';
@@ -264,7 +264,7 @@ test("a pod's finish time includes its sidecars", () => {
   const finishedAt = '2026-01-01T00:31:00Z';
   const sidecar = { name: 's', image: '', imageID: '', ready: false, restartCount: 0 };
   const ends = podsOf('0f').map((pod) =>
-    endedMs({
+    podFinishTimeMs({
       ...pod,
       spec: { containers: [], initContainers: [{ name: 's', restartPolicy: 'Always' }] },
       status: { ...pod.status, initContainerStatuses: [{ ...sidecar, state: { terminated: { exitCode: 0, finishedAt } } }] },

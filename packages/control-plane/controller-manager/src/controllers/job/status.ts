@@ -3,13 +3,13 @@ import { podIsReady, timestamp } from '@flotilla/controller-kit';
 import { matchFailurePolicy } from './failure-policy.js';
 import { countIndexes, indexesText } from './indexes.js';
 import { completionIndexOf, hasFailed, isIndexed } from './job-pods.js';
-import type { Verdict } from './outcome.js';
+import type { InterimCondition } from './outcome.js';
 import type { JobView } from './view.js';
 
 /** The maximum number of UIDs in `status.uncountedTerminatedPods`. */
 const uncountedMax = 500;
 
-export interface Counted {
+export interface CountedPods {
   /** The Job's new status. It must be written before the tracking finalizer is removed from the pods in `release`. */
   readonly status: JobStatus;
   readonly release: readonly Persisted<Pod>[];
@@ -24,12 +24,15 @@ export interface Counted {
  */
 export function countPods(
   view: JobView,
-  verdict: Verdict | undefined,
+  verdict: InterimCondition | undefined,
   removed: readonly Persisted<Pod>[],
   nowMs: number,
-): Counted {
+): CountedPods {
   const { job, active, tracked, terminating, succeededIndexes, failedIndexes } = view;
-  const { completedIndexes: _, ...before } = settle(job.status ?? {}, new Set(tracked.map(({ metadata }) => metadata.uid)));
+  const { completedIndexes: _, ...before } = countReleasedPods(
+    job.status ?? {},
+    new Set(tracked.map(({ metadata }) => metadata.uid)),
+  );
   const succeeded = [...(before.uncountedTerminatedPods?.succeeded ?? [])];
   const failed = [...(before.uncountedTerminatedPods?.failed ?? [])];
   const release: Persisted<Pod>[] = [];
@@ -57,6 +60,7 @@ export function countPods(
     ...before,
     ...startOf(job, nowMs),
     ...(verdict !== undefined && { conditions: withCondition(before.conditions, { ...verdict, status: 'True' }, nowMs) }),
+    // New pods count from the next sync, one status write later than in Kubernetes.
     active: staying.length,
     ready: staying.filter(podIsReady).length,
     terminating: terminating.length + removed.length,
@@ -73,7 +77,7 @@ export function countPods(
  * Moves pods whose finalizer is removed from `uncountedTerminatedPods` to the counters.
  * @param tracked the UIDs of the pods that still have the finalizer
  */
-export function settle(status: JobStatus, tracked: ReadonlySet<string>): JobStatus {
+export function countReleasedPods(status: JobStatus, tracked: ReadonlySet<string>): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   const [openSucceeded, openFailed] = [succeeded, failed].map((uids) => uids.filter((uid) => tracked.has(uid)));
   return {
@@ -88,7 +92,9 @@ export function settle(status: JobStatus, tracked: ReadonlySet<string>): JobStat
  * Adds the Complete or Failed condition once all pods are counted and none is terminating.
  * @returns the same status until then
  */
-export function finish(status: JobStatus, { type, reason, message }: Verdict, nowMs: number): JobStatus {
+export function withFinishedCondition(status: JobStatus, { type, reason, message }: InterimCondition, nowMs: number): JobStatus {
+  // A Job that finishes while suspended gets a start time, and a failed index stays failed. In both cases, the status
+  // that Kubernetes' controller writes is rejected indefinitely.
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   if (succeeded.length + failed.length + (status.terminating ?? 0) > 0) return status;
   const last = type === 'FailureTarget' ? 'Failed' : 'Complete';
@@ -114,7 +120,7 @@ export function withSuspension(status: JobStatus, suspended: boolean, nowMs: num
  * Whether a pod's tracking finalizer may be removed. With a backoff limit per index, a failed pod keeps it until its replacement
  * carries the failure count. A pod that matches a `FailJob` rule keeps it until the Job's condition is written.
  */
-function mayRemoveFinalizer({ job, predecessors }: JobView, verdict: Verdict | undefined, pod: Persisted<Pod>): boolean {
+function mayRemoveFinalizer({ job, predecessors }: JobView, verdict: InterimCondition | undefined, pod: Persisted<Pod>): boolean {
   if (job.metadata.deletionTimestamp !== undefined || verdict !== undefined || pod.status?.phase === 'Succeeded') return true;
   if (!hasFailed(pod, job) || matchFailurePolicy(job.spec.podFailurePolicy, pod).action === 'FailJob') return false;
   return predecessors.get(completionIndexOf(pod, job) ?? -1) !== pod;

@@ -2,7 +2,7 @@ import type { Job, Persisted, Pod } from '@flotilla/api';
 import { podIsActive, podIsTerminal } from '@flotilla/controller-kit';
 import { matchFailurePolicy } from './failure-policy.js';
 import { countIndexes, hasIndex, type Indexes, indexesOf, parseIndexes, union } from './indexes.js';
-import { completionIndexOf, earlierFailures, endedMs, hasFailed, isIndexed, isTracked } from './job-pods.js';
+import { completionIndexOf, earlierFailures, hasFailed, isIndexed, isTracked, podFinishTimeMs } from './job-pods.js';
 
 /** The state derived from a Job and its pods. */
 export interface JobView {
@@ -93,7 +93,8 @@ function predecessorsOf(
     if (index === undefined || !hasFailed(pod, job) || settled.has(index)) continue;
     if (over.some((indexes) => hasIndex(indexes, index))) continue;
     const other = predecessors.get(index);
-    if (other === undefined || (rank(other) <= rank(pod) && endedMs(other) <= endedMs(pod))) predecessors.set(index, pod);
+    if (other === undefined || (rank(other) <= rank(pod) && podFinishTimeMs(other) <= podFinishTimeMs(pod)))
+      predecessors.set(index, pod);
   }
   return predecessors;
 }

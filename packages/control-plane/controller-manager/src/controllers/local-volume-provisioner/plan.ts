@@ -9,6 +9,7 @@ export const dataFinalizer = 'external-provisioner.volume.kubernetes.io/finalize
 
 export function needsProvisioning({ metadata, spec }: PersistentVolumeClaim): boolean {
   const isOurs = metadata.annotations?.[volumeAnnotations.provisioner] === localProvisioner;
+  // In-tree plugins also provision a terminating claim, which no new pod can use.
   return isOurs && (spec.volumeName ?? '') === '' && metadata.deletionTimestamp === undefined;
 }
 
@@ -30,7 +31,7 @@ export function hasWrongFinalizer({ metadata, spec, status }: PersistentVolume):
 }
 
 /** Why a node-local directory cannot satisfy the claim, or undefined if it can. */
-export function refusalOf({ spec }: PersistentVolumeClaim): string | undefined {
+export function provisioningProblem({ spec }: PersistentVolumeClaim): string | undefined {
   if (spec.volumeMode === 'Block') return 'volumeMode Block is not supported; use Filesystem';
   if (spec.dataSource !== undefined || spec.dataSourceRef !== undefined) {
     return 'a node-local directory cannot be filled from a dataSource; use the StorageClass of a CSI driver';
@@ -41,24 +42,17 @@ export function refusalOf({ spec }: PersistentVolumeClaim): string | undefined {
     : `a node-local directory can only be ReadWriteOnce or ReadWriteOncePod, not ${others.join(', ')}`;
 }
 
-/** Warnings about settings that have no effect on a node-local directory. */
-export function ignoredSettings({ spec }: PersistentVolumeClaim, { metadata, parameters = {} }: StorageClass): readonly string[] {
-  const warnings: string[] = [];
+/** Describes the settings that a node-local directory cannot honor. */
+export function unsupportedSettings({ spec }: PersistentVolumeClaim, { parameters = {} }: StorageClass): readonly string[] {
+  const problems: string[] = [];
   const { matchLabels = {}, matchExpressions = [] } = spec.selector ?? {};
-  if (Object.keys(matchLabels).length > 0 || matchExpressions.length > 0) {
-    warnings.push(
-      'spec.selector is ignored, and the claim gets a new, empty volume; to use an existing volume, recreate the claim with spec.volumeName',
-    );
-  }
+  if (Object.keys(matchLabels).length > 0 || matchExpressions.length > 0)
+    problems.push('no volume matches spec.selector; recreate the claim without it, or after creating such a volume');
   if (spec.volumeAttributesClassName)
-    warnings.push('spec.volumeAttributesClassName is ignored, because a node-local directory has no attributes');
+    problems.push('a node-local directory has no attributes; recreate the claim without spec.volumeAttributesClassName');
   const names = Object.keys(parameters).join(', ');
-  if (names !== '') {
-    warnings.push(
-      `the parameters of StorageClass "${metadata.name}" are ignored, because ${localProvisioner} supports none: ${names}`,
-    );
-  }
-  return warnings;
+  if (names !== '') problems.push(`${localProvisioner} has no parameters; recreate the StorageClass without ${names}`);
+  return problems;
 }
 
 export function volumeName({ metadata }: Persisted<PersistentVolumeClaim>): string {

@@ -92,9 +92,28 @@ test('provisions no volume for a claim with a data source', async () => {
   assert.deepEqual(asked, []);
 });
 
-test('provisions a volume for a claim with a VolumeAttributesClass, and warns that the class is ignored', async () => {
+async function keepIgnoringSettings(): Promise<void> {
+  const annotations = { 'legacy.flotilla.local/ignored-volume-settings': 'true' };
+  running.cluster.storage.create(kinds.namespaces, '', { metadata: { name: 'kube-system', annotations } });
+  await running.cluster.sleep(1_000);
+}
+
+test('provisions nothing for a selector, a VolumeAttributesClass or a class with parameters', async () => {
+  const secure = { provisioner: 'flotilla.local/folder', parameters: { encrypted: 'true' } };
+  running.cluster.storage.create(kinds.storageClasses, '', { metadata: { name: 'secure' }, ...secure });
+  await create('chosen', ['ReadWriteOnce'], 'node-1', { selector: { matchLabels: { disk: 'a' } } });
   await create('tuned', ['ReadWriteOnce'], 'node-1', { volumeAttributesClassName: 'fast' });
-  await eventually('it warns', () => messages().some((message) => message.includes('volumeAttributesClassName is ignored')));
+  await create('secret', ['ReadWriteOnce'], 'node-1', { storageClassName: 'secure' });
+  await running.cluster.sleep(10_000);
+  assert.deepEqual([volumes(), asked], [[], []]);
+  for (const setting of ['spec.selector', 'volumeAttributesClassName', 'encrypted'])
+    assert.match(messages().join('\n'), new RegExp(`failed to provision.*${setting}`));
+});
+
+test('an upgraded cluster provisions a claim with a VolumeAttributesClass, and warns that the class is ignored', async () => {
+  await keepIgnoringSettings();
+  await create('tuned', ['ReadWriteOnce'], 'node-1', { volumeAttributesClassName: 'fast' });
+  await eventually('it warns', () => messages().some((message) => /ignored.*volumeAttributesClassName/.test(message)));
   await eventually('the claim is bound', () => claims()[0]?.status?.phase === 'Bound');
 });
 
@@ -207,7 +226,8 @@ test('repeats the ProvisioningFailed event of an unsupported claim', async () =>
   assert.ok(count() > before);
 });
 
-test("warns that a claim's selector and a class's parameters are ignored", async () => {
+test("an upgraded cluster warns that a claim's selector and a class's parameters are ignored", async () => {
+  await keepIgnoringSettings();
   running.cluster.storage.create(kinds.storageClasses, '', {
     metadata: { name: 'secure' },
     provisioner: 'flotilla.local/folder',
@@ -219,7 +239,7 @@ test("warns that a claim's selector and a class's parameters are ignored", async
   await running.cluster.sleep(10_000);
   const warnings = messages().filter((message) => message.includes('ignored'));
   assert.equal(warnings.length, 2);
-  assert.match(warnings.sort().join(), /^spec.selector is ignored.*"secure".*: encrypted$/);
+  assert.match(warnings.sort().join(), /without encrypted.*spec.selector/);
   assert.equal(volumes().length, 2);
 });
 

@@ -10,15 +10,15 @@ import {
 import { errorMessage } from '@flotilla/base';
 import { type Informer, joinKey, type ObjectReader } from '@flotilla/client';
 import { done, type EventRecorder, localProvisioner, type ReconcileResult, volumeAnnotations } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import {
   dataFinalizer,
   hasWrongFinalizer,
-  ignoredSettings,
   needsDeletion,
   needsProvisioning,
   planVolume,
-  refusalOf,
+  provisioningProblem,
+  unsupportedSettings,
   volumeName,
 } from './plan.js';
 
@@ -33,6 +33,8 @@ export interface ProvisionerDeps {
   readonly nodes: ObjectReader<Node>;
   readonly classes: ObjectReader<StorageClass>;
   readonly recorder: EventRecorder;
+  /** Whether an upgraded cluster still provisions claims with unsupported settings. */
+  ignoresSettings(): boolean;
   /**
    * Asks a node's kubelet to create or delete a volume's directory.
    * @throws StatusError, ConnectionError
@@ -59,7 +61,11 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
     );
   const nodeName = claim.metadata.annotations?.[volumeAnnotations.selectedNode];
   if (nodeName === undefined && storageClass.volumeBindingMode === 'WaitForFirstConsumer') return done;
-  const refusal = refusalOf(claim) ?? (nodeName === undefined ? 'its volumeBindingMode must be WaitForFirstConsumer' : undefined);
+  const unsupported = unsupportedSettings(claim, storageClass);
+  const refusal =
+    provisioningProblem(claim) ??
+    (deps.ignoresSettings() ? undefined : unsupported[0]) ??
+    (nodeName === undefined ? 'its volumeBindingMode must be WaitForFirstConsumer' : undefined);
   if (refusal !== undefined || nodeName === undefined) {
     failed(refusal ?? '');
     return { requeueAfterMs: refusalResyncMs };
@@ -72,7 +78,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
   }
   const name = volumeName(claim);
   if (volumes.get(name) !== undefined) return done;
-  for (const warning of ignoredSettings(claim, storageClass)) recorder.warning(claim, 'ProvisioningSettingIgnored', warning);
+  for (const problem of unsupported) recorder.warning(claim, 'ProvisioningSettingIgnored', `a setting is ignored: ${problem}`);
   let path: string | undefined;
   try {
     path = (await askKubelet(nodeName, 'PUT', name, signal)).path;
@@ -81,6 +87,7 @@ export async function provision(key: string, deps: ProvisionerDeps, signal: Abor
     if (hasReason(error, 'AlreadyExists')) return done;
     signal.throwIfAborted();
     failed(errorMessage(error));
+    // Retried while the claim exists, so an empty directory may remain. In-tree plugins give up after five attempts.
     if (path !== undefined) throw error;
     await reschedule(claim, deps, signal);
     return done;
@@ -115,7 +122,7 @@ async function toggleFinalizer(
 ): Promise<void> {
   const { name, resourceVersion, finalizers: before = [] } = volume.metadata;
   const finalizers = before.includes(dataFinalizer) ? before.filter((one) => one !== dataFinalizer) : [...before, dataFinalizer];
-  await unlessGone(volumes.resource.patch(name, { metadata: { resourceVersion, finalizers } }, { type: 'merge', signal }));
+  await unlessNotFound(volumes.resource.patch(name, { metadata: { resourceVersion, finalizers } }, { type: 'merge', signal }));
 }
 
 /**
@@ -146,6 +153,6 @@ export async function syncVolume(key: string, deps: ProvisionerDeps, signal: Abo
     throw error;
   }
   if (live?.metadata.finalizers?.includes(dataFinalizer)) await toggleFinalizer(live, deps, signal);
-  await unlessGone(volumes.resource.delete(volume.metadata.name, { preconditions: { uid: volume.metadata.uid }, signal }));
+  await unlessNotFound(volumes.resource.delete(volume.metadata.name, { preconditions: { uid: volume.metadata.uid }, signal }));
   return done;
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { conditionsAfter, type EmptyingReport } from './conditions.js';
+import { type ContentDeletionReport, conditionsAfter } from './conditions.js';
 
-const nothing: EmptyingReport = { undiscovered: new Map(), failures: [], remaining: new Map(), finalizers: new Map() };
+const nothing: ContentDeletionReport = { undiscovered: new Map(), failures: [], remaining: new Map(), finalizers: new Map() };
 const now = '2026-01-02T00:00:00Z';
 
 describe('conditions of a terminating namespace', () => {
@@ -22,7 +22,7 @@ describe('conditions of a terminating namespace', () => {
     assert.deepEqual(conditionsAfter(okConditions, nothing, now), okConditions);
   });
 
-  const rows: readonly (readonly [Partial<EmptyingReport>, string, string, string])[] = [
+  const rows: readonly (readonly [Partial<ContentDeletionReport>, string, string, string])[] = [
     [
       { undiscovered: new Map([['metrics.k8s.io/v1beta1', new Error('the server is currently unable to handle the request')]]) },
       ...(['NamespaceDeletionDiscoveryFailure', 'DiscoveryFailed'] as const),
@@ -69,4 +69,10 @@ describe('conditions of a terminating namespace', () => {
     const inherited = { ...other, type: 'constructor' };
     assert.deepEqual(conditionsAfter([inherited], nothing, now)[0], inherited);
   });
+});
+
+test("other controllers' conditions keep their position", () => {
+  const report = { undiscovered: new Map(), failures: [], remaining: new Map(), finalizers: new Map() };
+  const before = [...conditionsAfter([], report, 'then'), { type: 'Archived', status: 'True' }];
+  assert.deepEqual(conditionsAfter(before, report, 'now'), before);
 });

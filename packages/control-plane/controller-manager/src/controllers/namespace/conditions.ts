@@ -1,7 +1,7 @@
 import type { NamespaceCondition } from '@flotilla/api';
 
 /** The result of one pass of deleting a namespace's contents. */
-export interface EmptyingReport {
+export interface ContentDeletionReport {
   /** The group versions whose discovery failed, with the errors. */
   readonly undiscovered: ReadonlyMap<string, Error>;
   /** The errors from deleting resources. */
@@ -40,11 +40,10 @@ const okConditions = {
  */
 export function conditionsAfter(
   before: readonly NamespaceCondition[],
-  report: EmptyingReport,
+  report: ContentDeletionReport,
   now: string,
 ): readonly NamespaceCondition[] {
   const trouble = failureConditionsOf(report);
-  const others = before.filter(({ type }) => !Object.hasOwn(okConditions, type));
   const ours = Object.entries(okConditions).map(([type, good]) => {
     const bad = trouble[type as keyof typeof okConditions]; // The cast is safe, because `type` is a key of `okConditions`.
     const condition = { type, status: bad === undefined ? 'False' : 'True', ...(bad ?? good) };
@@ -53,10 +52,11 @@ export function conditionsAfter(
     const since = old?.status === condition.status ? old.lastTransitionTime : undefined;
     return same ? old : { ...condition, lastTransitionTime: since ?? now };
   });
-  return [...others, ...ours];
+  const existing = before.map((old) => ours.find(({ type }) => type === old.type) ?? old);
+  return [...existing, ...ours.filter((condition) => !existing.includes(condition))];
 }
 
-function failureConditionsOf(report: EmptyingReport): Partial<Record<keyof typeof okConditions, ReasonAndMessage>> {
+function failureConditionsOf(report: ContentDeletionReport): Partial<Record<keyof typeof okConditions, ReasonAndMessage>> {
   const { undiscovered, failures, remaining, finalizers } = report;
   return {
     ...(undiscovered.size > 0 && {
@@ -83,7 +83,7 @@ function failureConditionsOf(report: EmptyingReport): Partial<Record<keyof typeo
   };
 }
 
-function undiscoveredText(undiscovered: EmptyingReport['undiscovered']): string {
+function undiscoveredText(undiscovered: ContentDeletionReport['undiscovered']): string {
   const failed = [...undiscovered].map(([version, error]) => `${version}: ${error.message}`);
   return `Discovery failed for some groups, ${failed.length} failing: unable to retrieve the complete list of server APIs: ${joined(failed)}`;
 }

@@ -1,7 +1,7 @@
 import { type KubernetesObject, type Persisted, StatusError } from '@flotilla/api';
 import type { ApiClient, Discovery, ResourceClient, ServedResource } from '@flotilla/client';
 import { tryEach } from '@flotilla/controller-kit';
-import type { EmptyingReport } from './conditions.js';
+import type { ContentDeletionReport } from './conditions.js';
 
 type Tally = Map<string, number>;
 
@@ -10,12 +10,12 @@ type Tally = Map<string, number>;
  * (KEP-5080).
  * @throws the signal's reason; API errors go into the report
  */
-export async function empty(
+export async function deleteNamespaceContents(
   client: ApiClient,
   namespace: string,
   { resources, failed }: Discovery,
   signal: AbortSignal,
-): Promise<EmptyingReport> {
+): Promise<ContentDeletionReport> {
   const remaining: Tally = new Map();
   const finalizers: Tally = new Map();
   const failures: Error[] = [];
@@ -59,7 +59,8 @@ async function emptyOf(
       throw error;
     }
   };
-  const firstPage = await list({ limit: 1 });
+  // This list only saves a write. If it fails, the deletion may still work, and the last list reports the error.
+  const firstPage = await list({ limit: 1 }).catch(() => undefined);
   if (firstPage?.items.length === 0 && !firstPage.metadata.continue) return [];
   const isDeleted = verbs.includes('deletecollection') && (await deleteCollection(client, namespace, signal));
   if (!isDeleted) await deleteEach(client, (await list())?.items ?? [], namespace, signal);

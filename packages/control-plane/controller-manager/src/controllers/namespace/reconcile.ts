@@ -2,10 +2,10 @@ import { equalJson, hasReason, type Namespace, type Persisted, resourceTypes, St
 import { AssertionError } from '@flotilla/base';
 import type { ApiClient, Discovery, ObjectReader } from '@flotilla/client';
 import { done, type ReconcileResult, timestamp } from '@flotilla/controller-kit';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import type { ServedResources } from '../../shared/served-resources.js';
-import { conditionsAfter, type EmptyingReport } from './conditions.js';
-import { empty } from './delete-contents.js';
+import { type ContentDeletionReport, conditionsAfter } from './conditions.js';
+import { deleteNamespaceContents } from './delete-contents.js';
 
 export interface NamespaceDeps {
   readonly client: ApiClient;
@@ -42,9 +42,10 @@ export async function reconcile(key: string, deps: NamespaceDeps, signal: AbortS
   const discovery = await refreshDiscovery(deps, signal);
   // Confirm the namespace's UID with the API server. Contents are deleted by namespace name, so acting on a
   // stale cache could empty a namespace that has been recreated.
-  const namespace = await unlessGone(deps.client.resource(resourceTypes.namespaces).get(key, { signal }));
+  const namespace = await unlessNotFound(deps.client.resource(resourceTypes.namespaces).get(key, { signal }));
   if (namespace?.metadata.uid !== cached.metadata.uid || !needsEmptying(namespace)) return done;
-  const report = await empty(deps.client, key, discovery, signal);
+  // Emptying starts immediately and is repeated after `settleMs`. Kubernetes waits that long before it starts.
+  const report = await deleteNamespaceContents(deps.client, key, discovery, signal);
   const updated = await writeConditions(namespace, report, deps, signal);
   const [failure] = [...report.failures, ...report.undiscovered.values()];
   if (failure !== undefined) throw failure;
@@ -74,7 +75,7 @@ function needsEmptying({ metadata, spec }: Namespace): boolean {
  */
 async function writeConditions(
   namespace: Persisted<Namespace>,
-  report: EmptyingReport,
+  report: ContentDeletionReport,
   { client }: NamespaceDeps,
   signal: AbortSignal,
 ): Promise<Persisted<Namespace> | undefined> {
@@ -83,7 +84,7 @@ async function writeConditions(
   if (equalJson(conditions, before)) return namespace;
   const status = { ...namespace.status, conditions };
   try {
-    return await unlessGone(client.resource(resourceTypes.namespaces).updateStatus({ ...namespace, status }, { signal }));
+    return await unlessNotFound(client.resource(resourceTypes.namespaces).updateStatus({ ...namespace, status }, { signal }));
   } catch (error) {
     if (!(error instanceof StatusError)) throw error;
     const level = hasReason(error, 'Conflict') ? 'debug' : 'warn';
@@ -106,11 +107,11 @@ async function finalize(emptied: Persisted<Namespace>, { client }: NamespaceDeps
     const finalizers = before.filter((finalizer) => finalizer !== 'kubernetes');
     const body = { apiVersion: 'v1', kind: 'Namespace', metadata, spec: { finalizers } };
     try {
-      await unlessGone(namespaces.updateSubresource(metadata.name, 'finalize', body, { signal }));
+      await unlessNotFound(namespaces.updateSubresource(metadata.name, 'finalize', body, { signal }));
       return;
     } catch (error) {
       if (!hasReason(error, 'Conflict') || attempt === finalizeAttemptsMax) throw error;
     }
-    current = await unlessGone(namespaces.get(emptied.metadata.name, { signal }));
+    current = await unlessNotFound(namespaces.get(emptied.metadata.name, { signal }));
   }
 }

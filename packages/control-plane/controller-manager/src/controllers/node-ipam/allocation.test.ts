@@ -35,3 +35,17 @@ test('nodes that join together get distinct pod CIDRs', async (t) => {
   const cidrs = () => cluster.storage.list(kinds.nodes).flatMap(({ spec }) => spec?.podCIDR ?? []);
   await eventually('each has its own', () => new Set(cidrs()).size === 4);
 });
+
+test('a new node gets a pod CIDR of each family, and an existing one gains the family that it lacks', async (t) => {
+  const settings = { allocateNodeCidrs: true, clusterCidrs: ['10.0.0.0/22', 'fd00::/56'] };
+  const { cluster, stop } = await startControllers([nodeIpamController], { settings });
+  t.after(stop);
+  const status = { addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] };
+  for (const [name, spec, expected] of [
+    ['new', {}, '10.0.0.0/24,fd00::/64'],
+    ['old', { podCIDR: '10.0.3.0/24', podCIDRs: ['10.0.3.0/24'] }, '10.0.3.0/24,fd00:0:0:1::/64'],
+  ] as const) {
+    cluster.storage.put(kinds.nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name }, spec, status });
+    await eventually(expected, () => cluster.storage.find(kinds.nodes, '', name)?.spec?.podCIDRs?.join() === expected);
+  }
+});

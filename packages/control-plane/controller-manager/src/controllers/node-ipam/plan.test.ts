@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Node } from '@flotilla/api';
-import { ipv4Range } from '@flotilla/base';
+import { cidrOf } from '@flotilla/base';
 import { planPodCidr } from './plan.js';
 
 const node = (address?: string): Node => ({
@@ -15,7 +15,7 @@ const node = (address?: string): Node => ({
 const plan = (given: { address?: string; taken?: string[]; others?: string[]; cluster?: string; maskSize?: number }) =>
   planPodCidr({
     node: node(given.address),
-    cluster: ipv4Range(given.cluster ?? '10.244.0.0/16'),
+    cluster: cidrOf(given.cluster ?? '10.244.0.0/16'),
     maskSize: given.maskSize ?? 24,
     taken: given.taken ?? [],
     otherAddresses: given.others ?? [],
@@ -45,6 +45,7 @@ for (const [what, given, expected] of [
     { taken: ['10.244.6.0/24', '10.244.4.64/26', '10.244.0.0/22', '10.244.1.0/24', '10.96.0.0/12'] },
     '10.244.5.0/24',
   ],
+  ['the next free IPv6 CIDR', { cluster: 'fd00::/48', maskSize: 64, taken: ['0.0.0.0/0', 'fd00::/63'] }, 'fd00:0:0:2::/64'],
   ['no CIDR beyond the cluster CIDR', { taken: ['10.244.0.0/16', '10.250.0.0/16'] }, undefined],
 ] as const) {
   test(`pod CIDR allocation: a node gets ${what}`, () => assert.equal(plan(given as Parameters<typeof plan>[0]), expected));

@@ -1,9 +1,9 @@
 import type { Node } from '@flotilla/api';
-import { type Ipv4Range, ipv4Number, ipv4Range, ipv4RangeAround, isIpv4, overlap } from '@flotilla/base';
+import { type Cidr, cidrOf, cidrSize, cidrsOverlap, cidrText, networkOf, parseAddress, parseIp } from '@flotilla/base';
 
 export interface CidrRequest {
   readonly node: Node;
-  readonly cluster: Ipv4Range;
+  readonly cluster: Cidr;
   readonly maskSize: number;
   /** The Service CIDRs, the pod CIDRs of all nodes, and allocations that the cache does not show yet. */
   readonly taken: readonly string[];
@@ -16,40 +16,43 @@ export interface CidrRequest {
   readonly released?: readonly string[];
 }
 
-/** @returns the pod CIDR for a node that has none, or undefined if the cluster CIDR is exhausted */
+/** @returns a pod CIDR in the family of `cluster`, or undefined if that is exhausted */
 export function planPodCidr({ node, cluster, maskSize, taken, otherAddresses, released = [] }: CidrRequest): string | undefined {
-  const used = taken.filter((text) => !text.includes(':')).map(ipv4Range);
-  const isFree = (candidate: Ipv4Range) => overlap(candidate, cluster) && !used.some((one) => overlap(one, candidate));
-  const around = (address: string) => ipv4RangeAround(ipv4Number(address), maskSize);
-  const own = addressesOf(node).map(around).find(isFree);
-  if (own !== undefined) return own.text;
+  const used = taken.map(cidrOf).filter(({ family }) => family === cluster.family);
+  const isFree = (candidate: Cidr) => cidrsOverlap(candidate, cluster) && !used.some((one) => cidrsOverlap(one, candidate));
+  const around = (text: string) => {
+    const address = parseAddress(text);
+    return address?.family === cluster.family ? [networkOf({ ...address, prefix: maskSize })] : [];
+  };
+  const own = addressesOf(node).flatMap(around).find(isFree);
+  if (own !== undefined) return cidrText(own);
 
-  const avoided = new Set([...otherAddresses.map(around).map(({ text }) => text), ...released]);
-  let fallback: Ipv4Range | undefined;
+  const avoided = new Set([...otherAddresses.flatMap(around).map(cidrText), ...released]);
+  let fallback: string | undefined;
   for (const candidate of freeSubnets(cluster, maskSize, used)) {
-    if (!avoided.has(candidate.text)) return candidate.text;
+    if (!avoided.has(candidate)) return candidate;
     fallback ??= candidate;
   }
-  return fallback?.text;
+  return fallback;
 }
 
 /** Yields the free subnets in order, by walking the gaps between the used ranges. */
-function* freeSubnets(cluster: Ipv4Range, maskSize: number, used: readonly Ipv4Range[]): Generator<Ipv4Range> {
-  const size = 2 ** (32 - maskSize);
-  const end = cluster.first + cluster.size;
-  let next = cluster.first;
-  for (const range of used.toSorted((a, b) => a.first - b.first)) {
-    for (; next < end && next + size <= range.first; next += size) yield ipv4RangeAround(next, maskSize);
-    next = Math.max(next, Math.ceil((range.first + range.size) / size) * size);
+function* freeSubnets(cluster: Cidr, prefix: number, used: readonly Cidr[]): Generator<string> {
+  const { family } = cluster;
+  const size = cidrSize({ ...cluster, prefix });
+  const end = cluster.value + cidrSize(cluster);
+  let value = cluster.value;
+  for (const range of used.toSorted((a, b) => Number(a.value - b.value))) {
+    for (; value < end && value + size <= range.value; value += size) yield cidrText({ family, value, prefix });
+    const after = ((range.value + cidrSize(range) + size - 1n) / size) * size;
+    if (after > value) value = after;
   }
-  for (; next < end; next += size) yield ipv4RangeAround(next, maskSize);
+  for (; value < end; value += size) yield cidrText({ family, value, prefix });
 }
 
-/** The node's IPv4 InternalIP addresses. */
+/** The node's InternalIP addresses. */
 export function addressesOf({ status }: Node): readonly string[] {
-  return (status?.addresses ?? [])
-    .filter(({ type, address }) => type === 'InternalIP' && isIpv4(address))
-    .map(({ address }) => address);
+  return (status?.addresses ?? []).flatMap(({ type, address }) => (type === 'InternalIP' ? (parseIp(address) ?? []) : []));
 }
 
 export function podCidrsOf({ spec }: Node): readonly string[] {

@@ -104,3 +104,14 @@ test('a leftover Lease does not shorten the startup grace period of a new node',
   await cluster.sleep(1_000);
   assert.equal(ready(), 'Unknown');
 });
+
+test("every node's grace period restarts when a full disruption ends", async (t) => {
+  const { cluster, report, taints } = await start(t, ['a', 'b'], { nodeMonitorGracePeriodMs: 1_000 });
+  for (const name of ['a', 'b']) await report(name, 'False');
+  await cluster.sleep(700);
+  await report('a', 'True');
+  await cluster.sleep(700);
+  assert.deepEqual(taints('b'), ['not-ready:NoSchedule']);
+  await cluster.sleep(700);
+  assert.deepEqual(taints('b'), ['unreachable:NoSchedule']);
+});

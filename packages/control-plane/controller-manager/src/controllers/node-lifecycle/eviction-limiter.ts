@@ -15,11 +15,20 @@ export class EvictionLimiter {
   readonly #settings: NodeEvictionSettings;
   readonly #clock: Clock;
   readonly #log: Logger;
+  readonly #onRecovery: () => void;
   readonly #turns = new Map<string, Turn>();
   #zones: ZoneRates = { isFullDisruption: false, rates: new Map() };
   #isStale = true;
 
-  constructor(listNodes: () => readonly Node[], settings: NodeEvictionSettings, clock: Clock, log: Logger) {
+  /** @param onRecovery called when a full disruption ends */
+  constructor(
+    listNodes: () => readonly Node[],
+    settings: NodeEvictionSettings,
+    clock: Clock,
+    log: Logger,
+    onRecovery = () => {},
+  ) {
+    this.#onRecovery = onRecovery;
     this.#listNodes = listNodes;
     this.#settings = settings;
     this.#clock = clock;
@@ -69,6 +78,7 @@ export class EvictionLimiter {
     const nodes = this.#listNodes();
     const before = this.#zones;
     this.#zones = zoneRates(nodes, this.#settings);
+    if (before.isFullDisruption && !this.#zones.isFullDisruption) this.#onRecovery();
     const zones = new Set(nodes.map(zoneOf));
     for (const zone of this.#turns.keys()) if (!zones.has(zone)) this.#turns.delete(zone);
     for (const zone of zones) {

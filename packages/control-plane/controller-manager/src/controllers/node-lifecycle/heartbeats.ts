@@ -9,7 +9,7 @@ interface Seen {
 
 /**
  * Tracks each node's last heartbeat on the local clock. Timestamps from a kubelet are only compared
- * with its earlier ones, because its clock may be skewed.
+ * with its earlier ones, because its clock may be skewed. Unlike in Kubernetes, a Lease renewal counts even if that clock was set back.
  */
 export class Heartbeats {
   readonly #clock: Clock;
@@ -59,7 +59,7 @@ export class Heartbeats {
     this.#seen.delete(nodeName);
   }
 
-  /** Restarts every node's grace period. Call it when the controller starts to run as leader. */
+  /** Restarts every node's grace period. Call it when the controller starts to run as leader, and after a full disruption. */
   restart(): void {
     const atMs = this.#clock.monotonicMs();
     for (const [name, seen] of this.#seen) this.#seen.set(name, { ...seen, atMs });

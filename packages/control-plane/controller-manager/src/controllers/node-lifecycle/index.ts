@@ -1,10 +1,10 @@
-import { equalJson, type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
+import { equalJson, isReady, type Lease, type Node, type Persisted, resourceTypes } from '@flotilla/api';
 import { byNodeName, keyOf, nodeNameIndex } from '@flotilla/client';
 import { only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { nodeIsReady } from '../../shared/node-is-ready.js';
 import { EvictionLimiter } from './eviction-limiter.js';
 import { Heartbeats } from './heartbeats.js';
+import { registerZoneMetrics } from './metrics.js';
 import { isUnknown, nodeLeaseNamespace, reconcile } from './reconcile.js';
 import { defaultNodeEviction, defaultStartupGraceMs } from './settings.js';
 
@@ -14,13 +14,21 @@ const workers = 4;
 export const nodeLifecycleController: Controller = {
   name: 'node-lifecycle-controller',
   alias: 'nodelifecycle',
-  start({ client, informers, clock, log, settings, recorder, newController }) {
+  start({ client, informers, clock, log, settings, recorder, metrics, newController }) {
     const heartbeats = new Heartbeats(clock, settings.isNodeLost);
     const nodes = informers.informer(resourceTypes.nodes);
     const leases = informers.informer(resourceTypes.leases, { namespace: nodeLeaseNamespace });
     const pods = informers.informer(resourceTypes.pods);
     pods.addIndex(nodeNameIndex, byNodeName);
-    const limiter = new EvictionLimiter(() => nodes.list(), settings.nodeEviction ?? defaultNodeEviction, clock, log);
+    registerZoneMetrics(metrics, nodes);
+    const eviction = settings.nodeEviction ?? defaultNodeEviction;
+    const limiter = new EvictionLimiter(
+      () => nodes.list(),
+      eviction,
+      clock,
+      log,
+      () => heartbeats.restart(),
+    );
 
     // A heartbeat enqueues only an Unknown node. Other nodes are requeued when their grace period expires.
     const recordHeartbeat = (lease: Persisted<Lease>) => {
@@ -40,7 +48,7 @@ export const nodeLifecycleController: Controller = {
       updated(before, node) {
         heartbeats.seeNode(node);
         const sameLabels = equalJson(before.metadata.labels, node.metadata.labels);
-        if (!sameLabels || nodeIsReady(before) !== nodeIsReady(node)) limiter.invalidate();
+        if (!sameLabels || isReady(before) !== isReady(node)) limiter.invalidate();
       },
       deleted(node) {
         record(node, 'RemovingNode', `Removing Node ${node.metadata.name} from Controller`);

@@ -1,4 +1,4 @@
-import { hasReason, type Lease, type Node, type Persisted, type Pod, type PodCondition } from '@flotilla/api';
+import { hasReason, isReady, type Lease, type Node, type Persisted, type Pod, type PodCondition } from '@flotilla/api';
 import type { Clock, Logger } from '@flotilla/base';
 import { nodeNameIndex, type ObjectReader, type ResourceClient } from '@flotilla/client';
 import {
@@ -10,8 +10,7 @@ import {
   timestamp,
   tryEach,
 } from '@flotilla/controller-kit';
-import { nodeIsReady } from '../../shared/node-is-ready.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import type { EvictionLimiter } from './eviction-limiter.js';
 import type { Heartbeats } from './heartbeats.js';
 import { hasPostedStatus, isEvicting, planLabels, planTaints, readyStatusOf, unknownConditions } from './plan.js';
@@ -45,9 +44,11 @@ export async function reconcile(name: string, deps: NodeLifecycleDeps, signal: A
   const conditions = isSilent ? unknownConditions(node, deps.clock.wallMs()) : undefined;
   if (conditions !== undefined) {
     if (await hasLiveHeartbeat(node, deps, signal)) return { requeueAfterMs: deps.periodMs };
+    // Taints and pods follow when the watch shows this write. Kubernetes does both in one pass.
     await markUnknown(node, conditions, silentMs, deps, signal);
     return done; // the status update requeues the node
   }
+  // NoExecute follows a NotReady report immediately; in Kubernetes, at some time within --node-monitor-period.
   const evictInMs = msUntilEviction(node, deps.limiter);
   const steps = [
     () => writeTaints(node, evictInMs === 0, deps, signal),
@@ -55,14 +56,14 @@ export async function reconcile(name: string, deps: NodeLifecycleDeps, signal: A
     () => writeLabels(node, deps, signal),
   ];
   await tryEach(steps, signal, (step) => step());
-  if (nodeIsReady(node)) return { requeueAfterMs: graceLeftMs };
+  if (isReady(node)) return { requeueAfterMs: graceLeftMs };
   // Requeue an unhealthy node periodically: its taints also depend on other nodes' health, whose changes do not enqueue it.
   return { requeueAfterMs: Math.min(deps.periodMs, ...[graceLeftMs, evictInMs].filter((ms) => ms > 0)) };
 }
 
 /** Returns the time until the node may get a NoExecute taint: 0 if it should have one now, or Infinity if none is planned. */
 function msUntilEviction(node: Persisted<Node>, limiter: EvictionLimiter): number {
-  if (limiter.isFullDisruption() || nodeIsReady(node)) return Number.POSITIVE_INFINITY;
+  if (limiter.isFullDisruption() || isReady(node)) return Number.POSITIVE_INFINITY;
   if (isEvicting(node)) return 0;
   return hasPostedStatus(node) ? limiter.acquire(node) : Number.POSITIVE_INFINITY;
 }
@@ -93,7 +94,7 @@ async function markUnknown(
   deps.log.warn({ node: name, silentMs }, 'the node missed its heartbeats; marking it Unknown');
   const patch = { metadata: { uid, resourceVersion }, status: { conditions } };
   await deps.nodeClient.patchStatus(name, patch, { type: 'merge', signal });
-  if (nodeIsReady(node)) deps.recorder.normal(node, 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
+  if (isReady(node)) deps.recorder.normal(node, 'NodeNotReady', `Node ${name} status is now: NodeNotReady`);
 }
 
 async function writeLabels(node: Persisted<Node>, deps: NodeLifecycleDeps, signal: AbortSignal): Promise<void> {
@@ -119,7 +120,7 @@ async function markPodsNotReady(nodeName: string, deps: NodeLifecycleDeps, signa
     const conditions = (pod.status?.conditions ?? []).map((condition) => (condition === old ? next : condition));
     const { name, namespace, uid, resourceVersion } = pod.metadata;
     const patch = { metadata: { uid, resourceVersion }, status: { conditions } };
-    const patched = await unlessGone(deps.podClient.patchStatus(name, patch, { namespace, type: 'merge', signal }));
+    const patched = await unlessNotFound(deps.podClient.patchStatus(name, patch, { namespace, type: 'merge', signal }));
     if (patched !== undefined) deps.recorder.warning(pod, 'NodeNotReady', 'Node is not ready');
   });
 }

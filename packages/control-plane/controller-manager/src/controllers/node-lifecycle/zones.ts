@@ -1,5 +1,4 @@
-import type { Node } from '@flotilla/api';
-import { nodeIsReady } from '../../shared/node-is-ready.js';
+import { isReady, type Node } from '@flotilla/api';
 import type { NodeEvictionSettings } from './settings.js';
 
 export interface ZoneRates {
@@ -25,17 +24,23 @@ export function zoneOf({ metadata: { labels = {} } }: Node): string {
   return `${label('region')}/${label('zone')}`;
 }
 
-export function zoneRates(nodes: readonly Node[], settings: NodeEvictionSettings): ZoneRates {
+/** Counts the nodes of each zone, except the excluded ones. */
+export function zoneSizes(nodes: readonly Node[]): ReadonlyMap<string, { readonly size: number; readonly unhealthy: number }> {
   const counted = nodes.filter(({ metadata }) => metadata.labels?.[exclusionLabel] === undefined);
   const zones = new Map<string, { size: number; unhealthy: number }>();
   for (const node of counted) {
     const zone = zones.get(zoneOf(node)) ?? { size: 0, unhealthy: 0 };
     zone.size++;
-    if (!nodeIsReady(node)) zone.unhealthy++;
+    if (!isReady(node)) zone.unhealthy++;
     zones.set(zoneOf(node), zone);
   }
+  return zones;
+}
+
+export function zoneRates(nodes: readonly Node[], settings: NodeEvictionSettings): ZoneRates {
+  const zones = zoneSizes(nodes);
   return {
-    isFullDisruption: counted.length > 0 && !counted.some(nodeIsReady),
+    isFullDisruption: zones.size > 0 && [...zones.values()].every(({ size, unhealthy }) => size === unhealthy),
     rates: new Map([...zones].map(([name, { size, unhealthy }]) => [name, rateOf(size, unhealthy, settings)])),
   };
 }

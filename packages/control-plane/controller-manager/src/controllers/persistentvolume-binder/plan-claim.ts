@@ -8,7 +8,7 @@ import {
   storageClassOf,
 } from '@flotilla/api';
 import { compareText } from '@flotilla/base';
-import { findVolume, isMeantFor, mismatchOf, volumeAnnotations } from '@flotilla/controller-kit';
+import { findVolume, isBoundToClaim, mismatchOf, volumeAnnotations } from '@flotilla/controller-kit';
 import { isInTreePlugin, missingPluginMessage } from './in-tree-plugins.js';
 
 const defaultAnnotations = ['storageclass.kubernetes.io/is-default-class', 'storageclass.beta.kubernetes.io/is-default-class'];
@@ -44,8 +44,9 @@ export function planClaim(claim: Persisted<PersistentVolumeClaim>, storage: Stor
   if (volumeName === '') return findOne(claim, storage);
 
   if (volume === undefined) return wait('FailedBinding', `volume ${JSON.stringify(volumeName)} not found`, 'Normal');
-  if (isMeantFor(volume, claim)) return { do: 'bind', volume };
+  if (isBoundToClaim(volume, claim)) return { do: 'bind', volume };
   if (volume.spec?.claimRef !== undefined) {
+    // The claim is Pending even if its binding was interrupted. Kubernetes does not write its status then.
     return wait('FailedBinding', `volume ${JSON.stringify(volumeName)} already bound to a different claim.`, 'Warning');
   }
   const mismatch = mismatchOf(volume, claim);
@@ -60,7 +61,8 @@ function checkBound(claim: Persisted<PersistentVolumeClaim>, volume: Persisted<P
   }
   if (volume === undefined) return lose('ClaimLost', 'Bound claim has lost its PersistentVolume. Data on the volume is lost!');
   const { claimRef } = volume.spec ?? {};
-  if (claimRef === undefined || claimRef.uid === claim.metadata.uid || isMeantFor(volume, claim)) return { do: 'bind', volume };
+  if (claimRef === undefined || claimRef.uid === claim.metadata.uid || isBoundToClaim(volume, claim))
+    return { do: 'bind', volume };
   return lose('ClaimMisbound', 'Two claims are bound to the same volume, this one is bound incorrectly');
 }
 

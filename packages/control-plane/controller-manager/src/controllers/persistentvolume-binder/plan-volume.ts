@@ -20,11 +20,12 @@ export interface VolumePlan {
 export function planVolume(
   volume: Persisted<PersistentVolume>,
   claim: Persisted<PersistentVolumeClaim> | undefined,
+  mayRecycle = false,
 ): VolumePlan | undefined {
   const { name, annotations = {} } = volume.metadata;
   const { claimRef, persistentVolumeReclaimPolicy } = volume.spec ?? {};
   if ((claimRef?.uid ?? '') === '') return { phase: 'Available' };
-  if (claim === undefined) return release(volume);
+  if (claim === undefined) return release(volume, mayRecycle && persistentVolumeReclaimPolicy === 'Recycle');
   const { volumeName = '' } = claim.spec;
   if (volumeName === name) return { phase: 'Bound' };
   if (volumeName === '') return undefined;
@@ -34,8 +35,8 @@ export function planVolume(
   return { phase: 'Available', unbind: annotations[volumeAnnotations.boundByController] === undefined ? 'uid' : 'claim' };
 }
 
-function release(volume: Persisted<PersistentVolume>): VolumePlan {
-  const message = reclaimFailure(volume);
+function release(volume: Persisted<PersistentVolume>, isRecycled = false): VolumePlan {
+  const message = isRecycled ? undefined : reclaimFailure(volume);
   if (message !== undefined) return { phase: 'Failed', message };
   return { phase: volume.status?.phase === 'Failed' ? 'Failed' : 'Released' };
 }

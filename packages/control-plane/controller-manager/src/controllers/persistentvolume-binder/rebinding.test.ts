@@ -4,6 +4,7 @@ import { kinds, type ObjectMeta, type PersistentVolumeClaimSpec, type Persistent
 import { defined } from '@flotilla/base';
 import { eventually } from '@flotilla/testing';
 import { type RunningControllers, startControllers } from '../../testing/running-controllers.js';
+import { podSpec, scenario } from '../../testing/scenario.js';
 import { persistentVolumeBinderController } from './index.js';
 
 const namespace = 'default';
@@ -187,4 +188,15 @@ test('reports a failed reclaim only after the Failed phase is saved', async () =
   assert.ok(!hasEvent(/^No recycler/));
   running.cluster.fault = () => undefined;
   await eventually('it reports the failure', () => hasEvent(/^No recycler/));
+});
+
+test('a claim does not wait for a terminating pod to be scheduled', async (t) => {
+  const { create, remove, events } = await scenario(t, persistentVolumeBinderController);
+  await create(kinds.storageClasses, 'late', { provisioner: 'example.com/disk', volumeBindingMode: 'WaitForFirstConsumer' });
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+  await create(kinds.pods, 'p', { spec: { ...podSpec, volumes } }, { finalizers: ['example.com/hold'] });
+  await remove(kinds.pods, 'p');
+  const spec = { storageClassName: 'late', accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  await create(kinds.persistentVolumeClaims, 'data', { spec });
+  assert.match(events(), /^WaitForFirstConsumer/);
 });

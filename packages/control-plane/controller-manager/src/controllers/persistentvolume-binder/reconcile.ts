@@ -14,12 +14,14 @@ import {
   claimReference,
   done,
   type EventRecorder,
-  isMeantFor,
-  podIsTerminal,
+  isBoundToClaim,
+  podIsActive,
   type ReconcileResult,
   volumeAnnotations,
 } from '@flotilla/controller-kit';
-import { isAbsence } from '../../shared/not-found.js';
+import type { Counter } from 'prom-client';
+import { countFailure } from '../../shared/metrics.js';
+import { isObjectNotFound } from '../../shared/not-found.js';
 import { claimIndex } from '../../shared/pods/claim-index.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { hasObsoleteFinalizer, inTreeFinalizer } from './in-tree-plugins.js';
@@ -37,6 +39,9 @@ export interface BinderDeps {
   readonly recorder: EventRecorder;
   /** Maps a cached volume to the result of binding it, so that other claims skip it while the cache is behind. */
   readonly assumed: WeakMap<Volume, Volume>;
+  readonly defaultings: Counter;
+  readonly defaultingErrors: Counter;
+  mayRecycle(volume: Volume): boolean;
   enqueueProvisioning(key: string): void;
 }
 
@@ -63,7 +68,9 @@ export async function reconcileClaim(key: string, deps: BinderDeps, signal: Abor
   if (plan.do === 'bind') {
     await bind(claim, plan.volume, deps, signal);
   } else if (plan.do === 'classify') {
-    await claims.resource.update({ ...claim, spec: { ...claim.spec, storageClassName: plan.storageClassName } }, { signal });
+    const spec = { ...claim.spec, storageClassName: plan.storageClassName };
+    deps.defaultings.inc();
+    await countFailure(deps.defaultingErrors, claims.resource.update({ ...claim, spec }, { signal }));
   } else {
     const { accessModes: _modes, capacity: _size, currentVolumeAttributesClassName: _class, ...status } = claim.status ?? {};
     await writeStatus(claims.resource, claim, { ...status, phase: plan.do === 'lose' ? 'Lost' : 'Pending' }, signal);
@@ -81,7 +88,7 @@ function planFromCache(claim: Claim, { volumes, classes, pods, assumed }: Binder
   return planClaim(claim, {
     volumes: candidates.flatMap((volume) => (volume === undefined ? [] : [assumed.get(volume) ?? volume])),
     classes: classes.list(),
-    pods: pods.byIndex(claimIndex, keyOf(claim)).filter((pod) => !podIsTerminal(pod)),
+    pods: pods.byIndex(claimIndex, keyOf(claim)).filter((pod) => podIsActive(pod)),
   });
 }
 
@@ -94,6 +101,7 @@ export async function requestProvisioning(key: string, deps: BinderDeps, signal:
   const provisioner = plan.do === 'wait' ? plan.provisioner : undefined;
   const { annotations = {} } = claim.metadata;
   if (provisioner === undefined || provisionerAnnotations.every((name) => annotations[name] === provisioner)) return done;
+  // Unlike Kubernetes, this restores a missing beta annotation, as `boundStatus` restores a missing capacity.
   const wanted = { ...annotations, ...Object.fromEntries(provisionerAnnotations.map((name) => [name, provisioner])) };
   try {
     await claims.resource.update({ ...claim, metadata: { ...claim.metadata, annotations: wanted } }, { signal });
@@ -113,7 +121,7 @@ export async function requestProvisioning(key: string, deps: BinderDeps, signal:
 async function bind(claim: Claim, volume: Volume, { claims, volumes, assumed }: BinderDeps, signal: AbortSignal): Promise<void> {
   const { claimRef } = volume.spec ?? {};
   let taken = volume;
-  if (claimRef?.uid !== claim.metadata.uid || !isMeantFor(volume, claim)) {
+  if (claimRef?.uid !== claim.metadata.uid || !isBoundToClaim(volume, claim)) {
     const annotations = { ...volume.metadata.annotations, ...(claimRef === undefined && { [boundByController]: 'yes' }) };
     const metadata = { ...volume.metadata, annotations };
     taken = await volumes.resource.update(
@@ -180,10 +188,11 @@ async function claimOf(volume: Volume, { claims }: BinderDeps, signal: AbortSign
   const cached = claims.get(joinKey(namespace, name));
   if (cached?.metadata.uid === uid) return cached;
   try {
+    // Kubernetes skips this read for a Released volume.
     const live = await claims.resource.get(name, { namespace, signal });
     return live.metadata.uid === uid ? live : undefined;
   } catch (error) {
-    if (isAbsence(error, name)) return undefined;
+    if (isObjectNotFound(error, name)) return undefined;
     throw error;
   }
 }
@@ -203,6 +212,18 @@ function reportModeMismatch(volume: Volume, claim: Claim, recorder: EventRecorde
   );
 }
 
+/** Removes a volume's `claimRef`, or only its UID, which keeps the volume reserved for the claim's name. */
+export function unbindVolume(volume: Volume, part: 'claim' | 'uid'): Volume {
+  const { claimRef = {}, ...spec } = volume.spec ?? {};
+  const { [boundByController]: _ours, ...annotations } = volume.metadata.annotations ?? {};
+  const { uid: _uid, resourceVersion: _version, ...reserved } = claimRef;
+  return {
+    ...volume,
+    metadata: { ...volume.metadata, annotations },
+    spec: part === 'uid' ? { ...spec, claimRef: reserved } : spec,
+  };
+}
+
 /** Updates a volume's phase, and unbinds it if its claim is bound to another volume. */
 export async function reconcileVolume(key: string, deps: BinderDeps, signal: AbortSignal): Promise<ReconcileResult> {
   const { claims, volumes, recorder } = deps;
@@ -218,20 +239,12 @@ export async function reconcileVolume(key: string, deps: BinderDeps, signal: Abo
   const claim = await claimOf(volume, deps, signal);
   const isUncached = claim !== undefined && claims.get(keyOf(claim))?.metadata.uid !== claim.metadata.uid;
   const result = isUncached ? { requeueAfterMs: uncachedClaimMs } : done;
-  const plan = planVolume(volume, claim);
+  const plan = planVolume(volume, claim, deps.mayRecycle(volume));
   if (plan === undefined) {
     if (claim !== undefined) reportModeMismatch(volume, claim, recorder);
     return result;
   }
-  let free = volume;
-  if (plan.unbind !== undefined) {
-    const { claimRef = {}, ...spec } = volume.spec ?? {};
-    const { [boundByController]: _ours, ...annotations } = volume.metadata.annotations ?? {};
-    const { uid: _uid, resourceVersion: _version, ...reserved } = claimRef;
-    const metadata = { ...volume.metadata, annotations };
-    const kept = plan.unbind === 'uid' ? { ...spec, claimRef: reserved } : spec;
-    free = await volumes.resource.update({ ...volume, metadata, spec: kept }, { signal });
-  }
+  const free = plan.unbind === undefined ? volume : await volumes.resource.update(unbindVolume(volume, plan.unbind), { signal });
   await writePhase(volumes, free, plan, signal);
   const { phase, message } = plan;
   if (message !== undefined && free.status?.phase !== phase) {

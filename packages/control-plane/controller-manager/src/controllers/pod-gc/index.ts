@@ -3,6 +3,7 @@ import { AssertionError, sleepUnlessAborted } from '@flotilla/base';
 import type { ResourceClient } from '@flotilla/client';
 import { disruptionTarget, podIsTerminal, tryEach } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
+import { countFailure } from '../../shared/metrics.js';
 import { planPodGc } from './plan.js';
 
 /** The interval between pod garbage collections, as in Kubernetes. Finding the pods to delete only scans the cache. */
@@ -16,11 +17,18 @@ const workers = 8;
 export const podGcController: Controller = {
   name: 'pod-garbage-collector-controller',
   alias: 'podgc',
-  start({ client, informers, clock, log, settings }) {
+  start({ client, informers, clock, log, settings, metrics }) {
     const pods = informers.informer(resourceTypes.pods);
     const nodes = informers.informer(resourceTypes.nodes);
     const clients = { pods: client.resource(resourceTypes.pods), nodes: client.resource(resourceTypes.nodes) };
     const missingSince = new Map<string, number>();
+    const labelNames = ['namespace', 'reason'];
+    const attempts = metrics.counter('pod_gc_collector_force_delete_pods_total', 'Attempts to force-delete a pod.', labelNames);
+    const errors = metrics.counter(
+      'pod_gc_collector_force_delete_pod_errors_total',
+      'Failures to force-delete a pod.',
+      labelNames,
+    );
 
     const collect = async (signal: AbortSignal) => {
       const nodesByName = new Map(nodes.list().map((node) => [node.metadata.name, node]));
@@ -28,20 +36,25 @@ export const podGcController: Controller = {
       const missing = new Set(plan.orphaned.map(({ spec }) => spec.nodeName ?? ''));
       for (const name of missingSince.keys()) if (!missing.has(name)) missingSince.delete(name);
       for (const name of missing) if (!missingSince.has(name)) missingSince.set(name, clock.monotonicMs());
+      const removeFor = (reason: string, pod: Persisted<Pod>, conditions: readonly PodCondition[] = []) => {
+        const labels = { namespace: pod.metadata.namespace ?? '', reason };
+        attempts.inc(labels);
+        return countFailure(errors.labels(labels), remove(pod, conditions, clients.pods, signal));
+      };
       const removeOrphans = async (name: string) => {
         if (clock.monotonicMs() - (missingSince.get(name) ?? 0) < quarantineMs) return;
         if (await exists(name, clients.nodes, signal)) return;
         const orphans = plan.orphaned.filter(({ spec }) => spec.nodeName === name);
         await tryEach(orphans, signal, (pod) => {
           const why = disruptionTarget(pod, 'DeletionByPodGC', 'PodGC: node no longer exists', clock.wallMs());
-          return remove(pod, [why], clients.pods, signal);
+          return removeFor('orphaned', pod, [why]);
         });
       };
       // Delete terminated pods last: there may be thousands, and they do not block the creation of replacement pods.
       const steps = [
-        () => removeAll(plan.abandoned, clients.pods, signal),
+        () => removeAll(plan.abandoned, signal, (pod) => removeFor(pod.spec.nodeName ? 'out-of-service' : 'unscheduled', pod)),
         () => tryEach(missing, signal, removeOrphans),
-        () => removeAll(plan.terminated, clients.pods, signal),
+        () => removeAll(plan.terminated, signal, (pod) => removeFor('terminated', pod)),
       ];
       await tryEach(steps, signal, (step) => step());
     };
@@ -68,9 +81,14 @@ async function exists(nodeName: string, nodes: ResourceClient<Node>, signal: Abo
 }
 
 /** @throws the first error, after all pods were tried */
-async function removeAll(all: readonly Persisted<Pod>[], pods: ResourceClient<Pod>, signal: AbortSignal): Promise<void> {
+async function removeAll(
+  all: readonly Persisted<Pod>[],
+  signal: AbortSignal,
+  removeOne: (pod: Persisted<Pod>) => Promise<void>,
+): Promise<void> {
+  // Here and in taint eviction, the number of workers limits the rate. Kubernetes relies on --kube-api-qps.
   const remaining = all.values(); // shared by the workers
-  const running = Array.from({ length: workers }, () => tryEach(remaining, signal, (pod) => remove(pod, [], pods, signal)));
+  const running = Array.from({ length: workers }, () => tryEach(remaining, signal, removeOne));
   await Promise.allSettled(running);
   await Promise.all(running);
 }

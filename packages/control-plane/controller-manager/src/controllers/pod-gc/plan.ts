@@ -1,6 +1,5 @@
-import type { Node, Persisted, Pod } from '@flotilla/api';
+import { isReady, type Node, type Persisted, type Pod } from '@flotilla/api';
 import { podIsTerminal } from '@flotilla/controller-kit';
-import { nodeIsReady } from '../../shared/node-is-ready.js';
 import { outOfServiceTaint, taintsOf } from '../../shared/taints.js';
 
 export interface PodGcView {
@@ -32,6 +31,7 @@ export function planPodGc({ pods, nodes, terminatedMax }: PodGcView): PodGcPlan 
     return node !== undefined && isOutOfService(node);
   });
   const others = new Set([...orphaned, ...abandoned]);
+  // Unlike in Kubernetes, pods that are about to be deleted anyway, or have no phase, do not count toward the threshold.
   const ended = pods.filter((pod) => podIsTerminal(pod) && pod.metadata.deletionTimestamp === undefined && !others.has(pod));
   const excess = terminatedMax > 0 ? Math.max(0, ended.length - terminatedMax) : 0;
   return { orphaned, abandoned, terminated: excess === 0 ? [] : ended.sort(deletionOrder).slice(0, excess) };
@@ -52,5 +52,5 @@ function isBound(nodeName: string | undefined): nodeName is string {
 }
 
 function isOutOfService(node: Node): boolean {
-  return !nodeIsReady(node) && taintsOf(node).some(({ key }) => key === outOfServiceTaint);
+  return !isReady(node) && taintsOf(node).some(({ key }) => key === outOfServiceTaint);
 }

@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 
 const name = 'persistentvolume-protection-controller';
 const finalizer = 'kubernetes.io/pv-protection';
@@ -22,7 +22,7 @@ export const pvProtectionController: Controller = {
       const bound = volume.status?.phase === 'Bound';
       if (guarded === (deletionTimestamp === undefined) || (guarded && bound)) return done;
       const wanted = guarded ? finalizers.filter((one) => one !== finalizer) : [...finalizers, finalizer];
-      await unlessGone(resource.update({ ...volume, metadata: { ...volume.metadata, finalizers: wanted } }, { signal }));
+      await unlessNotFound(resource.update({ ...volume, metadata: { ...volume.metadata, finalizers: wanted } }, { signal }));
       return done;
     };
     return newController(name).for(volumes).complete(reconcile);

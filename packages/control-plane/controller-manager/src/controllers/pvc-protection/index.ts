@@ -2,7 +2,7 @@ import { claimNameOf, claimNamesOf, type Persisted, type PersistentVolumeClaim, 
 import { joinKey, namespaceIndex } from '@flotilla/client';
 import { changed, done, isControlledBy, matching, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 
 type Claim = Persisted<PersistentVolumeClaim>;
 
@@ -34,7 +34,7 @@ export const pvcProtectionController: Controller = {
       const errors: unknown[] = [];
       const setFinalizers = async (claim: Claim, finalizers: readonly string[]) => {
         const update = claims.resource.update({ ...claim, metadata: { ...claim.metadata, finalizers } }, { signal });
-        await unlessGone(update).catch((error: unknown) => errors.push(error));
+        await unlessNotFound(update).catch((error: unknown) => errors.push(error));
       };
       const all = claims.byIndex(namespaceIndex, namespace);
       for (const claim of all.filter(lacksFinalizer))

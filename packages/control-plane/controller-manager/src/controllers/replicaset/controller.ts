@@ -1,12 +1,12 @@
 import type { KubernetesObject } from '@flotilla/api';
 import type { Controller } from '../../controller.js';
 import { OwnedPods, type PodOwnership } from '../../shared/pods/owned-pods.js';
-import type { Replicated } from './plan.js';
+import type { ReplicaOwner } from './plan.js';
 import { reconcile } from './reconcile.js';
 
 const workers = 5;
 
-interface ReplicaController<O extends KubernetesObject & Replicated> extends PodOwnership<O> {
+interface ReplicaController<O extends KubernetesObject & ReplicaOwner> extends PodOwnership<O> {
   readonly name: string;
   readonly alias: string;
   /** The `source.component` of the events that the controller records. */
@@ -14,7 +14,7 @@ interface ReplicaController<O extends KubernetesObject & Replicated> extends Pod
 }
 
 /** Builds a controller that maintains the desired number of pods from each object's template. */
-export function replicaController<O extends KubernetesObject & Replicated>({
+export function replicaController<O extends KubernetesObject & ReplicaOwner>({
   name,
   alias,
   component,

@@ -4,7 +4,7 @@ import { rankForDeletion } from '../../shared/pods/rank-for-deletion.js';
 export { rankForDeletion };
 
 /** What ReplicaSets and ReplicationControllers have in common. */
-export interface Replicated extends Pick<ReplicaSet, 'metadata'> {
+export interface ReplicaOwner extends Pick<ReplicaSet, 'metadata'> {
   readonly spec?: Omit<ReplicaSetSpec, 'selector'>;
   readonly status?: ReplicaSetStatus;
 }
@@ -24,7 +24,7 @@ const burstReplicas = 500;
  *   them are deleted first
  */
 export function planReplicas(
-  replicaSet: Replicated,
+  replicaSet: ReplicaOwner,
   active: readonly Persisted<Pod>[],
   related: readonly Persisted<Pod>[],
   nowMs: number,

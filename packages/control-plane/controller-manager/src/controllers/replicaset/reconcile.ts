@@ -12,10 +12,10 @@ import {
 } from '@flotilla/controller-kit';
 import { type OwnedPods, recheckMs } from '../../shared/pods/owned-pods.js';
 import { podOf, randomPodName } from '../../shared/pods/pod-of.js';
-import { planReplicas, type Replicated } from './plan.js';
+import { planReplicas, type ReplicaOwner } from './plan.js';
 import { observeReplicas, type ReplicaFailure, sameStatus } from './status.js';
 
-export interface ReplicaDeps<O extends KubernetesObject & Replicated> {
+export interface ReplicaDeps<O extends KubernetesObject & ReplicaOwner> {
   readonly pods: OwnedPods<O>;
   readonly type: GroupVersionKind;
   readonly queue: WorkQueue;
@@ -24,14 +24,14 @@ export interface ReplicaDeps<O extends KubernetesObject & Replicated> {
 }
 
 /** Creates or deletes pods to match `spec.replicas`, and updates the status. */
-export async function reconcile<O extends KubernetesObject & Replicated>(
+export async function reconcile<O extends KubernetesObject & ReplicaOwner>(
   key: string,
   deps: ReplicaDeps<O>,
   signal: AbortSignal,
 ): Promise<ReconcileResult> {
   const { pods, clock } = deps;
   const owner = pods.owners.get(key);
-  if (owner === undefined) return done;
+  if (owner === undefined || pods.isStale(owner)) return done;
   const caughtUp = pods.caughtUp(key);
   const active = await pods.claim(owner, signal, podIsActive);
   const managed = caughtUp && owner.metadata.deletionTimestamp === undefined;
@@ -44,7 +44,7 @@ export async function reconcile<O extends KubernetesObject & Replicated>(
   const terminating = deps.type.kind === 'ReplicaSet' ? { terminatingReplicas: countTerminating(owner, pods) } : {};
   if (!sameStatus(owner.status, { ...status, ...terminating })) {
     const written = { ...withoutZeroes(status), replicas: status.replicas, ...terminating };
-    await pods.owners.resource.updateStatus({ ...owner, status: written }, { signal });
+    pods.statusWritten(await pods.owners.resource.updateStatus({ ...owner, status: written }, { signal }));
   }
   if (error !== undefined) throw error;
   return caughtUp ? done : { requeueAfterMs: recheckMs };
@@ -54,7 +54,7 @@ export async function reconcile<O extends KubernetesObject & Replicated>(
  * Creates or deletes pods.
  * @returns the first error, if any
  */
-async function manage<O extends KubernetesObject & Replicated>(
+async function manage<O extends KubernetesObject & ReplicaOwner>(
   owner: Persisted<O>,
   active: readonly Persisted<Pod>[],
   { pods, type, clock, random }: ReplicaDeps<O>,
@@ -80,7 +80,7 @@ function relatedPods<O extends KubernetesObject>(owner: Persisted<O>, pods: Owne
   return siblings.flatMap((sibling) => pods.ofOwner(sibling)).filter(podIsActive);
 }
 
-function failureOf({ spec }: Replicated, active: readonly Pod[], error: unknown): ReplicaFailure {
+function failureOf({ spec }: ReplicaOwner, active: readonly Pod[], error: unknown): ReplicaFailure {
   const creating = active.length < (spec?.replicas ?? 1);
   return { reason: creating ? 'FailedCreate' : 'FailedDelete', message: errorMessage(error) };
 }

@@ -1,6 +1,6 @@
 import type { Persisted, Pod, ReplicaSetCondition, ReplicaSetStatus } from '@flotilla/api';
 import { msUntilAvailable, podIsReady, timestamp } from '@flotilla/controller-kit';
-import type { Replicated } from './plan.js';
+import type { ReplicaOwner } from './plan.js';
 
 /** Why the last reconcile failed to create or delete pods. */
 export interface ReplicaFailure {
@@ -15,7 +15,7 @@ export interface ObservedReplicas {
 }
 
 export function observeReplicas(
-  replicaSet: Replicated,
+  replicaSet: ReplicaOwner,
   active: readonly Persisted<Pod>[],
   failure: ReplicaFailure | undefined,
   nowMs: number,
@@ -35,7 +35,7 @@ export function observeReplicas(
 }
 
 function conditionsOf(
-  replicaSet: Replicated,
+  replicaSet: ReplicaOwner,
   failure: ReplicaFailure | undefined,
   nowMs: number,
 ): { conditions?: readonly ReplicaSetCondition[] } {

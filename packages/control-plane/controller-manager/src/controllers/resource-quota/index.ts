@@ -15,7 +15,7 @@ import { sleepUnlessAborted } from '@flotilla/base';
 import { type Informer, keyOf, namespaceIndex, type ServedResource } from '@flotilla/client';
 import { changed, done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import { confirmCount, type UsageSample } from './confirm.js';
 
 const name = 'resourcequota-controller';
@@ -135,7 +135,7 @@ export const resourceQuotaController: Controller = {
       // still have lowered the usage, which would make the baseline wrong.
       if (!open || settled) samples.delete(key);
       if (!equalJson({ hard: counts.hard, used }, { hard: hardBefore, used: usedBefore })) {
-        await unlessGone(statuses.updateStatus({ ...quota, status: { hard: counts.hard ?? {}, used } }, { signal }));
+        await unlessNotFound(statuses.updateStatus({ ...quota, status: { hard: counts.hard ?? {}, used } }, { signal }));
       }
       if (open && !samples.has(key)) samples.set(key, { atMs: nowMs, used });
       return open ? { requeueAfterMs: settleMs } : done;

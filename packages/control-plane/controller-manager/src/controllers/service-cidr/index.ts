@@ -1,9 +1,9 @@
 import { equalJson, type Persisted, resourceTypes, type Service, type ServiceCIDR } from '@flotilla/api';
-import { inRange, ipv4Range } from '@flotilla/base';
+import { isInCidr } from '@flotilla/base';
 import { keyOf } from '@flotilla/client';
 import { done, only, timestamp, withCondition } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 
 const name = 'service-cidr-controller';
 const finalizer = 'networking.k8s.io/service-cidr-finalizer';
@@ -26,14 +26,14 @@ export const serviceCidrController: Controller = {
       if (cidr === undefined) return done;
       const { deletionTimestamp, finalizers = [] } = cidr.metadata;
       const setFinalizers = (wanted: readonly string[]) =>
-        unlessGone(cidrs.resource.update({ ...cidr, metadata: { ...cidr.metadata, finalizers: wanted } }, { signal }));
+        unlessNotFound(cidrs.resource.update({ ...cidr, metadata: { ...cidr.metadata, finalizers: wanted } }, { signal }));
       if (deletionTimestamp === undefined && !finalizers.includes(finalizer)) await setFinalizers([...finalizers, finalizer]);
       else if (deletionTimestamp === undefined || isNeeded(cidr, cidrs.list(), services.list())) {
         const before = cidr.status?.conditions ?? [];
         const now = timestamp(clock.wallMs());
         const conditions = withCondition(before, { ...readiness(cidr), lastTransitionTime: now }, now);
         if (!equalJson(before, conditions))
-          await unlessGone(cidrs.resource.updateStatus({ ...cidr, status: { conditions } }, { signal }));
+          await unlessNotFound(cidrs.resource.updateStatus({ ...cidr, status: { conditions } }, { signal }));
       } else if (finalizers.includes(finalizer)) {
         const waitMs = Date.parse(deletionTimestamp) + deletionGraceMs - clock.wallMs();
         if (waitMs > 0) return { requeueAfterMs: waitMs };
@@ -48,24 +48,20 @@ export const serviceCidrController: Controller = {
   },
 };
 
-function readiness({ metadata, spec }: ServiceCIDR) {
+function readiness({ metadata }: ServiceCIDR) {
   const notReady = (reason: string, message: string) => ({ type: 'Ready', status: 'False', reason, message });
   if (metadata.deletionTimestamp !== undefined)
     return notReady(
       'Terminating',
       'There are still IPAddresses referencing the ServiceCIDR, please remove them or create a new ServiceCIDR',
     );
-  if (spec.cidrs?.some((cidr) => cidr.includes(':')))
-    return notReady('Unsupported', 'Flotilla does not allocate IPv6 cluster IPs; use only an IPv4 CIDR');
   return { type: 'Ready', status: 'True', reason: '', message: 'Kubernetes Service CIDR is ready' };
 }
 
 function isNeeded(deleted: ServiceCIDR, all: readonly ServiceCIDR[], services: readonly Persisted<Service>[]): boolean {
-  const covers = ({ spec }: ServiceCIDR, ip: string) =>
-    spec.cidrs?.some((cidr) => !cidr.includes(':') && inRange(ipv4Range(cidr), ip));
+  const covers = ({ spec }: ServiceCIDR, ip: string) => spec.cidrs?.some((cidr) => isInCidr(ip, cidr));
   const remaining = all.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  return services.some(({ spec }) => {
-    const ip = spec?.clusterIP ?? '';
-    return covers(deleted, ip) && !remaining.some((other) => covers(other, ip));
-  });
+  return services
+    .flatMap(({ spec }) => spec?.clusterIPs ?? spec?.clusterIP ?? [])
+    .some((ip) => covers(deleted, ip) && !remaining.some((other) => covers(other, ip)));
 }

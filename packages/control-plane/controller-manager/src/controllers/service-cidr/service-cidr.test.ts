@@ -18,7 +18,7 @@ test('a ServiceCIDR becomes Ready, and outlives its deletion while a Service nee
       return `${condition?.status} ${condition?.reason ?? ''}`.trim() === expected;
     });
   await create('six', 'fd00::/112');
-  await reports('six', 'False Unsupported');
+  await reports('six', 'True');
   for (const [name, clusterIP] of Object.entries({ headless: 'None', web: '10.98.0.9' }))
     await services.create({
       apiVersion: 'v1',

@@ -1,5 +1,5 @@
 import { AddressPool, startFinalizerCleanup, startServiceController } from '@flotilla/cloud-provider';
-import { together } from '@flotilla/controller-kit';
+import { combineRunnables } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
 import { startNodeLoadBalancer, startWithdrawal } from './node-load-balancer.js';
 
@@ -15,8 +15,8 @@ export const serviceLbController: Controller = {
   start(context) {
     const { loadBalancerAddresses: pool = [], nodeLoadBalancer } = context.settings;
     if (nodeLoadBalancer !== undefined)
-      return together(startNodeLoadBalancer(context, nodeLoadBalancer.reservedPorts), startFinalizerCleanup(context));
+      return combineRunnables(startNodeLoadBalancer(context, nodeLoadBalancer.reservedPorts), startFinalizerCleanup(context));
     const withdrawal = startWithdrawal(context);
-    return pool.length === 0 ? withdrawal : together(withdrawal, startServiceController(context, new AddressPool(pool)));
+    return pool.length === 0 ? withdrawal : combineRunnables(withdrawal, startServiceController(context, new AddressPool(pool)));
   },
 };

@@ -126,3 +126,20 @@ test('withdraws the address of a node that is about to be removed', async (t) =>
   await nodes.delete('n1');
   await expectStatus('web', ['10.0.0.2']);
 });
+
+test("publishes node addresses in a Service's families, and no private IPv6 address beside external ones", async (t) => {
+  const { nodes, create, expectStatus } = await start(t);
+  const addAddress = async (name: string, type: string, address: string) => {
+    const node = await nodes.get(name);
+    await nodes.updateStatus({ ...node, status: { ...node.status, addresses: [...node.status!.addresses!, { type, address }] } });
+  };
+  await create('six', 80, { ipFamilies: ['IPv6'] });
+  await create('dual', 81, { ipFamilies: ['IPv4', 'IPv6'], ipFamilyPolicy: 'RequireDualStack' });
+  await expectStatus('six', [], /no node has an IPv6 address/);
+  await addAddress('n1', 'InternalIP', '2001:db8::1');
+  await addAddress('n2', 'InternalIP', 'fd00::2');
+  await expectStatus('dual', [...both, '2001:db8::1', 'fd00::2']);
+  await addAddress('n1', 'ExternalIP', '203.0.113.1');
+  await expectStatus('dual', ['203.0.113.1', '2001:db8::1']);
+  await expectStatus('six', ['2001:db8::1', 'fd00::2']);
+});

@@ -2,19 +2,20 @@ import {
   type Condition,
   type EndpointSlice,
   equalJson,
-  hasReason,
+  ignoreNotFound,
   type Node,
   type Persisted,
   resourceTypes,
   type Service,
 } from '@flotilla/api';
-import { joinKey, keyOf, nodeLoadBalancer, servesLoadBalancers } from '@flotilla/client';
+import { ipFamilies } from '@flotilla/base';
+import { isGatewayService, joinKey, keyOf, nodeLoadBalancer, servesLoadBalancers, watchGatewayIpv6 } from '@flotilla/client';
 import { changed, done, type ManagerContext, type Runnable, timestamp, tryEach } from '@flotilla/controller-kit';
 import { type Assignment, hostPortsOf, isReady, planNodeAddresses } from './plan-node-addresses.js';
 
 const name = 'node-load-balancer';
 /** The only work queue key. Services compete for ports, so they are reconciled together. */
-const everything = ['all'];
+const everything = ['all'] as const;
 const byHostPort = `${name}/host-port`;
 const byService = `${name}/service`;
 
@@ -28,6 +29,8 @@ export function startNodeLoadBalancer(context: ManagerContext, reservedPorts: re
   pods.addIndex(byHostPort, hostPortsOf);
   slices.addIndex(byService, (slice) => [serviceKeyOf(slice)]);
   const events = recorder('service-controller');
+  const controller = newController(name);
+  const hasGatewayIpv6 = watchGatewayIpv6(informers, () => controller.queue.add(everything[0]));
 
   const record = async (service: Persisted<Service>, assignment: Assignment | undefined, signal: AbortSignal) => {
     if (assignment === undefined) return withdraw(context, service, signal);
@@ -49,6 +52,7 @@ export function startNodeLoadBalancer(context: ManagerContext, reservedPorts: re
       services: relevant,
       nodes: nodes.list(),
       reservedPorts,
+      familiesOf: (service) => (isGatewayService(service) && hasGatewayIpv6() ? ipFamilies : undefined),
       podsWithHostPort: (port) => pods.byIndex(byHostPort, port),
       endpointNodes: (service) => slices.byIndex(byService, keyOf(service)).flatMap(readyNodesOf),
     });
@@ -57,7 +61,7 @@ export function startNodeLoadBalancer(context: ManagerContext, reservedPorts: re
   };
 
   const placement = (node: Node) => JSON.stringify([node.status?.addresses, isReady(node), servesLoadBalancers(node)]);
-  return newController(name)
+  return controller
     .watches(services, (service) => (isRelevant(service) ? everything : []))
     .watches(nodes, () => everything, changed(placement))
     .watches(pods, (pod) => (hostPortsOf(pod).length > 0 ? everything : []))
@@ -121,8 +125,4 @@ function serviceKeyOf({ metadata }: EndpointSlice): string {
 
 function readyNodesOf({ endpoints }: EndpointSlice): readonly string[] {
   return (endpoints ?? []).flatMap(({ conditions, nodeName }) => (conditions?.ready === false ? [] : (nodeName ?? [])));
-}
-
-function ignoreNotFound(error: unknown): void {
-  if (!hasReason(error, 'NotFound')) throw error;
 }

@@ -1,14 +1,15 @@
-import { isIPv4 } from 'node:net';
 import type { LoadBalancerIngress, Node, Persisted, Pod, Service } from '@flotilla/api';
-import { compareText } from '@flotilla/base';
+import { compareText, familyOf, isInCidr, isStandardAddress } from '@flotilla/base';
 import { keyOf, nodeLoadBalancer, portKey, portsHeldOnNodes, servesLoadBalancers } from '@flotilla/client';
 
-export interface Inputs {
+export interface NodeAddressInputs {
   readonly services: readonly Persisted<Service>[];
   readonly nodes: readonly Node[];
   /** The ports of the cluster's own processes, by `portKey`. */
   readonly reservedPorts: readonly string[];
   podsWithHostPort(port: string): readonly Persisted<Pod>[];
+  /** Overrides the families in which a Service is published. */
+  familiesOf?(service: Service): readonly string[] | undefined;
   /** The names of the nodes that have a ready endpoint of a Service. */
   endpointNodes(service: Persisted<Service>): readonly string[];
 }
@@ -26,7 +27,7 @@ const conflictsShown = 3;
  * Gives each port of the nodes to one LoadBalancer Service. A Service keeps the ports that it holds,
  * and gets new ones only if all of them are free. Older Services choose first.
  */
-export function planNodeAddresses(inputs: Inputs): ReadonlyMap<Service, Assignment> {
+export function planNodeAddresses(inputs: NodeAddressInputs): ReadonlyMap<Service, Assignment> {
   const age = (service: Persisted<Service>) => `${service.metadata.creationTimestamp} ${keyOf(service)}`;
   const services = inputs.services.filter(needsLoadBalancer).sort((a, b) => compareText(age(a), age(b)));
   const owners = new Map(inputs.reservedPorts.map((port) => [port, "the cluster's own processes"]));
@@ -58,12 +59,15 @@ export function isReady({ metadata, spec, status }: Node): boolean {
  * Assigns node addresses and ports to one LoadBalancer Service.
  * @param owners the owner of each port; the Service's new ports are added to it
  */
-function assign(service: Persisted<Service>, owners: Map<string, string>, inputs: Inputs): Assignment {
+function assign(service: Persisted<Service>, owners: Map<string, string>, inputs: NodeAddressInputs): Assignment {
   if (service.spec.loadBalancerIP)
     return pending('NoAddressPool', 'spec.loadBalancerIP needs an address pool; remove it to use the addresses of the nodes');
   const candidates = inputs.nodes.filter(servesLoadBalancers);
-  if (publishedAddresses(candidates).length === 0)
+  if (candidates.length === 0)
     return pending('NoNodes', `no node can serve it; add one without the label ${nodeLoadBalancer.exclusionLabel}`);
+  const families = inputs.familiesOf?.(service) ?? service.spec.ipFamilies ?? ['IPv4'];
+  if (publishedAddresses(candidates, families).length === 0)
+    return pending('NoNodes', `no node has an ${families.join(' or ')} address; give one an address, or change spec.ipFamilies`);
 
   const name = ownerName(service);
   const conflicts = portsOf(service)
@@ -79,7 +83,7 @@ function assign(service: Persisted<Service>, owners: Map<string, string>, inputs
     for (const pod of inputs.podsWithHostPort(port))
       if (nodes.delete(pod.spec.nodeName)) conflicts.push(`port ${port} of ${pod.spec.nodeName} is used by Pod ${keyOf(pod)}`);
 
-  const addresses = ports.length === 0 ? [] : publishedAddresses(healthiest([...nodes.values()], service, inputs));
+  const addresses = ports.length === 0 ? [] : publishedAddresses(healthiest([...nodes.values()], service, inputs), families);
   // Use ipMode Proxy. Nodes report these addresses themselves, so with ipMode VIP a node could make every
   // proxy intercept traffic to any address.
   const ingress = addresses.map((ip) => ({ ip, ipMode: 'Proxy' as const, ports }));
@@ -92,7 +96,7 @@ function assign(service: Persisted<Service>, owners: Map<string, string>, inputs
  * Filters out unhealthy nodes, but never all of them, because a Service without addresses would
  * lose its ports.
  */
-function healthiest(nodes: readonly Node[], service: Persisted<Service>, inputs: Inputs): readonly Node[] {
+function healthiest(nodes: readonly Node[], service: Persisted<Service>, inputs: NodeAddressInputs): readonly Node[] {
   const ready = nodes.some(isReady) ? nodes.filter(isReady) : nodes;
   if (service.spec.externalTrafficPolicy !== 'Local') return ready;
   const names = new Set(inputs.endpointNodes(service));
@@ -100,14 +104,24 @@ function healthiest(nodes: readonly Node[], service: Persisted<Service>, inputs:
   return withEndpoints.length > 0 ? withEndpoints : ready;
 }
 
-/** Returns the nodes' external addresses. Internal ones are only a fallback, to keep them out of DNS records. */
-function publishedAddresses(nodes: readonly Node[]): readonly string[] {
-  const ofType = (wanted: string) =>
+/**
+ * Returns the nodes' external addresses. Internal ones are only a fallback, to keep them out of DNS records; but a global IPv6
+ * address is behind no NAT, so it is external too.
+ */
+function publishedAddresses(nodes: readonly Node[], families: readonly string[]): readonly string[] {
+  const ofType = (wanted: string, family: string) =>
     nodes.flatMap(
-      ({ status }) => status?.addresses?.find(({ type, address }) => type === wanted && isIPv4(address))?.address ?? [],
+      ({ status }) =>
+        status?.addresses?.find(
+          ({ type, address }) => type === wanted && isStandardAddress(address) && familyOf(address) === family,
+        )?.address ?? [],
     );
-  const external = ofType('ExternalIP');
-  return [...new Set(external.length > 0 ? external : ofType('InternalIP'))].sort();
+  const hasExternal = families.some((family) => ofType('ExternalIP', family).length > 0);
+  return families.flatMap((family) => {
+    const external = ofType('ExternalIP', family);
+    const internal = ofType('InternalIP', family).filter((address) => !hasExternal || isInCidr(address, '2000::/3'));
+    return [...new Set(external.length > 0 ? external : internal)].sort();
+  });
 }
 
 function needsLoadBalancer({ metadata, spec }: Service): boolean {

@@ -2,7 +2,7 @@ import { type ObjectReference, type Persisted, resourceTypes, type Secret, type 
 import { joinKey, keyOf, namespaceIndex, splitKey } from '@flotilla/client';
 import { done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 import { type TokenSigner, tokenSigner } from './sign-token.js';
 
 const name = 'serviceaccount-token-controller';
@@ -78,7 +78,7 @@ export const serviceAccountTokenController: Controller = {
       const isGone = (reference: ObjectReference) => reference.name === gone.metadata.name;
       if (account?.secrets?.some(isGone) && belongsTo(gone, account)) {
         const remaining = account.secrets.filter((reference) => !isGone(reference));
-        await unlessGone(accounts.resource.update({ ...account, secrets: remaining }, { signal }));
+        await unlessNotFound(accounts.resource.update({ ...account, secrets: remaining }, { signal }));
       }
       deleted.delete(key);
     };
@@ -92,18 +92,20 @@ export const serviceAccountTokenController: Controller = {
       const { uid, resourceVersion } = secret.metadata;
       // The cache may still have an earlier account of this name, so only a live read proves absence.
       const cached = accounts.get(joinKey(namespace, wanted));
-      const account = belongsTo(secret, cached) ? cached : await unlessGone(accounts.resource.get(wanted, { namespace, signal }));
+      const account = belongsTo(secret, cached)
+        ? cached
+        : await unlessNotFound(accounts.resource.get(wanted, { namespace, signal }));
       if (account === undefined || !belongsTo(secret, account)) {
         if (secret.metadata.deletionTimestamp !== undefined) return done;
         const preconditions = { uid, resourceVersion };
-        await unlessGone(secrets.resource.delete(secret.metadata.name, { namespace, preconditions, signal }));
+        await unlessNotFound(secrets.resource.delete(secret.metadata.name, { namespace, preconditions, signal }));
         return done;
       }
       const plan = planToken(secret, account, rootCa, sign);
       if (plan === undefined) return done;
       // Use update, because Kubernetes' role for the controller manager cannot patch Secrets.
       const metadata = { ...secret.metadata, annotations: { ...secret.metadata.annotations, ...plan.annotations } };
-      await unlessGone(secrets.resource.update({ ...secret, metadata, data: { ...secret.data, ...plan.data } }, { signal }));
+      await unlessNotFound(secrets.resource.update({ ...secret, metadata, data: { ...secret.data, ...plan.data } }, { signal }));
       return done;
     };
     return newController(name, { workers: 5 }).for(secrets).watches(accounts, secretsOf, only('delete')).complete(reconcile);

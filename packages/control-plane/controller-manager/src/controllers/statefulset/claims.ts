@@ -9,8 +9,8 @@ import {
 } from '@flotilla/api';
 import { errorMessage } from '@flotilla/base';
 import { type Informer, joinKey, keyOf, type ObjectReader, type ResourceClient } from '@flotilla/client';
-import { controllerOf, controllerReference, type EventRecorder, hasReached, tryEach } from '@flotilla/controller-kit';
-import { claimsAt, isWanted, ordinalOf, podNameOf } from './identity.js';
+import { controllerOf, controllerReference, type EventRecorder, hasReachedVersion, tryEach } from '@flotilla/controller-kit';
+import { claimsAt, isOrdinalInRange, ordinalOf, podNameOf } from './identity.js';
 
 /** A pod, or the manifest of one whose creation failed, which has no UID. */
 type Replica = Persisted<Pod> | Pod;
@@ -28,13 +28,13 @@ export interface ClaimDeps {
  * lack an owner reference that will make the garbage collector delete the claim.
  */
 export function claimsCaughtUp(key: string, { claims, written }: ClaimDeps): boolean {
-  if (hasReached(written.get(key) ?? '', claims.resourceVersion)) written.delete(key);
+  if (hasReachedVersion(written.get(key) ?? '', claims.resourceVersion)) written.delete(key);
   return !written.has(key);
 }
 
 /** Keeps the highest resourceVersion, because responses to concurrent writes arrive in any order. */
 function recordWrite(written: Map<string, string>, key: string, resourceVersion: string): void {
-  if (!hasReached(resourceVersion, written.get(key) ?? '')) written.set(key, resourceVersion);
+  if (!hasReachedVersion(resourceVersion, written.get(key) ?? '')) written.set(key, resourceVersion);
 }
 
 /**
@@ -60,7 +60,7 @@ export function claimOwners(
   // A stale reference to an earlier StatefulSet or pod is left to the garbage collector.
   if (ours.some(({ uid }) => uid !== set.metadata.uid && uid !== pod.metadata.uid)) return undefined;
   const others = old.filter((owner) => !ours.includes(owner));
-  const scaledAway = !isWanted(set, ordinalOf(set, pod) ?? -1);
+  const scaledAway = !isOrdinalInRange(set, ordinalOf(set, pod) ?? -1);
   const goesWithPod = whenScaled === 'Delete' && scaledAway;
   const wanted = [
     ...(whenDeleted === 'Delete' && !goesWithPod ? [setReference] : []),

@@ -4,6 +4,7 @@ import { kinds, type PersistentVolumeClaim, type StatefulSetSpec, statusErrors }
 import { eventually } from '@flotilla/testing';
 import { runPods } from '../../testing/run-pods.js';
 import { startControllers } from '../../testing/running-controllers.js';
+import { scenario, workloadSpec } from '../../testing/scenario.js';
 import { statefulSetController } from './index.js';
 
 const namespace = 'default';
@@ -236,4 +237,13 @@ test('old revisions are deleted while status writes fail', async (t) => {
   cluster.fault = (line) => (line.includes('/db/status') ? { code: 403, reason: 'Forbidden' } : undefined);
   for (const image of ['two', 'three', 'four']) await change({ template: template(image) });
   assert.equal(cluster.storage.list(kinds.controllerRevisions, namespace).length, 2);
+});
+
+test('a revision that no longer matches the selector keeps its owner', async (t) => {
+  const { create, patch, list } = await scenario(t, statefulSetController);
+  const set = await create(kinds.statefulSets, 'web', { spec: workloadSpec() });
+  const revision = () => list(kinds.controllerRevisions)[0]?.metadata;
+  await patch(kinds.controllerRevisions, revision()?.name ?? '', { metadata: { labels: { app: 'other' } } });
+  await patch(kinds.statefulSets, 'web', { spec: { replicas: 2 } });
+  assert.equal(revision()?.ownerReferences?.[0]?.uid, set.metadata.uid);
 });

@@ -19,6 +19,7 @@ export function podNameOf(set: StatefulSet, ordinal: number): string {
 
 /** Parses the ordinal from a pod's name, such as 3 from `web-3`. Undefined if the name does not fit this StatefulSet. */
 export function ordinalOf(set: StatefulSet, { metadata }: Pick<Pod, 'metadata'>): number | undefined {
+  // Kubernetes adopts `web-01` and then fails to update it, as it fails for a pod without a claim template's volume.
   const { name = '' } = metadata;
   const prefix = `${set.metadata.name}-`;
   const digits = name.slice(prefix.length);
@@ -36,7 +37,7 @@ export function ordinalsOf({ spec }: StatefulSet): { readonly start: number; rea
   return { start, end: start + (spec.replicas ?? 1) };
 }
 
-export function isWanted(set: StatefulSet, ordinal: number): boolean {
+export function isOrdinalInRange(set: StatefulSet, ordinal: number): boolean {
   const { start, end } = ordinalsOf(set);
   return ordinal >= start && ordinal < end;
 }

@@ -34,6 +34,7 @@ export const statefulSetController: Controller = {
       pods,
       queue: controller.queue,
       history: {
+        keepsUnmatched: true,
         type: resourceTypes.statefulSets,
         hashLabel: 'controller.kubernetes.io/hash',
         owners: client.resource(resourceTypes.statefulSets),

@@ -1,6 +1,6 @@
 import { type Persisted, type Pod, type StatefulSet, scaledValue } from '@flotilla/api';
 import { podIsAvailable, podIsTerminal } from '@flotilla/controller-kit';
-import { isWanted, ordinalOf, ordinalsOf, revisionOf } from './identity.js';
+import { isOrdinalInRange, ordinalOf, ordinalsOf, revisionOf } from './identity.js';
 
 /** The names of the current revision, from before the rollout, and of the update revision. */
 export interface RevisionNames {
@@ -28,7 +28,7 @@ interface View {
   isHealthy(pod: Persisted<Pod>): boolean;
 }
 
-export const nothing: SetPlan = { create: [], delete: [] };
+export const emptyPlan: SetPlan = { create: [], delete: [] };
 /** The maximum number of pods to create in one reconcile. */
 const burstReplicas = 500;
 
@@ -50,9 +50,10 @@ export function planPods(
     pod.metadata.deletionTimestamp === undefined &&
     pod.status?.phase === 'Running' &&
     podIsAvailable(pod, minReadySeconds, nowMs);
+  // Kubernetes reads this count from the status, which differs only while that is stale.
   const currentReplicas = [...byOrdinal].filter(
     ([ordinal, pod]) =>
-      isWanted(set, ordinal) && pod.metadata.deletionTimestamp === undefined && revisionOf(pod) === revisions.current,
+      isOrdinalInRange(set, ordinal) && pod.metadata.deletionTimestamp === undefined && revisionOf(pod) === revisions.current,
   ).length;
   const view: View = { set, byOrdinal, revisions, currentReplicas, isHealthy };
   const ordered = podManagementPolicy !== 'Parallel';
@@ -101,22 +102,22 @@ function revisionAt(view: View, ordinal: number): string {
  * @returns undefined if there are none
  */
 function planSurplus({ set, byOrdinal, isHealthy }: View, ordered: boolean): SetPlan | undefined {
-  const surplus = [...byOrdinal].filter(([ordinal]) => !isWanted(set, ordinal)).sort(([a], [b]) => b - a);
+  const surplus = [...byOrdinal].filter(([ordinal]) => !isOrdinalInRange(set, ordinal)).sort(([a], [b]) => b - a);
   const [first] = surplus;
   if (first === undefined) return undefined;
   const staying = surplus.map(([, pod]) => pod).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   if (!ordered) return { create: [], delete: staying };
   const [, highest] = first;
-  if (highest.metadata.deletionTimestamp !== undefined) return nothing;
+  if (highest.metadata.deletionTimestamp !== undefined) return emptyPlan;
   const lowestUnhealthy = surplus.findLast(([, pod]) => !isHealthy(pod))?.[1];
-  return isHealthy(highest) || highest === lowestUnhealthy ? { create: [], delete: [highest] } : nothing;
+  return isHealthy(highest) || highest === lowestUnhealthy ? { create: [], delete: [highest] } : emptyPlan;
 }
 
 /** The outdated pods that a rolling update may delete now. */
 function planUpdate({ set, byOrdinal, revisions, isHealthy }: View): readonly Persisted<Pod>[] {
   const { partition = 0, maxUnavailable } = set.spec.updateStrategy?.rollingUpdate ?? {};
   const { start, end } = ordinalsOf(set);
-  const wanted = [...byOrdinal].filter(([ordinal]) => isWanted(set, ordinal)).sort(([a], [b]) => b - a);
+  const wanted = [...byOrdinal].filter(([ordinal]) => isOrdinalInRange(set, ordinal)).sort(([a], [b]) => b - a);
   const healthy = wanted.filter(([, pod]) => isHealthy(pod)).length;
   const isOutdated = (pod: Persisted<Pod>) =>
     revisionOf(pod) !== revisions.update && pod.metadata.deletionTimestamp === undefined;

@@ -15,8 +15,8 @@ import { deferStatusError, type RevisionDeps, reviseHistory, trimHistory } from 
 import { slowStart } from '../../shared/slow-start.js';
 import { writeStatus } from '../../shared/write-status.js';
 import { type ClaimDeps, claimsCaughtUp, createClaims, hasStaleClaim, ownClaims } from './claims.js';
-import { identityLabels, isWanted, ordinalOf, ordinalsOf, podAt, revisionOf } from './identity.js';
-import { nothing, planPods, type SetPlan } from './plan.js';
+import { identityLabels, isOrdinalInRange, ordinalOf, ordinalsOf, podAt, revisionOf } from './identity.js';
+import { emptyPlan, planPods, type SetPlan } from './plan.js';
 import { observeSet } from './status.js';
 
 export interface StatefulSetDeps {
@@ -35,6 +35,7 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
     deps.claims.written.delete(key);
     return done;
   }
+  if (deps.pods.isStale(set)) return done;
   const caughtUp = deps.pods.caughtUp(key) && claimsCaughtUp(key, deps.claims);
   const revisions = await reviseHistory(set, deps.history, signal);
   const current = revisions.all.find(({ metadata }) => metadata.name === set.status?.currentRevision) ?? revisions.update;
@@ -43,7 +44,7 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
   const nowMs = deps.clock.wallMs();
 
   const managed = caughtUp && set.metadata.deletionTimestamp === undefined;
-  const plan = managed ? planPods(set, pods, names, nowMs) : nothing;
+  const plan = managed ? planPods(set, pods, names, nowMs) : emptyPlan;
   const create = plan.create.filter(({ ordinal }) => !hasStaleClaim(set, ordinal, deps.claims.claims));
   const waits = !caughtUp || create.length < plan.create.length;
   const error = managed ? await applyPlan(set, { ...plan, create }, pods, revisions.all, deps, signal) : undefined;
@@ -51,7 +52,7 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
   const { status, nextAvailableMs } = observeSet(set, pods, names, revisions.collisionCount, nowMs);
   // Schedule the requeue before anything throws, so that the retry backoff does not delay reporting a pod as available.
   if (nextAvailableMs !== undefined) deps.queue.addAfter(key, nextAvailableMs);
-  const statusError = await deferStatusError(recordStatus(deps.pods.owners.resource, set, status, signal));
+  const statusError = await deferStatusError(recordStatus(deps.pods, set, status, signal));
   await trim(set, pods, revisions.all, [names.current, names.update], deps, signal);
   if (error !== undefined) throw error;
   if (statusError !== undefined) throw statusError;
@@ -63,19 +64,20 @@ export async function reconcile(key: string, deps: StatefulSetDeps, signal: Abor
  * sync cannot derive it from a changed template, and pods below the partition are created from it.
  */
 async function recordStatus(
-  client: ResourceClient<StatefulSet>,
+  pods: OwnedPods<StatefulSet>,
   set: Persisted<StatefulSet>,
   status: StatefulSetStatus,
   signal: AbortSignal,
 ): Promise<void> {
+  const client = pods.owners.resource;
   try {
-    await writeStatus(client, set, status, signal);
+    pods.statusWritten(await writeStatus(client, set, status, signal));
   } catch (error) {
     if (!hasReason(error, 'Conflict') || status.currentRevision === set.status?.currentRevision) throw error;
     const { name, namespace, uid } = set.metadata;
     const live = await client.get(name, { namespace, signal });
     if (live.metadata.uid !== uid || !equalJson(live.status, set.status)) throw error;
-    await writeStatus(client, live, status, signal);
+    pods.statusWritten(await writeStatus(client, live, status, signal));
   }
 }
 
@@ -93,7 +95,7 @@ async function applyPlan(
 ): Promise<unknown> {
   const errors: unknown[] = [];
   const attempt = (work: Promise<unknown>) => work.catch((error: unknown) => void errors.push(error));
-  const isReplica = (pod: Pod) => isWanted(set, ordinalOf(set, pod) ?? -1);
+  const isReplica = (pod: Pod) => isOrdinalInRange(set, ordinalOf(set, pod) ?? -1);
   const restored = new Set<Pod>();
   const unchecked = [...pods];
   await slowStart(pods.length, async () => {
@@ -155,7 +157,7 @@ async function restore(
   try {
     const isOwned = await ownClaims(set, pod, claims, signal);
     const isRelabelled = await relabel(set, pod, client, signal);
-    const isTold = isRelabelled || (isOwned && isWanted(set, ordinalOf(set, pod) ?? -1));
+    const isTold = isRelabelled || (isOwned && isOrdinalInRange(set, ordinalOf(set, pod) ?? -1));
     if (isTold) claims.recorder.normal(set, 'SuccessfulUpdate', `${what} successful`);
   } catch (error) {
     // Record no warning for a shutdown or a conflict: the update is retried with fresh state.
@@ -175,6 +177,7 @@ async function relabel(
   client: ResourceClient<Pod>,
   signal: AbortSignal,
 ): Promise<boolean> {
+  // Kubernetes repairs no lost pod-index label, and no labels or claim owners while an ordered set waits for a pod.
   const { name, namespace, uid, labels = {} } = pod.metadata;
   const identity = identityLabels(set, ordinalOf(set, pod) ?? -1);
   if (Object.entries(identity).every(([label, value]) => labels[label] === value)) return false;

@@ -4,6 +4,7 @@ import { type Event, kinds, type Persisted, type Pod, type Toleration } from '@f
 import { eventually } from '@flotilla/testing';
 import type { Controller } from '../../controller.js';
 import { startControllers } from '../../testing/running-controllers.js';
+import { podSpec, scenario } from '../../testing/scenario.js';
 import { taintEvictionController } from './index.js';
 
 const namespace = 'default';
@@ -94,4 +95,13 @@ test('a pending eviction is cancelled when the node registers again without its 
   assert.equal(storage.list(kinds.pods, namespace).length, 1);
   await cluster.sleep(20_000);
   assert.equal(storage.list(kinds.pods, namespace).length, 0);
+});
+
+test('a pod that is already terminating gets DisruptionTarget, and is counted once', async (t) => {
+  const { create, remove, list, scrape } = await scenario(t, taintEvictionController);
+  await create(kinds.pods, 'p', { spec: { ...podSpec, nodeName: 'a' } }, { finalizers: ['example.com/hold'] });
+  await remove(kinds.pods, 'p');
+  await create(kinds.nodes, 'a', { spec: { taints: [{ key: 'broken', effect: 'NoExecute' }] } });
+  assert.match(JSON.stringify(list(kinds.pods)), /DeletionByTaintManager/);
+  assert.ok((await scrape()).includes('taint_eviction_controller_pod_deletions_total 1'));
 });

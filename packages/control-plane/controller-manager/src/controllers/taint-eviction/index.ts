@@ -8,8 +8,10 @@ import {
   type EventRecorder,
   matching,
   only,
+  podCondition,
   type ReconcileResult,
 } from '@flotilla/controller-kit';
+import type { Counter } from 'prom-client';
 import type { Controller } from '../../controller.js';
 import { noExecuteTaintsOf } from '../../shared/taints.js';
 import { type EvictionPlan, planEviction } from './plan.js';
@@ -28,6 +30,7 @@ interface TaintEvictionDeps {
   /** Pods whose eviction is planned or done, by key. */
   readonly leaving: Map<string, PendingEviction>;
   readonly clock: Clock;
+  readonly deletions: Counter;
 }
 
 const workers = 4;
@@ -35,7 +38,7 @@ const workers = 4;
 /** Evicts pods from nodes with a NoExecute taint that they do not tolerate, or whose toleration has expired. */
 export const taintEvictionController: Controller = {
   name: 'taint-eviction-controller',
-  start({ client, informers, clock, recorder, newController }) {
+  start({ client, informers, clock, recorder, metrics, newController }) {
     const nodes = informers.informer(resourceTypes.nodes);
     const pods = informers.informer(resourceTypes.pods);
     pods.addIndex(nodeNameIndex, byNodeName);
@@ -49,6 +52,7 @@ export const taintEvictionController: Controller = {
       podClient: client.resource(resourceTypes.pods),
       recorder: recorder('taint-eviction-controller'),
       leaving,
+      deletions: metrics.counter('taint_eviction_controller_pod_deletions_total', 'Pods deleted because of a NoExecute taint.'),
       clock,
     };
     return newController('taint-eviction-controller', { workers })
@@ -63,7 +67,8 @@ async function reconcile(key: string, deps: TaintEvictionDeps, signal: AbortSign
   const pod = deps.pods.get(key);
   const known = leaving.get(key);
   const isSamePod = known !== undefined && known.pod.metadata.uid === pod?.metadata.uid;
-  if (pod?.metadata.deletionTimestamp !== undefined) return done;
+  // A terminating pod gets DisruptionTarget too, which the failure policies of Jobs read.
+  if (pod?.metadata.deletionTimestamp !== undefined && podCondition(pod, 'DisruptionTarget')?.status === 'True') return done;
   if (isSamePod && known.plan === undefined) return done; // the cache does not show the deletion yet
   const node = deps.nodes.get(pod?.spec.nodeName ?? '');
   const nowMs = deps.clock.monotonicMs();
@@ -78,6 +83,7 @@ async function reconcile(key: string, deps: TaintEvictionDeps, signal: AbortSign
   if (plan.atMs > nowMs) return { requeueAfterMs: plan.atMs - nowMs };
   recorder.normal(pod, 'TaintManagerEviction', `Marking for deletion Pod ${key}`);
   await evict(pod, deps, signal);
+  deps.deletions.inc();
   leaving.set(key, { pod, plan: undefined });
   return done;
 }

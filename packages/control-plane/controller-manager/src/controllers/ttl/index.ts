@@ -1,7 +1,7 @@
 import { resourceTypes } from '@flotilla/api';
 import { done, only } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 
 const name = 'ttl-controller';
 const annotation = 'node.alpha.kubernetes.io/ttl';
@@ -20,10 +20,10 @@ const steps = [
  * that the TTL does not flap near a boundary.
  * @returns an index into `steps`
  */
-export function stepFor(nodes: number, step: number): number {
+export function ttlStepFor(nodes: number, step: number): number {
   const { from, to } = steps[step] ?? steps[0];
-  if (nodes > to) return stepFor(nodes, step + 1);
-  return nodes < from ? stepFor(nodes, step - 1) : step;
+  if (nodes > to) return ttlStepFor(nodes, step + 1);
+  return nodes < from ? ttlStepFor(nodes, step - 1) : step;
 }
 
 /** Annotates nodes with how long kubelets may cache Secrets and ConfigMaps, which grows with the cluster. */
@@ -36,10 +36,10 @@ export const ttlController: Controller = {
 
     const reconcile = async (key: string, signal: AbortSignal) => {
       const node = nodes.get(key);
-      step = stepFor(nodes.size, step);
+      step = ttlStepFor(nodes.size, step);
       const wanted = String(steps[step]?.seconds ?? 0);
       if (node === undefined || node.metadata.annotations?.[annotation] === wanted) return done;
-      await unlessGone(
+      await unlessNotFound(
         nodes.resource.patch(key, { metadata: { annotations: { [annotation]: wanted } } }, { type: 'merge', signal }),
       );
       return done;

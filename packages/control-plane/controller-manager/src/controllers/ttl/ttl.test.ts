@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { kinds } from '@flotilla/api';
 import { eventually } from '@flotilla/testing';
 import { startControllers } from '../../testing/running-controllers.js';
-import { stepFor, ttlController } from './index.js';
+import { ttlController, ttlStepFor } from './index.js';
 
 test('the TTL step follows the cluster size, with hysteresis at the boundaries', () => {
   let step = 0;
   const seen = [100, 101, 95, 89, 501, 3_000, 1_850, 0].map((nodes) => {
-    step = stepFor(nodes, step);
+    step = ttlStepFor(nodes, step);
     return step;
   });
   assert.deepEqual(seen, [0, 1, 1, 0, 2, 4, 4, 0]);

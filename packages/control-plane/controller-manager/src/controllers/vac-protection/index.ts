@@ -1,7 +1,7 @@
 import { type Persisted, type PersistentVolume, type PersistentVolumeClaim, resourceTypes } from '@flotilla/api';
 import { done } from '@flotilla/controller-kit';
 import type { Controller } from '../../controller.js';
-import { unlessGone } from '../../shared/not-found.js';
+import { unlessNotFound } from '../../shared/not-found.js';
 
 const name = 'volumeattributesclass-protection-controller';
 const finalizer = 'kubernetes.io/vac-protection';
@@ -23,7 +23,9 @@ export const vacProtectionController: Controller = {
       const used = () => [...volumes.list(), ...claims.list()].some((user) => classesOf(user).includes(key));
       if (guarded === (deletionTimestamp === undefined) || (guarded && used())) return done;
       const wanted = guarded ? finalizers.filter((one) => one !== finalizer) : [...finalizers, finalizer];
-      await unlessGone(resource.update({ ...attributes, metadata: { ...attributes.metadata, finalizers: wanted } }, { signal }));
+      await unlessNotFound(
+        resource.update({ ...attributes, metadata: { ...attributes.metadata, finalizers: wanted } }, { signal }),
+      );
       return done;
     };
     return newController(name)

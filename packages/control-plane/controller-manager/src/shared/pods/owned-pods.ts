@@ -4,6 +4,7 @@ import { type Informer, keyOf, type ResourceClient, type ResourceType } from '@f
 import {
   ControllerExpectations,
   type EventRecorder,
+  hasReachedVersion,
   isNamespaceTerminating,
   ownerKeyOf,
   type SelectorOf,
@@ -45,6 +46,8 @@ export class OwnedPods<O extends KubernetesObject> {
   readonly #client: ResourceClient<Pod>;
   readonly #recorder: EventRecorder;
   readonly #expectations: ControllerExpectations;
+  /** The resourceVersion of each owner's last status write, by key. */
+  readonly #written = new Map<string, string>();
 
   constructor(ownership: PodOwnership<O>, { informers, client, clock }: ControllerContext, recorder: EventRecorder) {
     this.#ownership = ownership;
@@ -60,6 +63,16 @@ export class OwnedPods<O extends KubernetesObject> {
   /** Whether the key's expectations are satisfied. Only then are the cached pod counts reliable. */
   caughtUp(key: string): boolean {
     return this.#expectations.satisfied(key, this.informer.resourceVersion);
+  }
+
+  statusWritten(owner: Persisted<O>): void {
+    if (this.owners.get(keyOf(owner)) !== undefined) this.#written.set(keyOf(owner), owner.metadata.resourceVersion);
+  }
+
+  /** Whether the cached owner predates its last status write. The watch event of that write requeues it. */
+  isStale(owner: Persisted<O>): boolean {
+    const version = this.#written.get(keyOf(owner));
+    return version !== undefined && !hasReachedVersion(version, owner.metadata.resourceVersion);
   }
 
   /** All pods that name this object as an owner, whatever state they are in. */
@@ -160,7 +173,12 @@ export class OwnedPods<O extends KubernetesObject> {
   }
 
   #observeExpectations(): void {
-    this.owners.addHandler({ deleted: (owner) => this.#expectations.forget(keyOf(owner)) });
+    this.owners.addHandler({
+      deleted: (owner) => {
+        this.#expectations.forget(keyOf(owner));
+        this.#written.delete(keyOf(owner));
+      },
+    });
     const deletionSeen = (pod: Persisted<Pod>) => {
       const key = ownerKeyOf(pod, this.owners);
       if (key !== undefined) this.#expectations.deletionObserved(key, pod.metadata.uid);
